@@ -12,6 +12,7 @@ from policies.eviction.context import EvictionContext
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.scope import PodScope, owners, steered_nodes
+from policies.plans.room import kept_room
 from policies.scoring.node_scores import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
 from policies.values.pods import Pod
@@ -80,6 +81,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         buoyancy=policy.buoyancy,
         ratings=_rate(standings, standings.get, policy.buoyancy.filter_below),
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),
+        kept_room=kept_room(context).closed_to(pod) if pod is not None and policy.plan.keep_room else (),
     )
 
 

@@ -98,6 +98,14 @@ def test_steering_is_read_from_the_saved_ledger(saved):
     assert "after the eviction from n3: n3" in explain("workload", "default/web", *saved(records=(record,)))
 
 
+def test_a_snapshot_shows_the_node_whose_room_is_kept(saved, tmp_path):
+    options = saved([make_pod("web", cpu=500)], loads=(0.2, 0.2))
+    room = "trigger: stable-queue, keepRoom: [{requests: {cpu: 4}, count: 1}]"
+    (tmp_path / "policy").write_text(POLICY.replace("solver: repaired", room))
+    nodes = json.loads(explain("pod", "default/web", "-ojson", *options))["placement"]["nodes"]
+    assert [node["reason"] for node in nodes] == [None, "kept-room"]
+
+
 def test_a_pending_pod_is_told_what_forbids_a_plan(saved):
     pods = [make_pod(name, workload=name, node=node, cpu=1500) for name, node in (("a", "n1"), ("b", "n2"))]
     pods.append(make_pod("large", workload="large", node=None, cpu=3500, unschedulable_since=0.0))
