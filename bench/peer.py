@@ -1,0 +1,73 @@
+"""Builds kubernetes-sigs/descheduler, the peer that benchmarks compare Bayplan's descheduler with.
+
+The release comes through the Go module proxy, is checked against its pinned hash, and is built with its own go.sum.
+"""
+
+import fcntl
+import os
+import subprocess
+import tempfile
+from pathlib import Path
+from typing import Final
+
+import orjson
+
+from controlplane import build
+
+MODULE: Final = "sigs.k8s.io/descheduler"
+VERSION: Final = "v0.36.0"
+_SUM: Final = "h1:fBemfJD1RhmbsdH94lKwGMOwQcbsrw67A5IK2c2fANA="
+_GO: Final = (1, 26, 0)
+_PROGRAM: Final = build.Source(name="descheduler", seconds=240)
+
+
+class PeerUnavailableError(RuntimeError):
+    """The peer could not be fetched or built; the message says why."""
+
+
+def ensure_peer(say: build.Say = print, *, cache: Path | None = None) -> Path:
+    """Return the peer's binary, building it first if it is not in the cache.
+
+    Raises:
+        PeerUnavailableError: there is no Go, the module cannot be fetched, or it does not build.
+    """
+    root = cache or build.cache_root()
+    binary = root / f"descheduler-{VERSION}"
+    if binary.exists():
+        return binary
+    root.mkdir(parents=True, exist_ok=True)
+    say(f"building {MODULE} {VERSION} into {root}: once, about {_PROGRAM.seconds // 60} minutes on 2 cores")
+    with (root / "descheduler.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        try:
+            if not binary.exists():
+                _build(binary, go=build.find_go(_GO, cache=root, say=say))
+        except (build.ToolchainError, build.BuildError) as error:
+            raise PeerUnavailableError(str(error)) from error
+    return binary
+
+
+def _build(binary: Path, *, go: Path) -> None:
+    with tempfile.TemporaryDirectory(prefix=".building-", dir=binary.parent) as folder:
+        flags = f"-s -w -X {MODULE}/pkg/version.version={VERSION}"
+        command = build.build_command(_PROGRAM, go=go, flags=flags, into=Path(folder))
+        build.run_go(command, _download(go, cwd=folder))
+        Path(folder, _PROGRAM.name).rename(binary)
+
+
+def _download(go: Path, *, cwd: str) -> Path:
+    """Return the release's folder in Go's module cache."""
+    done = subprocess.run(
+        [go, "mod", "download", "-json", f"{MODULE}@{VERSION}"],
+        cwd=cwd,
+        env=os.environ | {"GOTOOLCHAIN": "local", "GOWORK": "off"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    found = orjson.loads(done.stdout or "{}")
+    if done.returncode:
+        raise PeerUnavailableError(f"cannot fetch {MODULE} {VERSION}: {found.get('Error') or done.stderr.strip()}")
+    if found["Sum"] != _SUM:
+        raise PeerUnavailableError(f"{MODULE} {VERSION} has the hash {found['Sum']}, expected is {_SUM}")
+    return Path(found["Dir"])
