@@ -13,7 +13,7 @@ BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources
-CHECKED := $(PACKAGES) bench controlplane demo launching
+CHECKED := $(PACKAGES) bench controlplane demo evaluation launching
 # Two at a time on one machine; what must be alone is (tests/e2e/schedule.py).
 E2E = $(BIN)/pytest -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
 # Debian packages of the end-to-end tests and the demonstration: the program that shows that each is there, and its package.
@@ -60,6 +60,10 @@ demo-cluster: $(INSTALLED) debian-packages build-control-plane ## a cluster in t
 .PHONY: bench
 bench: $(INSTALLED) build-control-plane ## speed and memory, written to docs/; one row with ROW=filter, the optimiser's with ROW=placements, the simulator's page with ROW=simulated
 	$(BIN)/python -m bench $(ROW)
+
+.PHONY: evaluate
+evaluate: $(INSTALLED) ## the experiments of docs/evaluation.md: runs what is missing, 30 minutes at a time (ARGS=--help)
+	$(BIN)/python -m evaluation $(ARGS)
 
 .PHONY: unit
 unit: $(INSTALLED) ## unit tests

@@ -1,0 +1,83 @@
+"""The command behind `make evaluate`, and the list of studies."""
+
+import subprocess
+from collections.abc import Sequence
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Final
+
+import click
+
+from evaluation import pages, runner
+from evaluation.experiments import RESULTS, Experiment, ResultsError, load
+
+STUDIES: Final[Sequence[pages.Study]] = ()
+
+
+@click.command()
+@click.argument("names", nargs=-1)
+@click.option("--all", "everything", is_flag=True, help="Include the optional experiments.")
+@click.option("--minutes", type=click.FloatRange(0, 30), default=30, show_default=True, help="Length of a piece.")
+@click.option("--pieces", type=click.IntRange(0), default=1, show_default=True, help="How many; 0: until all is done.")
+@click.option("--commit", is_flag=True, help="Commit results and pages after each piece.")
+@click.option("--status", "action", flag_value="status", help="Only say what is done and how long the rest takes.")
+@click.option("--report", "action", flag_value="report", help="Only write tables and plots from the results.")
+def main(*, names: Sequence[str], everything: bool, minutes: float, pieces: int, commit: bool, action: str) -> None:
+    """Run what is missing in evaluation/results, then write the tables and plots of docs/evaluation.md.
+
+    NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved as it ends, so
+    the command can be interrupted and repeated. To run an experiment again, delete its CSV file.
+    """
+    chosen = _choose(names, everything=everything)
+    try:
+        if action == "report":
+            _report()
+            return
+        _status(chosen)
+        done = 0
+        while action != "status" and (done < pieces or not pieces):
+            count = runner.run_piece(chosen, RESULTS, seconds=60 * minutes, say=click.echo)
+            _report()
+            if not count:
+                break
+            if commit:
+                _commit(count, [RESULTS, pages.DOCS / "evaluation.md", pages.DOCS / "evaluation"])
+            _status(chosen)
+            done += 1
+    except (ResultsError, subprocess.CalledProcessError) as error:
+        raise click.ClickException(str(error)) from error
+
+
+def _choose(names: Sequence[str], *, everything: bool) -> list[Experiment]:
+    known = {one.name: one for study in STUDIES for one in study.experiments}
+    if not names:
+        return sorted((one for one in known.values() if everything or not one.optional), key=lambda one: one.optional)
+    if unknown := [pattern for pattern in names if not any(fnmatchcase(name, pattern) for name in known)]:
+        raise click.UsageError(f"no experiment matches {', '.join(unknown)}; there are: {', '.join(known)}")
+    return [*{name: known[name] for pattern in names for name in known if fnmatchcase(name, pattern)}.values()]
+
+
+def _status(experiments: Sequence[Experiment]) -> None:
+    found = [load(experiment, RESULTS) for experiment in experiments]
+    for experiment, results in zip(experiments, found, strict=True):
+        rest = f", {pages.duration(results.seconds_left())} left" if results.remaining else ""
+        click.echo(f"{experiment.name}: {len(results)} of {len(experiment.runs)} runs{rest}")
+    if any(results.remaining for results in found):
+        left = sum(results.seconds_left() for results in found)
+        click.echo(f"The rest takes about {pages.duration(left)} of processor time.")
+    else:
+        click.echo("Nothing is left to run.")
+
+
+def _report() -> None:
+    pages.write(STUDIES, pages.load_all(STUDIES, RESULTS), pages.DOCS)
+
+
+def _commit(count: int, paths: Sequence[Path]) -> None:
+    for arguments in (["add"], ["commit", "--quiet", "--message", f"Add results of {count} evaluation runs"]):
+        command = ["git", "-C", str(pages.DOCS), *arguments, "--", *map(str, paths)]
+        subprocess.run(command, check=True)  # noqa: S603  # every argument is ours
+
+
+if __name__ == "__main__":
+    main()

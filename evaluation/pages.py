@@ -1,0 +1,99 @@
+"""Fills the generated parts of `docs/evaluation.md` and of the pages in `docs/evaluation/`.
+
+A generated part stands between `<!-- NAME -->` and `<!-- /NAME -->`: a table, or one figure inside a sentence. The text
+around it is edited in the page itself. Inside a sentence a marker must not begin a line: Markdown would see raw HTML.
+"""
+
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from evaluation.experiments import Experiment, ResultSet, load
+
+DOCS: Final = Path(__file__).parents[1] / "docs"
+_BLOCK: Final = re.compile(r"<!-- ([^\s/]\S*) -->.*?<!-- /\1 -->", re.DOTALL)
+_MOST_MINUTES: Final = 120
+
+ResultsByName = Mapping[str, ResultSet]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Study:
+    """Experiments that are reported together.
+
+    Given the results of all experiments, `blocks` returns Markdown by the name of its marker, and `draw` writes plots
+    into a folder. Both must accept unfinished experiments.
+    """
+
+    experiments: Sequence[Experiment]
+    blocks: Callable[[ResultsByName], Mapping[str, str]]
+    draw: Callable[[ResultsByName, Path], None] | None = None
+
+
+def table(head: Sequence[str], rows: Iterable[Sequence[object]]) -> str:
+    """Return a Markdown table."""
+    return "".join(f"| {' | '.join(map(str, row))} |\n" for row in (head, ["---"] * len(head), *rows))
+
+
+def duration(seconds: float) -> str:
+    """Format seconds as minutes or hours."""
+    return f"{seconds / 60:.1f} min" if seconds < _MOST_MINUTES * 60 else f"{seconds / 3600:.1f} h"
+
+
+def load_all(studies: Sequence[Study], folder: Path) -> dict[str, ResultSet]:
+    """Read the results of every experiment."""
+    return {experiment.name: load(experiment, folder) for study in studies for experiment in study.experiments}
+
+
+def fill(text: str, blocks: Mapping[str, str]) -> str:
+    """Replace what stands between markers; a block of several lines becomes a paragraph of its own."""
+
+    def replace(found: re.Match[str]) -> str:
+        name = found[1]
+        if name not in blocks:
+            raise ValueError(f"no study makes the block {name!r}; there are: {', '.join(blocks)}")
+        block = f"\n\n{blocks[name].strip()}\n\n" if "\n" in blocks[name] else blocks[name]
+        return f"<!-- {name} -->{block}<!-- /{name} -->"
+
+    return _BLOCK.sub(replace, text)
+
+
+def render(studies: Sequence[Study], results: ResultsByName, docs: Path = DOCS) -> dict[Path, str]:
+    """Return the text that each page should have."""
+    blocks = {"runs": _runs(results)}
+    for study in studies:
+        blocks |= study.blocks(results)
+    pages = [docs / "evaluation.md", *sorted(docs.glob("evaluation/*.md"))]
+    return {page: fill(page.read_text(encoding="utf-8"), blocks) for page in pages}
+
+
+def write(studies: Sequence[Study], results: ResultsByName, docs: Path = DOCS) -> None:
+    """Write tables and plots."""
+    for page, text in render(studies, results, docs).items():
+        page.write_text(text, encoding="utf-8")
+    for study in studies:
+        if study.draw is not None:
+            study.draw(results, docs / "evaluation")
+
+
+def _runs(results: ResultsByName) -> str:
+    rows = [
+        [
+            f"`{name}`",
+            f"{len(found)} of {len(found) + len(found.remaining)}",
+            len({one.run.seed for one in found.whole()}),
+            duration(sum(one.seconds for one in found)),
+            duration(found.seconds_left()) if found.remaining else "",
+            _distinct([found], "commit"),
+        ]
+        for name, found in results.items()
+    ]
+    facts = [f"* {name}: {_distinct(results.values(), name) or 'none'}\n" for name in ("date", "machine", "versions")]
+    head = ["experiment", "runs", "complete seeds", "processor time", "the rest takes", "commit"]
+    return f"{table(head, rows)}\n{''.join(facts)}"
+
+
+def _distinct(results: Iterable[ResultSet], fact: str) -> str:
+    return "; ".join(dict.fromkeys(one.environment[fact] for found in results for one in found))
