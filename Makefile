@@ -48,6 +48,10 @@ e2e: $(INSTALLED) $(HELM) debian-packages build-control-plane ## end-to-end test
 		echo "=== failed above; once more, only those"; \
 		$(E2E) --last-failed --last-failed-no-failures none; }
 
+.PHONY: e2e-nodes
+e2e-nodes: build-nodes ## tests on real kubelets and containers (as root); some of them with ONLY=WORD
+	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes
+
 .PHONY: demo
 demo: $(DEMO)/.installed ## a simulated cluster in trouble, mended before your eyes (about a minute, no root)
 	@mkdir -p build
@@ -107,6 +111,11 @@ chart: $(HELM) ## check the Helm chart and package it into build/
 .PHONY: build-control-plane
 build-control-plane: $(INSTALLED) ## build etcd, Kubernetes and KWOK once into the cache (about 10 minutes)
 	$(BIN)/python -m controlplane
+
+.PHONY: build-nodes
+build-nodes: debian-packages build-control-plane ## build kubelet and kube-proxy, and fetch containerd, once into the cache (3 minutes more)
+	@$(MAKE) --no-print-directory debian-packages DEBIAN=/usr/sbin/iptables:iptables
+	$(BIN)/python -m controlplane.nodes
 
 .PHONY: debian-packages
 debian-packages: ## install the Debian packages of the demonstration and the end-to-end tests

@@ -48,6 +48,24 @@ PROGRAMS = (
 )
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class BuildTarget:
+    """Programs that are built together from the Go modules in one folder, and share a cache key."""
+
+    title: str
+    modules: Path
+    programs: tuple[Source, ...]
+    reports_version: bool = True
+
+    @property
+    def flags(self) -> str:
+        """The linker flags."""
+        return link_flags((self.modules / "go.mod").read_text()) if self.reports_version else "-s -w"
+
+
+CONTROL_PLANE = BuildTarget(title="the control plane", modules=MODULES, programs=PROGRAMS)
+
+
 def go_needed(go_mod: str) -> tuple[int, int, int]:
     """Return the Go version that a go.mod asks for."""
     match = _GO.search(go_mod)
@@ -142,9 +160,10 @@ class BuildError(RuntimeError):
 
 @dataclass(frozen=True, slots=True)
 class Binaries:
-    """The folder that holds the binaries of `PROGRAMS`."""
+    """The folder that holds the binaries of one build."""
 
     folder: Path
+    programs: tuple[Source, ...] = PROGRAMS
 
     def path(self, name: str) -> str:
         """Return the file of one program."""
@@ -153,7 +172,7 @@ class Binaries:
     @property
     def complete(self) -> bool:
         """Whether every program is there."""
-        return all((self.folder / source.name).exists() for source in PROGRAMS)
+        return all((self.folder / source.name).exists() for source in self.programs)
 
 
 def cache_root(environment: dict[str, str] | None = None) -> Path:
@@ -163,23 +182,22 @@ def cache_root(environment: dict[str, str] | None = None) -> Path:
     return Path(base) / "bayplan"
 
 
-def current(cache: Path | None = None) -> Binaries:
+def current(cache: Path | None = None, target: BuildTarget = CONTROL_PLANE) -> Binaries:
     """Return where the programs of this checkout belong, built or not."""
-    inputs = read_inputs()
-    flags = link_flags(inputs["go.mod"].decode())
-    return Binaries((cache or cache_root()) / build_key(inputs, [flags, *map(repr, PROGRAMS)]))
+    key = build_key(read_inputs(target.modules), [target.flags, *map(repr, target.programs)])
+    return Binaries((cache or cache_root()) / key, target.programs)
 
 
-def ensure(say: Say = print, *, cache: Path | None = None) -> Binaries:
+def ensure(say: Say = print, *, cache: Path | None = None, target: BuildTarget = CONTROL_PLANE) -> Binaries:
     """Return the programs, building them first where they are not in the cache."""
     root = cache or cache_root()
-    wanted = current(root)
+    wanted = current(root, target)
     if wanted.complete:
         return wanted
     root.mkdir(parents=True, exist_ok=True)
     with _only_builder(root / "build.lock", say):
         if not wanted.complete:
-            _build_all(wanted.folder, root, say)
+            _build_all(target, wanted.folder, root, say)
     return wanted
 
 
@@ -194,19 +212,19 @@ def _only_builder(lock: Path, say: Say) -> Iterator[None]:
         yield
 
 
-def _build_all(folder: Path, cache: Path, say: Say) -> None:
-    go_mod = (MODULES / "go.mod").read_text()
-    minutes = sum(source.seconds for source in PROGRAMS) // 60
-    say(f"building the control plane into {folder}: once, about {minutes} minutes on 2 cores with empty Go caches")
+def _build_all(target: BuildTarget, folder: Path, cache: Path, say: Say) -> None:
+    go_mod = (target.modules / "go.mod").read_text()
+    minutes = max(1, sum(source.seconds for source in target.programs) // 60)
+    say(f"building {target.title} into {folder}: once, about {minutes} min on 2 cores with empty Go caches")
     go = find_go(go_needed(go_mod), cache=cache, say=say)
     unfinished = Path(tempfile.mkdtemp(prefix=".building-", dir=cache))
     try:
-        for number, source in enumerate(PROGRAMS, start=1):
-            place = f"{number} of {len(PROGRAMS)}"
+        for number, source in enumerate(target.programs, start=1):
+            place = f"{number} of {len(target.programs)}"
             say(f"  {source.name} ({place}; takes about {source.seconds} s the first time)")
-            command = build_command(source, go=go, flags=link_flags(go_mod), into=unfinished)
+            command = build_command(source, go=go, flags=target.flags, into=unfinished)
             began = time.monotonic()
-            run_go(command, MODULES / source.module)
+            run_go(command, target.modules / source.module)
             say(f"  {source.name} built in {time.monotonic() - began:.0f} s")
         shutil.rmtree(folder, ignore_errors=True)  # only ever an incomplete one
         unfinished.rename(folder)

@@ -42,6 +42,7 @@ class ControlPlaneOptions:
     users: tuple[configs.User, ...] = ()
     apiserver_flags: tuple[str, ...] = ()
     controller_flags: tuple[str, ...] = ()
+    kwok_flags: tuple[str, ...] = ()
     keep: bool = False
 
 
@@ -178,7 +179,7 @@ class ControlPlane:
             flags = self.options.controller_flags
             self._launch(kube_controller_manager(self.run, self.binaries, kubeconfig=kubeconfig, flags=flags))
         if self.options.kwok:
-            self._launch(kwok(self.run, self.binaries, kubeconfig=kubeconfig))
+            self._launch(kwok(self.run, self.binaries, kubeconfig=kubeconfig, flags=self.options.kwok_flags))
         if self.options.scheduler is not None:
             self._launch(self._scheduler("kube-scheduler", self.options.scheduler))
         for program in self.programs.values():

@@ -99,7 +99,10 @@ def audit_policy() -> str:
     Evictions are logged with their request body, which holds the UID precondition and the dry-run flag.
     """
     evictions = {"level": "Request", "resources": [{"group": "", "resources": ["pods/eviction"]}]}
-    own = [{"level": "None", "userGroups": ["system:masters"]}, {"level": "None", "users": ["system:kube-scheduler"]}]
+    own = [
+        {"level": "None", "userGroups": ["system:masters", "system:nodes"]},
+        {"level": "None", "users": ["system:kube-scheduler", "system:kube-proxy"]},
+    ]
     reads = {"level": "None", "verbs": ["get", "list", "watch"]}
     return yaml.safe_dump(
         {

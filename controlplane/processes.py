@@ -104,6 +104,10 @@ class ProcessWatchdog:
         """Unregister a program that has exited, since its PID may be reused."""
         self._send(f"-{process_id}")
 
+    def owns_cgroup(self, group: Path) -> None:
+        """Note a cgroup that must not outlive this process."""
+        self._send(str(group.absolute()))
+
     def close(self) -> None:
         """End the watcher, and with it the folders and whatever is still running."""
         if self._watcher.stdin is not None:
@@ -299,6 +303,13 @@ class RunSandbox:
         folder = self.folder / name
         folder.mkdir(exist_ok=True)
         return folder
+
+    def cgroup(self, hierarchy: Path) -> Path:
+        """Make the run's own group in a cgroup v2 hierarchy; it is removed with the run."""
+        group = hierarchy / self.folder.name
+        self._guard.owns_cgroup(group)
+        group.mkdir()
+        return group
 
     def write(self, name: str, text: str) -> Path:
         """Write a file that only this user may read (most hold a token)."""

@@ -2,6 +2,7 @@
 
 import os
 
+import pytest
 from hypothesis import HealthCheck, settings
 
 # pytest-xdist gives its workers a terminal of 80 columns, in which what is printed would be broken into lines.
@@ -14,3 +15,18 @@ settings.register_profile("quick", _ALWAYS, max_examples=8, derandomize=True, da
 # `make test-deep`: each run searches anew, and remembers what failed.
 settings.register_profile("deep", _ALWAYS, max_examples=300)
 settings.load_profile("quick")
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Print what tests measured (`record_property`), so that a run also tells by how much a bound was kept."""
+    measured = [
+        (report.nodeid.rpartition("::")[2], name, value)
+        for outcome in ("", "error")
+        for report in terminalreporter.getreports(outcome)
+        if report.when == "teardown"  # only this one also has what fixtures recorded in their end
+        for name, value in report.user_properties
+    ]
+    if measured:
+        terminalreporter.section("measured")
+        for test, name, value in measured:
+            terminalreporter.line(f"{test}: {name} {value}")

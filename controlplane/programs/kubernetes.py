@@ -134,7 +134,7 @@ def kube_scheduler(
     return run.program(Command(name=name, arguments=arguments, environment=environment, ready=ready))
 
 
-def kwok(run: RunSandbox, binaries: Binaries, *, kubeconfig: str) -> Program:
+def kwok(run: RunSandbox, binaries: Binaries, *, kubeconfig: str, flags: Sequence[str] = ()) -> Program:
     """Return KWOK, which simulates every kubelet, with our stages for pods and its own for nodes."""
     address = f"127.0.0.1:{run.port('kwok')}"
     arguments = [
@@ -145,5 +145,6 @@ def kwok(run: RunSandbox, binaries: Binaries, *, kubeconfig: str) -> Program:
         "--manage-all-nodes=true",
         "--node-lease-duration-seconds=40",
         f"--server-address={address}",
+        *flags,
     ]
     return run.program(Command(name="kwok", arguments=arguments, ready=http_ok(f"http://{address}/healthz")))

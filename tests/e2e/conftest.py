@@ -50,21 +50,6 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         config.hook.pytest_deselected(items=ours)
 
 
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Print what tests measured (`record_property`), so that a run also tells by how much a bound was kept."""
-    measured = [
-        (report.nodeid.rpartition("::")[2], name, value)
-        for outcome in ("", "error")
-        for report in terminalreporter.getreports(outcome)
-        if report.when == "teardown"  # only this one also has what fixtures recorded in their end
-        for name, value in report.user_properties
-    ]
-    if measured:
-        terminalreporter.section("measured")
-        for test, name, value in measured:
-            terminalreporter.line(f"{test}: {name} {value}")
-
-
 @pytest.fixture(scope="session")
 def binaries() -> build.Binaries:
     """The built programs. Building takes minutes, so it is not left to a test: `make build-control-plane` does it."""

@@ -5,10 +5,8 @@ place of KWOK, which gives pods addresses that belong to nobody.
 """
 
 import base64
-import ctypes
 import hashlib
 import itertools
-import os
 import socket
 import ssl
 import subprocess
@@ -17,12 +15,12 @@ import time
 from contextlib import ExitStack, closing, contextmanager
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from pathlib import Path
 
 import pytest
 
 from controlplane import objects
 from controlplane.cluster import ControlPlaneOptions
+from controlplane.nodes.machine import network_namespace
 from controlplane.processes import Command
 from controlplane.waiting import http_ok, wait_until
 from launching.cluster_objects import OWN, PODS
@@ -36,7 +34,6 @@ NODE_LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 OPTIONS = ControlPlaneOptions(
     kwok=False, controller_flags=("--controllers=*,-node-lifecycle-controller,-cronjob-controller",)
 )
-_CLONE_NEWNET = 0x40000000
 _READY = [{"type": "Ready", "status": "True"}]
 _HOSTS = itertools.count(1)
 
@@ -44,16 +41,13 @@ _HOSTS = itertools.count(1)
 @contextmanager
 def own_network():
     """Move this thread, and what it starts, into a new network namespace."""
-    libc = ctypes.CDLL(None, use_errno=True)  # os.unshare needs Python 3.12
-    with Path("/proc/thread-self/ns/net").open("rb") as original:
-        if libc.unshare(_CLONE_NEWNET):
-            pytest.skip(f"a network namespace needs root: {os.strerror(ctypes.get_errno())}")
+    with ExitStack() as stack:
         try:
-            _ip("link set lo up")
-            add_address("10.244.0.0/16")
-            yield
-        finally:
-            assert libc.setns(original.fileno(), _CLONE_NEWNET) == 0
+            stack.enter_context(network_namespace())
+        except OSError as error:
+            pytest.skip(f"a network namespace needs root: {error.strerror}")
+        add_address("10.244.0.0/16")
+        yield
 
 
 def add_address(address):

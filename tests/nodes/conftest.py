@@ -1,0 +1,55 @@
+"""Tests on real nodes. They are marked `nodes` and run only if that is asked for (`-m nodes`, `make e2e-nodes`)."""
+
+import os
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from controlplane import configs
+from controlplane.cluster import ControlPlaneOptions
+from controlplane.nodes import machine
+from controlplane.nodes.cluster import real_cluster
+
+HERE = Path(__file__).parent
+TEST_SECONDS = 900
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    ours = [item for item in items if HERE in item.path.parents]
+    if "nodes" not in config.option.markexpr:
+        items[:] = [item for item in items if item not in ours]
+        config.hook.pytest_deselected(items=ours)
+    for item in ours:
+        item.add_marker("nodes")
+        if item.get_closest_marker("timeout") is None:
+            item.add_marker(pytest.mark.timeout(TEST_SECONDS))
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _supported():
+    if reason := machine.unsupported():
+        pytest.skip(reason)
+
+
+def _clusters():
+    with ExitStack() as stack:
+
+        def start(count=2, shape=None, **options):
+            usual = {"kwok": False, "scheduler": configs.without_extender(), "keep": bool(os.environ.get("E2E_KEEP"))}
+            return stack.enter_context(real_cluster(count, shape=shape, options=ControlPlaneOptions(**usual | options)))
+
+        yield start
+
+
+@pytest.fixture
+def start_cluster():
+    """Starts a `RealCluster` that ends with the test: `start_cluster(count, shape, **ControlPlaneOptions)`."""
+    yield from _clusters()
+
+
+@pytest.fixture(scope="module")
+def start_shared_cluster():
+    """The same for a cluster that the tests of a file share."""
+    yield from _clusters()

@@ -1,0 +1,30 @@
+"""Pods that run the test workload (`controlplane/nodes/workload`)."""
+
+from contextlib import closing
+from http.client import HTTPConnection
+
+from controlplane.nodes.images import WORKLOAD_IMAGE
+from controlplane.objects import PodShape
+
+
+def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, **spec):
+    """Return the shape of a pod that serves with these flags; `spec` are further fields of its spec."""
+    container = {
+        "name": "main",
+        "image": image,
+        "args": ["-serve", *flags],
+        "resources": {"requests": {"cpu": cpu, "memory": "16Mi"}, "limits": limits or {}},
+        "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
+        "volumeMounts": [{"name": "scratch", "mountPath": "/scratch"}],
+    }
+    return PodShape(spec={"containers": [container], "volumes": [{"name": "scratch", "emptyDir": {}}], **spec})
+
+
+def answers(address, path="/ready", timeout=10):
+    """Return whether the workload at an address answers a request with success."""
+    try:
+        with closing(HTTPConnection(address, 8080, timeout=timeout)) as connection:
+            connection.request("GET", path)
+            return connection.getresponse().status == 200
+    except OSError:
+        return False
