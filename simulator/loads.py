@@ -6,8 +6,8 @@ cache misses more often, and latency rises with contention.
 
 import math
 import zlib
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 CPU: Final = "cpu"
@@ -93,6 +93,12 @@ class DemandModel:
             bandwidth=usual.bandwidth * factor + more.bandwidth,
             latency=usual.latency,
         )
+
+    def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
+        """Return the demand of each (pod, app) of one node, with the latency that it has beside the others."""
+        demands = [self.of(pod, app, moment) for pod, app in pods]
+        node = contention(demands, machine)
+        return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]
 
 
 def demand_oscillation(pod: str, moment: float, *, share: float = _SWAY) -> float:

@@ -131,14 +131,22 @@ class Scraper:
         ]
         measured = frozenset(speaks)
         pods = [pod for pod in running(self.server.peek("pods")) if pod.node in measured]
-        demands = [self.loads.of(pod.name, pod.app, now) for pod in pods]
+        demands = self.demands(pods, now)
         nodes = contentions(pods, demands, self.machine)
         here = [nodes.get(name, NodeDemand()) for name in speaks]
         values = {
             **{name: self._noisy(speaks, [of(one) for one in here]) for name, of in self._of_nodes().items()},
-            **self._of_pods(pods, demands, nodes),
+            **self._of_pods(pods, demands),
         }
         return SimulatedScrape(at=now, values=values, places={pod.name: pod.node for pod in pods})
+
+    def demands(self, pods: list[RunningPod], now: float) -> list[Profile]:
+        """Return each pod's true demand and latency, without noise."""
+        by_node: dict[str, list[tuple[str, str]]] = {}
+        for pod in pods:
+            by_node.setdefault(pod.node, []).append((pod.name, pod.app))
+        found = {node: iter(self.loads.together(here, self.machine, now)) for node, here in by_node.items()}
+        return [next(found[pod.node]) for pod in pods]
 
     def _of_nodes(self) -> dict[str, Callable[[NodeDemand], float]]:
         return {
@@ -148,9 +156,7 @@ class Scraper:
             f"{BANDWIDTH}.node": lambda one: one.bandwidth * self.machine.bandwidth,
         }
 
-    def _of_pods(
-        self, pods: list[RunningPod], demands: list[Profile], nodes: Mapping[str, NodeDemand]
-    ) -> dict[str, Row]:
+    def _of_pods(self, pods: list[RunningPod], demands: list[Profile]) -> dict[str, Row]:
         names = [pod.name for pod in pods]
         cores = self._noisy(names, [one.cores for one in demands])
         shares = [one.cache / self.machine.cache for one in demands]
@@ -160,9 +166,7 @@ class Scraper:
             f"{CPU}.workload": _by_workload(pods, cores),
             f"{CACHE}.pod": self._noisy(names, [NodeDemand(cache=share).misses for share in shares]),
             f"{BANDWIDTH}.pod": self._noisy(names, [one.bandwidth for one in demands]),
-            LATENCY: self._noisy(
-                [pod.name for pod, _ in services], [nodes[pod.node].latency(idle) for pod, idle in services]
-            ),
+            LATENCY: self._noisy([pod.name for pod, _ in services], [latency for _, latency in services]),
         }
 
     def _noisy(self, names: list[str], values: list[float]) -> Row:

@@ -1,0 +1,1 @@
+"""Parts B and C of the evaluation: soft limits, buoyancy and other deschedulers under contention."""
