@@ -9,9 +9,10 @@ from typing import Final
 import click
 
 from evaluation import pages, runner
+from evaluation.contention import runs as contention
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
 
-STUDIES: Final[Sequence[pages.Study]] = ()
+STUDIES: Final[Sequence[pages.Study]] = (pages.Study(experiments=contention.EXPERIMENTS, blocks=lambda _: {}),)
 
 
 @click.command()
@@ -19,16 +20,19 @@ STUDIES: Final[Sequence[pages.Study]] = ()
 @click.option("--all", "everything", is_flag=True, help="Include the optional experiments.")
 @click.option("--minutes", type=click.FloatRange(0, 30), default=30, show_default=True, help="Length of a piece.")
 @click.option("--pieces", type=click.IntRange(0), default=1, show_default=True, help="How many; 0: until all is done.")
+@click.option("--seeds", type=click.IntRange(1), help="Only the first so many seeds of each experiment.")
 @click.option("--commit", is_flag=True, help="Commit results and pages after each piece.")
 @click.option("--status", "action", flag_value="status", help="Only say what is done and how long the rest takes.")
 @click.option("--report", "action", flag_value="report", help="Only write tables and plots from the results.")
-def main(*, names: Sequence[str], everything: bool, minutes: float, pieces: int, commit: bool, action: str) -> None:
+def main(  # noqa: PLR0913  # one for each option
+    *, names: Sequence[str], everything: bool, minutes: float, pieces: int, seeds: int | None, commit: bool, action: str
+) -> None:
     """Run what is missing in evaluation/results, then write the tables and plots of docs/evaluation.md.
 
     NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved as it ends, so
     the command can be interrupted and repeated. To run an experiment again, delete its CSV file.
     """
-    chosen = _choose(names, everything=everything)
+    chosen = [experiment.first_seeds(seeds) for experiment in _choose(names, everything=everything)]
     try:
         if action == "report":
             _report()

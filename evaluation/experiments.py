@@ -8,7 +8,7 @@ import csv
 import io
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
@@ -52,6 +52,11 @@ class Experiment:
     runs: Sequence[ExperimentRun]
     measure: Callable[[ExperimentRun], Figures]
     optional: bool = False
+
+    def first_seeds(self, count: int | None) -> "Experiment":
+        """Return the experiment with its first `count` seeds; None keeps all."""
+        seeds = [*dict.fromkeys(run.seed for run in self.runs)][:count]
+        return replace(self, runs=[run for run in self.runs if run.seed in seeds])
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

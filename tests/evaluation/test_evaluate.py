@@ -84,6 +84,12 @@ def test_the_command_says_how_long_it_takes_runs_and_writes_the_page(evaluate, t
     assert "| `more` | 0 of 6 |" in (tmp_path / "evaluation" / "runs.md").read_text()
 
 
+def test_a_sample_of_seeds_counts_towards_the_whole(evaluate):
+    evaluate("--seeds", "2")
+
+    assert "sums: 4 of 6 runs" in evaluate("--status").output
+
+
 def test_each_piece_can_be_committed(evaluate, tmp_path):
     git = ["git", "-C", tmp_path]
     for arguments in (["init", "-q"], ["config", "user.name", "test"], ["config", "user.email", "test@test.invalid"]):

@@ -1,0 +1,228 @@
+"""Plays the scenarios of parts B and C on the simulated cluster and measures the model's true values.
+
+Workloads and their arrivals depend on the seed alone, so runs of different policies are paired.
+"""
+
+import random
+import statistics
+from collections import defaultdict
+from contextlib import closing
+from dataclasses import dataclass
+from functools import partial
+from typing import Final
+
+from evaluation.contention import low_node_utilization
+from evaluation.contention.model import MACHINE, InterferenceModel, LoadedService
+from evaluation.contention.variants import PolicyVariant
+from evaluation.experiments import Figures
+from policies.values.plans import PlanPhase
+from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.controllers.workloads import REPLICA_SETS
+from simulator.kube.objects import Raw
+from simulator.kube.store import Key, key_of
+from simulator.kube.writes import PODS, DeleteOptions
+from simulator.prometheus import contentions, running
+from sources.kube.custom_resources import decode_record
+
+TICK: Final = 5.0
+"""Seconds between steps of the scheduler and the watches. The simulator's 0.25 s cost up to twice as much."""
+_PLAN_TICK: Final = 0.5  # while a plan is open, since it has deadlines of seconds
+_WARM_UP: Final = 305.0  # the first pods pass minPodAge, and cycles run 5 s after each scrape
+_SAMPLE_EVERY: Final = 15.0
+_GRACE: Final = 2
+_REPLICAS: Final = 3  # the fewest of which the default policy moves one
+_NAMESPACES: Final = 8
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ContentionScenario:
+    """A cluster that kube-scheduler fills to `requested` (a share of its CPU) before the policy starts.
+
+    If it `discards`, one pod for each node arrives every `gap` seconds and is dropped if no node takes it. Otherwise
+    the oldest workload ends every `gap` seconds, new ones restore `requested`, and pods wait for a node.
+    Means leave out the first `settling` seconds.
+    """
+
+    nodes: int
+    requested: float
+    discards: bool
+    gap: float
+    seconds: float
+    settling: float
+
+
+def overload(nodes: int) -> ContentionScenario:
+    """Return the paper's experiment: more pods arrive than fit."""
+    return ContentionScenario(nodes=nodes, requested=0.6, discards=True, gap=60, seconds=600, settling=240)
+
+
+def turnover(nodes: int) -> ContentionScenario:
+    """Return a cluster with room for all its pods, of which about a third is replaced during the run."""
+    return ContentionScenario(nodes=nodes, requested=0.75, discards=False, gap=1200 / nodes, seconds=600, settling=180)
+
+
+def steady(nodes: int) -> ContentionScenario:
+    """Return a cluster so full that single moves often have no destination; only load changes."""
+    return ContentionScenario(nodes=nodes, requested=0.85, discards=False, gap=600, seconds=600, settling=180)
+
+
+class ScenarioPlayback:
+    """One run of a scenario under one variant."""
+
+    def __init__(self, scenario: ContentionScenario, variant: PolicyVariant, seed: int) -> None:
+        self._scenario, self._variant = scenario, variant
+        self._draws, self._ties = random.Random(seed), random.Random(f"ties {seed}")  # noqa: S311  # repeatable
+        self._model = InterferenceModel()
+        self._replicas = 1 if scenario.nodes == 1 else _REPLICAS
+        self._cores: dict[Key, int] = {}  # requested by each workload, oldest first
+        self._pending_since: dict[Key, float] = {}
+        self._arrived: set[Key] = set()
+        self._discarded: set[Key] = set()
+        self._plans: dict[Key, PlanPhase] = {}
+        self._samples: dict[str, list[float]] = defaultdict(list)
+        self.cluster = SimulatedCluster(seed=seed, machine=MACHINE, loads=self._model)
+
+    def run(self, *, tick: float = TICK) -> Figures:
+        """Play the scenario and return its figures."""
+        with closing(self.cluster) as cluster:
+            cluster.server.put(*(node(f"node-{at}") for at in range(self._scenario.nodes)))
+            self._fill()
+            self._step()
+            self._arrived.clear()
+            cluster.clock.advance(_WARM_UP)
+            if (policy := self._variant.policy()) is not None:
+                cluster.install(policy)
+            self._set_timers()
+            fine = min(tick, _PLAN_TICK) if self._variant.plans else tick
+            for at in range(round(self._scenario.seconds / fine)):
+                if at * fine % tick == 0 or self._plan_is_open():
+                    self._step()
+                cluster.clock.advance(fine)
+            self._check_cycles()
+            return self._figures()
+
+    # ------------------------------------------------------------------ events
+
+    def _set_timers(self) -> None:
+        scenario, after = self._scenario, self.cluster.clock.call_after
+        gap = scenario.gap * self._replicas / scenario.nodes if scenario.discards else scenario.gap
+        for moment in self._every(gap, first=gap):
+            after(moment, self._arrive if scenario.discards else self._turn_over)
+        # Samples coincide with scrapes: about halfway between the start of a breach and the earliest end of its pod.
+        for moment in self._every(_SAMPLE_EVERY, first=scenario.settling + -_WARM_UP % _SAMPLE_EVERY):
+            after(moment, self._sample)
+        if self._variant.balancer is not None:
+            for moment in self._every(low_node_utilization.INTERVAL, first=0):
+                after(moment, partial(self._variant.balancer.balance, self.cluster, self._ties))
+
+    def _every(self, gap: float, *, first: float) -> list[float]:
+        return [first + at * gap for at in range(int((self._scenario.seconds - TICK - first) // gap) + 1)]
+
+    def _arrive(self) -> None:
+        number, workload = len(self._model.workloads), LoadedService.draw(self._draws.random)
+        namespace, name = f"team-{number % _NAMESPACES}", f"{workload.service.name}-{number}"
+        cores, spec = workload.service.cores, {"terminationGracePeriodSeconds": _GRACE}
+        self._model.workloads[name], self._cores[namespace, name] = workload, cores * self._replicas
+        raw = deployment(name, namespace=namespace, replicas=self._replicas, cores=cores, spec=spec)
+        self.cluster.server.put(raw | {"kind": "ReplicaSet"})
+        with self.cluster.server.writing() as writer:
+            uid = writer.require(REPLICA_SETS, (namespace, name))["metadata"]["uid"]
+            self._arrived.update(map(key_of, writer.store.owned(PODS, uid)))
+
+    def _fill(self) -> None:
+        while sum(self._cores.values()) < self._scenario.requested * self._scenario.nodes * MACHINE.cores:
+            self._arrive()
+
+    def _turn_over(self) -> None:
+        namespace, name = next(iter(self._cores))
+        del self._cores[namespace, name]
+        self.cluster.server.remove("replicasets", name, namespace)
+        self._fill()
+
+    def _step(self) -> None:
+        if self._scenario.nodes == 1:  # as in the paper, an evicted pod does not come back to the one node
+            for pod in self._pending():
+                if key_of(pod) not in self._arrived:
+                    self._discard(pod)
+        self.cluster.step()
+        if self._scenario.discards and not self._plan_is_open():
+            now = self.cluster.clock.monotonic()
+            for pod in filter(_was_tried, self._pending()):
+                if now - self._pending_since.setdefault(key_of(pod), now) >= self._variant.patience:
+                    self._discard(pod)
+
+    def _pending(self) -> list[Raw]:
+        return [pod for pod in self.cluster.server.peek("pods") if "nodeName" not in pod["spec"]]
+
+    def _discard(self, pod: Raw) -> None:
+        self._discarded.add(key_of(pod))
+        owner = pod["metadata"]["namespace"], pod["metadata"]["labels"]["app"]
+        with self.cluster.server.writing() as writer:
+            replicas = writer.require(REPLICA_SETS, owner)["spec"]["replicas"]
+            writer.patch(REPLICA_SETS, owner, {"spec": {"replicas": replicas - 1}})
+            writer.delete(PODS, key_of(pod), DeleteOptions())
+
+    # ------------------------------------------------------------------ measurements
+
+    def _sample(self) -> None:
+        cluster, samples, nodes = self.cluster, self._samples, self._scenario.nodes
+        pods = [pod for pod in running(cluster.server.peek("pods")) if pod.app in self._model.workloads]
+        demands = cluster.scraper.demands(pods, cluster.clock.now())
+        excess = [one.latency - 1 for one in demands if one.latency is not None]
+        shares = [100 * self._model.workloads[pod.app].service.cores / MACHINE.cores / nodes for pod in pods]
+        # Where no pod may be dropped, one without a node misses its objective too.
+        waiting = 0 if self._scenario.discards else len(self._pending())
+        samples["compliance"] += [100.0 * (over <= 0) for over in excess] + [0.0] * waiting
+        samples["violation"] += [over for over in excess if over > 0]
+        samples["pending"].append(waiting)
+        samples["allocated"].append(sum(shares))
+        samples["compliant_cpu"].append(sum(share for share, over in zip(shares, excess, strict=True) if over <= 0))
+        loads = contentions(pods, demands, MACHINE).values()
+        scores = {
+            "cpu": sum(one.cpu for one in loads) / nodes,
+            "llc": sum(one.cache**2 for one in loads) / nodes,  # the miss ratio between the preset's anchors
+            "bandwidth": sum(one.bandwidth for one in loads) / nodes,
+        }
+        for name, value in (scores | {"score": statistics.fmean(scores.values())}).items():
+            samples[name].append(value)
+
+    def _plan_is_open(self) -> bool:
+        """Note the phase of each plan, as old ones are pruned, and return whether one has not ended."""
+        for plan in self.cluster.server.peek("placementplans"):
+            self._plans[key_of(plan)] = PlanPhase(plan["status"]["phase"])
+        return not all(self._plans[key_of(plan)].ended for plan in self.cluster.server.peek("placementplans"))
+
+    def _check_cycles(self) -> None:
+        """Fail if a cycle did not run: the descheduler survives that, and the run would look like a cautious policy."""
+        if self.cluster.descheduler is not None:
+            (family,) = self.cluster.descheduler.process.metrics.cycles.collect()
+            seen = {
+                label
+                for sample in family.samples
+                if sample.name.endswith("_total") and sample.value
+                for label in sample.labels.values()
+            }
+            if seen != {"done"}:
+                raise RuntimeError(f"cycles of the descheduler ended as {sorted(seen)}; all must be done")
+
+    def _on_destination(self) -> float | None:
+        """Return the percentage of replacements that were bound to the destination that the descheduler had checked."""
+        records = map(decode_record, self.cluster.server.peek("evictionrecords"))
+        landed = [one for one in records if one.destination and one.verification.node]
+        return 100 * statistics.fmean(one.destination == one.verification.node for one in landed) if landed else None
+
+    def _figures(self) -> Figures:
+        admitted = self._arrived - self._discarded - set(map(key_of, self._pending()))
+        return {
+            "admitted": 100 * len(admitted) / len(self._arrived) if self._scenario.discards else None,
+            **{name: statistics.fmean(values) if values else None for name, values in self._samples.items()},
+            "median_violation": statistics.median(self._samples["violation"]) if self._samples["violation"] else None,
+            "evictions": len(self.cluster.server.calls.of("create", "pods/eviction")),
+            "on_destination": self._on_destination(),
+            "plans": len(self._plans),
+            "completed": [*self._plans.values()].count(PlanPhase.COMPLETED),
+        }
+
+
+def _was_tried(pod: Raw) -> bool:
+    return any(one["type"] == "PodScheduled" for one in pod["status"].get("conditions", ()))

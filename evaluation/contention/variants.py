@@ -1,0 +1,129 @@
+"""The policies that are compared, by the names that the tables use."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache, reduce
+from typing import Final
+
+import yaml
+
+from bayplan.policy import preset_text
+from evaluation.contention.low_node_utilization import LowNodeUtilization
+from simulator.kube.objects import Raw, merged
+
+WINDOWS: Final = (0, 30, 60)
+THRESHOLDS: Final = (0.0, -0.1, -0.2)
+_NEVER: Final = -1e9  # an average slack that no pod reaches
+_COMMON: Final[Raw] = {
+    "scope": {"schedulerNames": ["default-scheduler"]},
+    "eviction": {"mode": "enforce"},
+    "plan": None,
+    "slos": {
+        "name": "p99",
+        "selector": {},
+        "indicator": "p99_ratio",
+        "age": "time() - timestamp(p99_ratio)",
+        "atMost": 1,
+    },
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PolicyVariant:
+    """A preset with merge patches (`slos` patches the one SLO), or another descheduler, or neither.
+
+    `patience` is how many seconds a pod may be pending where pods are discarded.
+    """
+
+    preset: str | None = None
+    patches: tuple[Raw, ...] = ()
+    balancer: LowNodeUtilization | None = None
+    patience: float = 0.0
+
+    @property
+    def plans(self) -> bool:
+        """Return whether plans are on."""
+        return any("plan" in patch for patch in self.patches)
+
+    def policy(self) -> str | None:
+        """Return Bayplan's policy as YAML, None without Bayplan."""
+        if self.preset is None:
+            return None
+        raw = reduce(merged, (_COMMON, *self.patches), _preset(self.preset))
+        return yaml.safe_dump(raw | {"slos": [raw["slos"]] if "slos" in raw else []})
+
+
+@cache
+def _preset(name: str) -> Raw:
+    raw: Raw = yaml.safe_load(preset_text(name).replace(": off ", ': "off" '))  # YAML 1.1 would read `off` as false
+    return raw
+
+
+def _paper(*patches: Raw, patience: float = 0.0) -> PolicyVariant:
+    return PolicyVariant(preset="paper", patches=patches, patience=patience)
+
+
+def _defaults(*patches: Raw) -> PolicyVariant:
+    return PolicyVariant(preset="cadvisor-resctrl-perf", patches=patches)
+
+
+def soft_limit(window: int, threshold: float = 0.0) -> str:
+    """Return the name of a soft limit without buoyancy."""
+    return f"window {window} s" + (f" below {threshold:g}" if threshold else "")
+
+
+def _setting(path: str, value: object) -> Raw:
+    section, name = path.split(".")
+    follows = {"clearAbove": None} if name == "descheduleBelow" else {}
+    return {section: {name: value, **follows}}
+
+
+_WITHOUT_BUOYANCY: Final[Raw] = {"signals": {"resources": None}, "buoyancy": {"includeSlack": "off"}}
+_PLANS: Final[Raw] = {
+    "plan": {"mode": "enforce", "trigger": "periodic", "eviction": {"minPodAge": "0s", "minReadyReplicas": 0}}
+}
+_RELIEF: Final[Raw] = {"plan": {"mode": "enforce", "relief": True}}
+_LONG_WINDOW: Final = _setting("slos.window", "3m")
+_SWEPT: Final[Mapping[str, tuple[object, ...]]] = {
+    "slos.window": ("0s", "3m"),
+    "slos.evictBelow": (-0.2, 0.2),
+    "buoyancy.filterBelow": (0, 0.2),
+    "buoyancy.descheduleBelow": (-0.1, 0.1),
+    "buoyancy.descheduleAfter": ("1m",),
+    "buoyancy.includeSlack": ("off",),
+    "buoyancy.maxRefusedNodes": ("0%",),
+    "eviction.consecutive": (1,),
+    "eviction.onlyIfNodeBelow": (0.1, "off"),
+    "eviction.maxBreachedShare": ("100%",),
+    "eviction.limits": ([],),
+}
+
+SOFT_LIMITS: Final = {
+    soft_limit(window, below): _paper(_WITHOUT_BUOYANCY, {"slos": {"window": f"{window}s", "evictBelow": below}})
+    for below in THRESHOLDS
+    for window in WINDOWS
+}
+SWEEP: Final = {f"{path}: {one}": _defaults(_setting(path, one)) for path, values in _SWEPT.items() for one in values}
+BALANCERS: Final = {
+    f"LowNodeUtilization by {'use' if by_use else 'requests'} {name}": PolicyVariant(
+        balancer=LowNodeUtilization(low=low, high=high, deviation=low == high, by_use=by_use)
+    )
+    for by_use in (False, True)
+    for name, low, high in (("20/50", 20, 50), ("±10", 10, 10), ("±5", 5, 5))
+}
+VARIANTS: Final[Mapping[str, PolicyVariant]] = {
+    "stock": PolicyVariant(),
+    **SOFT_LIMITS,
+    "buoyancy": _paper(_setting("slos.evictBelow", _NEVER)),
+    "both": _paper(),
+    # A plan needs pods that are still pending, so its control lets them wait as long.
+    "both + waiting": _paper(patience=20),
+    "both + waiting + plans": _paper(_PLANS, patience=20),
+    "defaults": _defaults(),
+    "extender alone": _defaults(_setting("eviction.paused", True)),
+    "defaults + relief": _defaults(_RELIEF),
+    "long window": _defaults(_LONG_WINDOW),
+    "long window + relief": _defaults(_LONG_WINDOW, _RELIEF),
+    **SWEEP,
+    **BALANCERS,
+}
