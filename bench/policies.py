@@ -38,12 +38,13 @@ _STARTED: Final = "2026-01-01T00:00:00Z"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StubSeries:
-    """The label sets of the series for nodes, workloads, pods, and pods with an objective (`served`)."""
+    """The label sets of the series for nodes, workloads, pods, pods with an objective, and pods with their node."""
 
     nodes: Sequence[Labels]
     workloads: Sequence[Labels] = ()
     pods: Sequence[Labels] = ()
     served: Sequence[Labels] = ()
+    placed: Sequence[Labels] = ()
 
 
 def stub_series(sizes: ClusterSize) -> StubSeries:
@@ -74,6 +75,7 @@ def stub_answers(policy_text: str, measured: StubSeries, draw: Draw, *, seed: in
         "workload": measured.workloads,
         "pod": measured.pods,
         "served": measured.served,
+        "placed": measured.placed,
     }
     answers: dict[str, Any] = {}
     for name, query in queries.all_queries(load(policy_text, file="bench").policy).items():

@@ -35,7 +35,7 @@ from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import COLLECTOR, Clock
-from sources.signals.reader import Inventory, SignalReader
+from sources.signals.reader import HistoryScope, Inventory, SignalReader
 
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 
@@ -148,6 +148,7 @@ class Cycle:
         self._scales = ScaleReader(tools.api, tools.clock)
         self._decision_log = decisions.DecisionLogger()
         self._inventory: tuple[Mapping[str, Pod], Inventory] | None = None
+        self._scoped = all(rule in RULES for rule in tools.rules)  # any other rule may read any part of the signals
         self._rng = random.Random(tools.seed)  # noqa: S311  # jitter against retries in step, not a secret
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
@@ -193,7 +194,10 @@ class Cycle:
 
     def _evaluate(self, cluster: Cluster, known: Ledger, loaded: LoadedPolicy) -> CycleState:
         """Read the signals of this moment, and compute what follows from them."""
-        policy, reader = loaded.policy, self._reader(cluster, loaded)
+        policy = loaded.policy
+        reader = self._reader(
+            cluster, loaded, observing.history_scope(cluster, known, policy) if self._scoped else None
+        )
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
@@ -216,7 +220,9 @@ class Cycle:
         judged, traces = scene, dict[str, Traces | None]()
         while missing := [name for name in judged.wanted if name not in traces]:
             with self._timed("signals"):
-                reader = self._tools.signals(loaded, scene.leavers)
+                reader = self._tools.signals(
+                    loaded, replace(scene.leavers, traces=scene.trace_scope if self._scoped else None)
+                )
                 span = scene.policy.debounce
                 traces |= {name: reader.traces(name, scene.cluster.now, span=span) for name in missing}
             with self._timed("evaluate"):
@@ -239,12 +245,12 @@ class Cycle:
         resources = scene.wanted or scene.policy.signals.resources
         return replace(scene, mixed=self._tools.signals(loaded, few).clusters(resources, scene.cluster.now))
 
-    def _reader(self, cluster: Cluster, loaded: LoadedPolicy) -> SignalReader:
+    def _reader(self, cluster: Cluster, loaded: LoadedPolicy, scope: HistoryScope | None = None) -> SignalReader:
         """Return the policy's signal reader for the whole cluster; the inventory is built once per snapshot."""
         with self._timed("snapshot"):
             if self._inventory is None or self._inventory[0] is not cluster.pods:
                 self._inventory = cluster.pods, inventory_of(cluster)
-            return self._tools.signals(loaded, self._inventory[1])
+            return self._tools.signals(loaded, replace(self._inventory[1], history=scope))
 
     def _decide(self, scene: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""

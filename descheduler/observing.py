@@ -4,9 +4,10 @@ An input that could not be read is marked unreadable, and every rail that needs 
 """
 
 import itertools
-from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final, TypeAlias
 
 from descheduler import verifying
@@ -23,9 +24,9 @@ from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import coverage
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
-from policies.values.pods import Pod
+from policies.values.pods import Pod, live_pods
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
-from sources.signals.reader import Inventory
+from sources.signals.reader import HistoryScope, Inventory, TraceScope
 
 _UNTRACED: Final = "what pods took lately could not be read, so that load that is gone may be in it: not judged"
 
@@ -86,7 +87,17 @@ class CycleState:
     def leavers(self) -> Inventory:
         """Return the inventory for reading the samples of pods that left recently."""
         since = self.cluster.now - self.policy.debounce - self.policy.signals.step
-        return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
+        if self.world is None:
+            return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
+        return Inventory(nodes=self.cluster.nodes, pods=departures.DepartedSince(self.world.inhabitants.by_name, since))
+
+    @property
+    def trace_scope(self) -> TraceScope:
+        """Return the departures that matter: from nodes that the rules judge or that `measure_landed` measures."""
+        nodes = _nodes_of(_unmeasured(self))
+        if self.world is not None:
+            nodes |= analysis.nodes_of_concern(self.world)
+        return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
 
     def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
         """Return the state analysed without the traced load of pods that left on their own."""
@@ -158,7 +169,11 @@ def _standings(seen: SignalAnalysis, history: SignalHistory) -> Mapping[str, Nod
         for pod in pods
         if pod.bound_at is not None and pod.bound_at > since
     ]
-    ratios = use_ratios(history, signals=signals, requested=_requested(pods), turns=turns) if turns else {}
+    ratios = (
+        use_ratios(history, signals=signals, requested=requested_by_workload(_neighbours(pods, turns)), turns=turns)
+        if turns
+        else {}
+    )
     expected = LoadEstimator(saturation=seen.saturation, signals=signals, nodes=seen.cluster.nodes, ratios=ratios)
     return score_nodes(
         seen.saturation,
@@ -168,11 +183,22 @@ def _standings(seen: SignalAnalysis, history: SignalHistory) -> Mapping[str, Nod
     )
 
 
-def _requested(pods: Iterable[Pod]) -> Mapping[str, Mapping[str, int]]:
+def _neighbours(pods: Iterable[Pod], turns: Iterable[PodTransition]) -> list[Pod]:
+    """Return the pods that share a namespace with a new pod; only the workloads of new pods need a usage ratio."""
+    namespaces = {turn.pod.namespace for turn in turns}
+    return [pod for pod in pods if pod.namespace in namespaces]
+
+
+def requested_by_workload(pods: Iterable[Pod]) -> Mapping[str, Mapping[str, int]]:
     """Return what the pods of each workload request in sum, by resource."""
-    sums: dict[str, Counter[str]] = {}
-    for pod in pods:
-        sums.setdefault(workload_of(pod), Counter()).update(pod.requests.amounts)
+    alike: defaultdict[object, list[Pod]] = defaultdict(list)
+    for pod in pods:  # the pods of one template share these parts, so each template is added up once
+        alike[pod.namespace, id(pod.owner or pod), id(pod.labels), id(pod.requests)].append(pod)
+    sums: dict[str, dict[str, int]] = {}
+    for group in alike.values():
+        amounts = sums.setdefault(workload_of(group[0]), {})
+        for name, amount in group[0].requests.amounts.items():
+            amounts[name] = amounts.get(name, 0) + amount * len(group)
     return sums
 
 
@@ -188,7 +214,17 @@ def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:
 
 def inventory_of(cluster: Cluster) -> Inventory:
     """Return the objects whose series are read: the cluster's nodes and live pods."""
-    return Inventory(nodes=cluster.nodes, pods={str(pod) for pod in cluster.pods.values() if not pod.ended})
+    return Inventory(
+        nodes=cluster.nodes, pods={f"{pod.namespace}/{pod.name}" for pod in live_pods(cluster.pods.values())}
+    )
+
+
+def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
+    """Return the part of the history that the shipped rules depend on."""
+    return HistoryScope(
+        slo_evaluations=objectives.evaluations_averaged(policy),
+        undecided=partial(analysis.undecided, cluster=cluster, records=ledger.records, policy=policy),
+    )
 
 
 def propose(scene: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal, ...]:
@@ -203,18 +239,23 @@ def propose(scene: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal,
 
 def measure_landed(scene: CycleState) -> Landed:
     """Return the landed records that are due for measurement, with the headroom and slack after the move."""
-    waiting = verifying.unmeasured(
-        scene.ledger.records, now=scene.cluster.now, settled_after=settling_time(scene.policy)
-    )
+    waiting = _unmeasured(scene)
     if scene.world is None or not waiting:
         return ()
-    nodes = {node for record in waiting for node in (record.node, record.verification.node) if node is not None}
-    rooms = {node: scene.world.contention.headroom_of(node) for node in nodes}
+    rooms = {node: scene.world.contention.headroom_of(node) for node in _nodes_of(waiting)}
     figures = verifying.HeadroomAndSlack(
         headroom={node: room for node, room in rooms.items() if room is not None},
         slack=objectives.slack_by_pod(scene.world.objectives),
     )
     return verifying.measure(waiting, figures)
+
+
+def _unmeasured(scene: CycleState) -> Sequence[EvictionRecord]:
+    return verifying.unmeasured(scene.ledger.records, now=scene.cluster.now, settled_after=settling_time(scene.policy))
+
+
+def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:
+    return {node for record in records for node in (record.node, record.verification.node) if node is not None}
 
 
 def settling_time(policy: Policy) -> float:

@@ -1,7 +1,7 @@
 """A cycle's view of the cluster: from a watch for the loop, from lists for a single run."""
 
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Any, Final
 
 from policies.values.cluster import Cluster
 from policies.values.evictions import Victim
@@ -43,6 +43,9 @@ class ListedClusters:
     api: KubeApi
     clock: Clock
     _last: tuple[float, Cluster] | None = field(default=None, init=False)
+    _kinds: tuple[listing.WatchedKind[Any], ...] = field(
+        default_factory=lambda: tuple(map(listing.remembering, listing.DESCHEDULER_KINDS)), init=False
+    )
 
     def snapshot(self) -> Cluster:
         """List the cluster.
@@ -50,7 +53,7 @@ class ListedClusters:
         Raises:
             ApiError: nothing at all can be read.
         """
-        return listing.list_cluster(self.api)
+        return listing.list_cluster(self.api, kinds=self._kinds)
 
     def fresh(self, _victim: Victim) -> Cluster:
         """Return the last fresh list if it was begun a moment ago, else a new one; never what `snapshot` gave.
@@ -60,5 +63,5 @@ class ListedClusters:
         """
         began = self.clock.monotonic()
         if self._last is None or began - self._last[0] >= _FRESH_FOR:
-            self._last = began, listing.list_cluster(self.api)
+            self._last = began, listing.list_cluster(self.api, kinds=self._kinds)
         return self._last[1]

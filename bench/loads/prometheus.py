@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl
@@ -21,6 +22,7 @@ from bench.loads.serving import Handler, serve
 
 _HEAD = '{"status":"success","data":{"resultType":"%s","result":['
 _AS_TIMESTAMP = re.compile(r"time\(\) - \(\n(.*)\n\)", re.DOTALL)
+_PLACES = re.compile(r"count by \([^)]*\) \(count_over_time\(")
 _NARROWED = re.compile(r'(?s)\(\n(?P<query>.*?\{(?P<matcher>\w+=~(?P<pattern>"[^"]*"),).*?)\n\)(?: or \(\n|$)')
 
 
@@ -64,6 +66,8 @@ class Answers:
             query: list(zip(heads[given["of"]], (f'"{value:.6g}"' for value in given["values"]), strict=True))
             for query, given in plan["queries"].items()
         }
+        self._placed = [(labels, '"1"') for labels in heads.get("placed", ())]
+        self._selected = lru_cache(maxsize=256)(self._select)
 
     def vector(self, query: str, at: float) -> bytes:
         """Return one sample of each series."""
@@ -77,16 +81,20 @@ class Answers:
         )
         return f"{_HEAD % 'matrix'}{rows}]}}}}".encode()
 
-    def _samples(self, query: str, times: Sequence[float]) -> Iterator[tuple[str, str]]:
-        """Answer a known query, also where it is narrowed to some objects or turned from an age into a timestamp."""
+    def _select(self, query: str) -> tuple[list[tuple[str, str]], bool]:
+        """Return the series of a known query, narrowed or not, and whether it turns an age into a timestamp."""
         narrowed = _NARROWED.match(query)
         if narrowed:
             query = narrowed["query"].replace(narrowed["matcher"], "")
         age = _AS_TIMESTAMP.fullmatch(query)
-        series = self._queries.get(age[1] if age else query, [])
+        series = self._placed if _PLACES.match(query) else self._queries.get(age[1] if age else query, [])
         if narrowed:
             wanted = re.compile(f'"(?:{orjson.loads(narrowed["pattern"])})"')
             series = [one for one in series if wanted.search(one[0])]
+        return series, age is not None
+
+    def _samples(self, query: str, times: Sequence[float]) -> Iterator[tuple[str, str]]:
+        series, age = self._selected(query)
         pieces = [f"[{at:.3f}," for at in times]
         for labels, value in series:
             values = [f'"{at - float(value[1:-1]):.3f}"' for at in times] if age else [value] * len(times)

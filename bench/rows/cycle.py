@@ -92,6 +92,7 @@ def _measured() -> StubSeries:
         policies.stub_series(SIZES),
         pods=[_labels(one) for one in made],
         served=[_labels(one) for one in made if one["labels"]["team"] in _TEAMS],
+        placed=[_labels(one) | {"node": population.node_name(at % SIZES.nodes)} for at, one in enumerate(made)],
     )
 
 

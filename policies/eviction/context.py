@@ -1,14 +1,16 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
+from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from operator import attrgetter
 from typing import TypeVar
 
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef, why_unusable
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim
-from policies.values.pods import Pod
+from policies.values.pods import Pod, live_pods
 from policies.values.resources import Label
 from policies.values.volumes import Claim
 
@@ -22,6 +24,7 @@ class ClusterIndex:
     def __init__(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> None:
         self.cluster = cluster
         self.records = records
+        self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
 
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
         """Return whether this index was built from these same objects and can be reused."""
@@ -31,34 +34,48 @@ class ClusterIndex:
     def pods_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
         """The live pods of each workload; pods without a controller under None."""
         refs = self.cluster.workload_of
-        return _grouped((pod for pod in self.cluster.pods.values() if not pod.ended), lambda pod: refs.get(pod.uid))
+        groups: dict[WorkloadRef | None, list[Pod]] = {}
+        by_identity: dict[int, list[Pod]] = {}  # siblings share their reference, whose hash is slow to compute
+        for pod in self._live:
+            ref = refs.get(pod.uid)
+            group = by_identity.get(id(ref))
+            if group is None:
+                group = by_identity[id(ref)] = groups.setdefault(ref, [])
+            group.append(pod)
+        return {ref: tuple(pods) for ref, pods in groups.items()}
+
+    @cached_property
+    def _live(self) -> list[Pod]:
+        return live_pods(self.cluster.pods.values())
+
+    def ready_in(self, ref: WorkloadRef | None) -> frozenset[str]:
+        """Return the UIDs of one workload's pods that are Ready and not terminating."""
+        if ref not in self._ready:
+            self._ready[ref] = frozenset(
+                pod.uid for pod in self.pods_of.get(ref, ()) if pod.ready and not pod.terminating
+            )
+        return self._ready[ref]
 
     @cached_property
     def ready_of(self) -> Mapping[WorkloadRef | None, frozenset[str]]:
         """The UIDs of each workload's pods that are Ready and not terminating."""
-        return {
-            ref: frozenset(pod.uid for pod in pods if pod.ready and not pod.terminating)
-            for ref, pods in self.pods_of.items()
-        }
+        return {ref: self.ready_in(ref) for ref in self.pods_of}
 
     @cached_property
     def unready_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
         """The live pods of each workload that are neither Ready nor terminating."""
-        unready = (pod for pods in self.pods_of.values() for pod in pods if not pod.ready and not pod.terminating)
+        unready = (pod for pod in self._live if not pod.ready and not pod.terminating)
         return _grouped(unready, lambda pod: self.cluster.workload_of.get(pod.uid))
 
     @cached_property
     def pods_on(self) -> Mapping[str | None, tuple[Pod, ...]]:
         """The pods that take room on each node: the bound ones, and the nominated ones as if they were bound."""
-        return _grouped(
-            (_as_if_bound(pod) for pod in self.cluster.pods.values() if not pod.ended), lambda pod: pod.node
-        )
+        return _grouped([pod if pod.node else _as_if_bound(pod) for pod in self._live], attrgetter("node"))
 
     @cached_property
     def users_of(self) -> Mapping[str, tuple[Pod, ...]]:
         """The live pods that use each claim, by `namespace/name`."""
-        pods = (pod for pod in self.cluster.pods.values() if not pod.ended)
-        used = ((f"{pod.namespace}/{claim}", pod) for pod in pods for claim in pod.claims)
+        used = ((f"{pod.namespace}/{claim}", pod) for pod in self._live for claim in pod.claims)
         return {claim: tuple(pod for _, pod in uses) for claim, uses in _grouped(used, lambda use: use[0]).items()}
 
     @cached_property
@@ -132,9 +149,9 @@ def _as_if_bound(pod: Pod) -> Pod:
 
 
 def _grouped(items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, tuple[Item, ...]]:
-    groups: dict[Key, list[Item]] = {}
+    groups: dict[Key, list[Item]] = defaultdict(list)
     for item in items:
-        groups.setdefault(key(item), []).append(item)
+        groups[key(item)].append(item)
     return {name: tuple(members) for name, members in groups.items()}
 
 
@@ -196,7 +213,7 @@ class EvictionContext:
 
     def ready_siblings(self, candidate: Candidate) -> int:
         """Count the siblings that are Ready and not terminating, at a cost that does not grow with the workload."""
-        ready = self.view.ready_of.get(self.ref(candidate), frozenset()) if self.ref(candidate) else frozenset()
+        ready = self.view.ready_in(self.ref(candidate)) if self.ref(candidate) else frozenset()
         return len(ready) - sum(1 for uid in self._leaving(candidate) if uid in ready)
 
     def unready_siblings(self, candidate: Candidate) -> Iterator[Pod]:

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import compress
 from typing import Final
 
 import numpy as np
@@ -20,8 +21,9 @@ from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.placement.scope import steered_nodes
-from policies.scoring.assumed_load import full_capacity
+from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
+from policies.scoring.node_scores import Standings
 from policies.scoring.resource_scores import Anchors, amount, below, capacity
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
@@ -59,7 +61,15 @@ class ClusterForecast:
     @cached_property
     def whole(self) -> Mask:
         """The mask of the measured nodes."""
+        if isinstance(table := self.standings, Standings):  # its arrays save building an object for each node
+            measured = table.full & ~np.isnan(table.filter_buoyancy)
+            return self.occupancy.rows.named(compress(table.nodes, measured.tolist()))
         return self.occupancy.rows.named(self.measured)
+
+    def standing_of(self, node: str) -> NodeStanding | None:
+        """Return the standing of a measured node, None for any other."""
+        row = self.occupancy.rows.row.get(node)
+        return self.standings[node] if row is not None and self.whole[row] else None
 
     @cached_property
     def young(self) -> Mask:
@@ -77,6 +87,10 @@ class ClusterForecast:
     @cached_property
     def scores(self) -> Mapping[str, Floats]:
         """The nodes' `R` by resource, NaN where not measured; `expect` changes them in place."""
+        if isinstance(table := self.standings, Standings) and self.whole.any():
+            rows = [table.row.get(name, 0) for name in self.occupancy.rows.row]
+            scores = np.where(self.whole, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
+            return dict(zip(table.resources, scores, strict=True))
         names = {name for standing in self.measured.values() for name in standing.scores}
         return {name: self._column(name) for name in sorted(names)}
 
@@ -90,7 +104,7 @@ class ClusterForecast:
         """Return the scores needed to evaluate moving the candidate to each node."""
         row = self.occupancy.rows.row.get(candidate.node)
         source = {} if row is None else {name: float(column[row]) for name, column in self.scores.items()}
-        standing = self.measured.get(candidate.node)
+        standing = self.standing_of(candidate.node)
         pod = {name: score for name, score in candidate.scores.items() if name in self.additive}
         return BatchMoveScores(
             source={name: score for name, score in source.items() if np.isfinite(score)},
@@ -285,7 +299,7 @@ def _unfit(candidate: Candidate, outlook: ClusterForecast) -> Iterator[RejectedN
     rows, situation = outlook.occupancy.rows, outlook.situation
     if (gain := candidate.gain) is not None:
         yield RejectedNodes(gain.otherwise, ~rows.where(lambda node: gain.holds(candidate.pod, node)))
-    elif candidate.node not in outlook.measured:
+    elif outlook.standing_of(candidate.node) is None:
         yield RejectedNodes("source not measured in full", rows.where(lambda _node: True))
     else:
         yield RejectedNodes("not measured in full", ~outlook.whole)

@@ -118,21 +118,20 @@ class PodIndex:
         self._by_label: dict[Label, list[LabelGroup]] = {}
         self._matches: dict[PodTerm, tuple[Pod, ...]] = {}
         self._anti_affinity: dict[Label | None, dict[PodTerm, AntiAffinityGroup]] = {}
-        all_pods = tuple(pods)
-        for pod in all_pods:
-            self._index_pod(pod)
-        for term, members in _anti_affinity_terms(all_pods):
+        self._unindexed = list(pods)  # until a term is looked up; most pods have none
+        for term, members in _anti_affinity_terms(self._unindexed):
             self._index_term(term, members)
 
     def add(self, pod: Pod) -> None:
         """Add a pod to the index."""
-        self._index_pod(pod)
+        self._unindexed.append(pod)
         self._matches.clear()
         for term in pod.constraints.anti_affinity:
             self._index_term(term, [pod])
 
     def remove(self, pod: Pod) -> None:
         """Remove a pod that is in the index."""
+        self._index_pods()
         _drop(pod, self._groups[_group_key(pod)].pods)
         self._matches.clear()
         for term in pod.constraints.anti_affinity:
@@ -166,6 +165,11 @@ class PodIndex:
                 if opposition.pods and term_matches_pod(opposition.term, pod, self._cluster, unknown=True):
                     yield opposition
 
+    def _index_pods(self) -> None:
+        for pod in self._unindexed:
+            self._index_pod(pod)
+        self._unindexed.clear()
+
     def _index_pod(self, pod: Pod) -> None:
         key = _group_key(pod)
         group = self._groups.get(key)
@@ -180,6 +184,7 @@ class PodIndex:
             self._anti_affinity.setdefault(label, {}).setdefault(term, AntiAffinityGroup(term, [])).pods.extend(pods)
 
     def _search(self, term: PodTerm, *, unknown: bool) -> tuple[Pod, ...]:
+        self._index_pods()
         labels = _needed_labels(term.selector)
         groups = (group for label in labels for group in self._by_label.get(label, ()))
         candidates = (group for group in (groups if labels else self._groups.values()) if group.pods)
@@ -417,8 +422,10 @@ class Occupancy:
 
     def planned(self, resource: str) -> Amounts:
         """Return how much of a resource planned moves take on each node."""
-        taken = (self._planned.get(node.name, ()) for node in self.rows.nodes)
-        return np.array([sum(pod.requests[resource] for pod in pods) for pods in taken], np.int64)
+        taken = np.zeros(len(self.rows.nodes), np.int64)
+        for node in self._planned.keys() & self.rows.row.keys():
+            taken[self.rows.row[node]] = sum(pod.requests[resource] for pod in self._planned[node])
+        return taken
 
     @cached_property
     def _used(self) -> Mapping[str, list[int]]:

@@ -69,13 +69,19 @@ def evaluations_over(duration: float, step: float) -> int:
 def in_trouble(values: Floats, trigger: Trigger) -> Flags:
     """Return for each row of N x T values whether it is in trouble after the last column, starting clear."""
     yes = below(values, trigger.below)
-    ends = above(values, max(trigger.clear_above, trigger.below))
-    trouble = np.zeros(values.shape[0], dtype=np.bool_)
-    run = np.zeros(values.shape[0], dtype=np.int64)
-    for column in range(values.shape[1]):
-        run = np.where(yes[:, column], run + 1, 0)
-        trouble = (trouble | (run >= trigger.needed)) & ~ends[:, column]
-    return trouble
+    found = np.zeros(values.shape[0], dtype=np.bool_)
+    rows = np.flatnonzero(np.count_nonzero(yes, axis=1) >= trigger.needed)  # as a rule, few
+    if len(rows):
+        columns = np.arange(values.shape[1])
+        run = columns - np.maximum.accumulate(np.where(yes[rows], -1, columns), axis=1)
+        began = np.where(run >= trigger.needed, columns, -1).max(axis=1, initial=-1)
+        found[rows] = began > np.where(ends_trouble(values[rows], trigger), columns, -1).max(axis=1, initial=-1)
+    return found
+
+
+def ends_trouble(values: Floats, trigger: Trigger) -> Flags:
+    """Return which values end trouble, whatever came before them."""
+    return above(values, max(trigger.clear_above, trigger.below))
 
 
 def breaches_now(values: Floats, trigger: Trigger) -> Flags:
@@ -152,7 +158,7 @@ def _subtract_load(saturation: Saturation, taken: Floats) -> Saturation:
     left = np.where(taken != 0, np.maximum(use - taken, 0.0), use)
     eased = (taken != 0) & (below(left - saturation.gates[:, None, None], 0.0) | ~below(taken, NOTABLE_SHARE))
     pressure = np.where(eased, 0.0, saturation.pressure)
-    scores = left + pressure
+    scores = np.where(taken != 0, left + pressure, saturation.scores)  # no rounding on nodes that nobody left
     return replace(saturation, scores=scores, pressure=pressure, whole=saturation.whole & np.isfinite(scores))
 
 

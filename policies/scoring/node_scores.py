@@ -132,6 +132,9 @@ class Standings(Mapping[str, NodeStanding]):
         at = self.row[node]
         return _standing(self.newest, at, self.loads[:, at].tolist())
 
+    def __contains__(self, node: object) -> bool:
+        return node in self.row
+
     def __iter__(self) -> Iterator[str]:
         return iter(self.nodes)
 

@@ -11,7 +11,6 @@ import math
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.lib.stride_tricks import sliding_window_view
 
 from policies.scoring.contention import Trigger, breaches_now, in_trouble
 from policies.scoring.resource_scores import TOLERANCE, Flags
@@ -59,10 +58,11 @@ def average_slack(slack: Floats, *, wanted: int, kept: int) -> Floats:
     if slack.size == 0 or kept < wanted:
         return averages
     usable = np.isfinite(slack)
-    gaps = ~usable.all(axis=1)
-    averages[gaps] = _over_gaps(slack[gaps], usable[gaps], wanted=wanted, kept=kept)
+    gaps = (usable[:, :-1] & ~usable[:, 1:]).any(axis=1)  # a row that merely begins late has none
     if slack.shape[1] >= wanted:  # the usual case, and several times as fast
-        averages[~gaps, wanted - 1 :] = _means(slack[~gaps], wanted)
+        averages[:, wanted - 1 :] = _means(slack, wanted)
+    if gaps.any():
+        averages[gaps] = _over_gaps(slack[gaps], usable[gaps], wanted=wanted, kept=kept)
     return np.where(np.isfinite(averages), averages, np.nan)
 
 
@@ -82,8 +82,11 @@ def _over_gaps(slack: Floats, usable: Flags, *, wanted: int, kept: int) -> Float
 def _means(packed: Floats, wanted: int) -> Floats:
     """Return the mean of every run of `wanted` neighbours (of all, where there are fewer columns than that)."""
     width = min(wanted, packed.shape[1])
-    with np.errstate(over="ignore"):
-        sums = sliding_window_view(packed, width, axis=1).sum(axis=2)
+    runs = packed.shape[1] - width + 1
+    sums = packed[:, :runs].copy()
+    with np.errstate(over="ignore", invalid="ignore"):
+        for first in range(1, width):
+            sums += packed[:, first : first + runs]
     return np.asarray(sums / width, dtype=np.float64)
 
 

@@ -1,7 +1,7 @@
 """Pods, trimmed to the fields that decisions read, with their scheduling constraints, groups and annotations."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final
@@ -103,6 +103,9 @@ class Phase(StrEnum):
     SUCCEEDED = "Succeeded"
     FAILED = "Failed"
     UNKNOWN = "Unknown"
+
+
+_TERMINAL: Final = frozenset({Phase.SUCCEEDED, Phase.FAILED})
 
 
 @dataclass(frozen=True, slots=True)
@@ -268,4 +271,9 @@ class Pod:
     @property
     def ended(self) -> bool:
         """Whether the pod is in a terminal phase and so holds no resources."""
-        return self.phase in {Phase.SUCCEEDED, Phase.FAILED}
+        return self.phase in _TERMINAL
+
+
+def live_pods(pods: Iterable[Pod]) -> list[Pod]:
+    """Return the pods that have not ended; for a whole cluster, this is quicker than asking each."""
+    return [pod for pod in pods if pod.phase not in _TERMINAL]

@@ -113,6 +113,14 @@ class Traces:
     nodes: Mapping[str, frozenset[str]] = field(default_factory=dict)
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Undecided:
+    """The objects whose state depends on older evaluations: nodes by resource, and pods or workloads by SLO."""
+
+    resources: Mapping[str, frozenset[str]]
+    slos: Mapping[str, frozenset[str]]
+
+
 class Confidence(StrEnum):
     """How much of a node's configured resources is measured and fresh."""
 

@@ -5,7 +5,7 @@ RBAC in `deploy/` grants exactly these lists and watches; a test compares the tw
 
 import logging
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 from policies.values import cluster
@@ -186,6 +186,19 @@ DESCHEDULER_KINDS: Final[tuple[WatchedKind[Any], ...]] = (
 
 # A page of 200 whole pods takes the interpreter about 5 ms: a filter call waits no longer than that for it.
 LEAN_PODS: Final = WatchedKind(name=cluster.PODS, path=PODS.path, decode=decode_lean_pod, key=by_uid, page=200)
+
+
+def remembering(kind: WatchedKind[T]) -> WatchedKind[T]:
+    """Return a kind that decodes each version of an object once. It forgets nothing, so it suits short runs only."""
+    known: dict[tuple[str | None, str | None], T] = {}
+
+    def decode(raw: _Raw) -> T:
+        key = raw["metadata"].get("uid"), raw["metadata"].get("resourceVersion")
+        if key not in known or not all(key):
+            known[key] = kind.decode(raw)
+        return known[key]
+
+    return replace(kind, decode=decode)
 
 
 def records_of(namespace: str) -> WatchedKind[Any]:

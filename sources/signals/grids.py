@@ -10,6 +10,7 @@ always tried last.
 from array import array
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from itertools import chain
 from typing import Final, Protocol, TypeAlias, cast
 
@@ -28,7 +29,8 @@ Labels = Mapping[str, str]
 
 Flags: TypeAlias = NDArray[np.bool_]
 Counts: TypeAlias = NDArray[np.int64]
-_PACKED: Final = (array, np.ndarray)
+_Parts: TypeAlias = Sequence[Sequence[float] | Floats]
+_PACKED: Final = frozenset({array, np.ndarray})
 
 
 class NameResolver(Protocol):
@@ -56,7 +58,12 @@ class NodeNameResolver:
 
     def __init__(self, nodes: Mapping[str, Node], labels: Iterable[str]) -> None:
         self.labels = tuple(labels)
-        self._by_address = _by_address(nodes)
+        self._nodes = nodes
+        self._resolved: dict[str, str] = {}  # by label value, as every query of a batch has the same ones
+
+    @cached_property
+    def _by_address(self) -> dict[str, str]:
+        return _by_address(self._nodes)
 
     def known(self, labels: Labels) -> str | None:
         """Return the node named by the first label that matches one."""
@@ -64,10 +71,12 @@ class NodeNameResolver:
         for label in self.labels:
             value = labels.get(label)
             if value is not None:
-                node = self._by_address.get(value) or self._by_address.get(without_port(value))
-                if node is not None:
-                    return node
-                found = UNKNOWN_OBJECT
+                found = self._resolved.get(value)
+                if found is None:
+                    node = self._by_address.get(value) or self._by_address.get(without_port(value))
+                    found = self._resolved[value] = node or UNKNOWN_OBJECT
+                if found:
+                    break
         return found
 
 
@@ -133,7 +142,7 @@ def _by_address(nodes: Mapping[str, Node]) -> dict[str, str]:
     found: dict[str, str] = {}
     shared: set[str] = set()
     for name, node in nodes.items():
-        for address in dict.fromkeys(node.addresses):
+        for address in node.addresses:
             if found.setdefault(address, name) != name:
                 shared.add(address)
     for address in shared:
@@ -173,9 +182,8 @@ class _Rows:
         self.foreign: list[Series] = []
         self.total = 0
 
-    def add(self, series: Series) -> None:
+    def add(self, name: str | None, series: Series) -> None:
         self.total += 1
-        name = self.naming.known(series.labels)
         if not name:
             (self.nameless if name is None else self.foreign).append(series)
             return
@@ -186,10 +194,19 @@ class _Rows:
 
 def tabulate(series: Iterable[Series], naming: NameResolver, times: Floats) -> SampleTable:
     """Sort series by the object they measure and their samples by evaluation time."""
+    listed = list(series)
+    labels, moments, numbers, faults = zip(*listed, strict=True) if listed else ((), (), (), ())
+    names = list(map(naming.known, labels))
+    if all(names) and not any(faults) and len(set(names)) == len(names):  # the usual case: one series for each object
+        values, counts = _cells(np.arange(len(names)), moments, numbers, times=times)
+        if counts.max(initial=0) <= 1:
+            return SampleTable(objects=cast("tuple[str, ...]", tuple(names)), values=values, present=counts == 1)
     rows = _Rows(naming)
-    for one in series:
-        rows.add(one)
-    values, counts = _cells(rows, times)
+    for name, one in zip(names, listed, strict=True):
+        rows.add(name, one)
+    grouped = [one for group in rows.of.values() for one in group]
+    row_of = np.array([at for at, group in enumerate(rows.of.values()) for _ in group], np.int64)
+    values, counts = _cells(row_of, [one.times for one in grouped], [one.values for one in grouped], times=times)
     _note_doubles(rows, counts)
     return SampleTable(
         objects=tuple(rows.of),
@@ -204,24 +221,21 @@ def ages_of(moments: SampleTable, times: Floats) -> SampleTable:
     return replace(moments, values=times - moments.values)
 
 
-def _cells(rows: _Rows, times: Floats) -> tuple[Floats, Counts]:
-    """Return values and the number of samples by row and column, all samples in one go."""
-    grouped = [series for group in rows.of.values() for series in group]
-    row_of = [at for at, group in enumerate(rows.of.values()) for _ in group]
-    lengths = [len(series.values) for series in grouped]
-    moments, numbers = _joined([series.times for series in grouped]), _joined([series.values for series in grouped])
-    row, column = np.repeat(np.array(row_of, np.int64), lengths), _columns(moments, times)
+def _cells(row_of: Counts, moments: _Parts, numbers: _Parts, *, times: Floats) -> tuple[Floats, Counts]:
+    """Return values and the number of samples by row and column, from the row and the samples of each series."""
+    row = np.repeat(row_of, np.fromiter(map(len, numbers), np.int64, len(numbers)))
+    column = _columns(_joined(moments), times)
     inside = (column >= 0) & (column < len(times))
     cell = row[inside] * len(times) + column[inside]
-    shape = (len(rows.of), len(times))
-    values = np.full(len(rows.of) * len(times), np.nan)
-    values[cell] = numbers[inside]
+    shape = (int(row_of.max(initial=-1)) + 1, len(times))
+    values = np.full(shape[0] * shape[1], np.nan)
+    values[cell] = _joined(numbers)[inside]
     return values.reshape(shape), np.bincount(cell, minlength=values.size).reshape(shape)
 
 
-def _joined(parts: Sequence[Sequence[float] | Floats]) -> Floats:
+def _joined(parts: _Parts) -> Floats:
     """Concatenate many short rows, with a fast path for arrays."""
-    if parts and all(isinstance(part, _PACKED) for part in parts):
+    if parts and _PACKED.issuperset(map(type, parts)):
         return np.concatenate(cast("Sequence[Floats]", parts))
     return np.fromiter(chain.from_iterable(parts), np.float64)
 
@@ -255,6 +269,8 @@ def grid_of(table: SampleTable, ages: Ages | None) -> Grid:
 
 def _aligned(ages: Ages, table: SampleTable) -> Floats:
     """Return the ages in the row order of the values, with NaN for unknown ages."""
+    if ages.table is not None and ages.table.objects == table.objects:
+        return np.where(np.isfinite(ages.table.values), ages.table.values, np.nan)
     found = np.full(table.values.shape, np.nan)
     if ages.table is None or not ages.table.objects:
         return found

@@ -1,14 +1,19 @@
-"""Read the policy's signals for a few nodes and pods only, from outside the cluster if need be."""
+"""Read the policy's signals for a few nodes and pods only: those that a cycle depends on, or that `explain` shows."""
 
 import json
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
-from urllib.parse import urlsplit
+from urllib.parse import quote_plus, urlsplit
+
+import numpy as np
 
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
+from policies.values.cluster import Node
+from policies.values.signals import Traces, Undecided
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, StatusError
 from sources.prometheus.client import require_complete
 from sources.prometheus.responses import (
@@ -22,11 +27,27 @@ from sources.prometheus.responses import (
     vector,
 )
 from sources.runtime import SystemClock
-from sources.signals.prometheus_reader import NameResolvers
-from sources.signals.queries import QueryFailure, RunQuery, ThreadedQueryRunner, with_matcher
+from sources.signals.grids import SampleTable, grid_of
+from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
+from sources.signals.queries import (
+    QueryFailure,
+    RunQuery,
+    ThreadedQueryRunner,
+    age_as_timestamp,
+    slo_name,
+    with_matcher,
+)
 from sources.signals.reader import Inventory
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
+_FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
+_MOST_OBJECTS: Final = 1_000  # that a cycle selects by name
+_MOST_BATCHES: Final = 8
+_LONGEST_QUERY: Final = 7_000  # URL-encoded; common proxies refuse a request line above 8 KiB
+# Functions of PromQL and MetricsQL whose value at one time depends on where the range query starts.
+_FROM_START: Final = re.compile(
+    r"(?i)\b(?:start|range|range_\w+|running_\w+|keep_last_value|interpolate|smooth_exponential|remove_resets)\s*\("
+)
 _BAD_QUERY: Final = frozenset({400, 422})
 _KEEP: Final = "bayplan_keep"
 _AGGREGATION: Final = re.compile(
@@ -34,6 +55,13 @@ _AGGREGATION: Final = re.compile(
 )
 _CROSSES_SERIES: Final = re.compile(
     r"(?i)\b(?:on|ignoring|scalar|vector|absent\w*|topk|bottomk|limit\w+|count_values)\b"
+)
+_CALL: Final = re.compile(r"(\w+)\s*\(")
+# What may precede a parenthesis in a query whose selectors are narrowed. A dialect's function might mix series.
+_KNOWN_CALL: Final = re.compile(
+    r"(?i)sum|min|max|avg|group|stddev|stdvar|count|quantile|by|without|and|or|unless|bool|\w+_over_time|i?rate|i?delta"
+    r"|increase|deriv|changes|resets|predict_linear|histogram_\w+|label_replace|label_join|time|timestamp|clamp\w*"
+    r"|abs|ceil|floor|round|sqrt|exp|ln|log2|log10|sgn"
 )
 
 
@@ -55,6 +83,8 @@ def _preserved(query: str, labels: Collection[str]) -> list[str]:
     """Return the labels that pass unchanged from every selector to the result; none if that is in doubt."""
     if _CROSSES_SERIES.search(query) or any(f"{mark}{label}{mark}" in query for label in labels for mark in "\"'`"):
         return []
+    if "#" in query or not all(map(_KNOWN_CALL.fullmatch, _CALL.findall(query))):
+        return []
     groupings = set()
     for kind, names in _AGGREGATION.findall(query):
         named = frozenset(re.findall(r"\w+", names)).intersection(labels)
@@ -74,6 +104,154 @@ def _pod_pattern(pods: Collection[str]) -> str:
     return _any_of(names) if len(names) <= _MOST_NAMES else f"({_any_of(name.rsplit('-', 1)[0] for name in names)}).*"
 
 
+def _node_pattern(nodes: Iterable[Node]) -> str:
+    return rf"\[?({_any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:\d+)?"
+
+
+def _batches(
+    query: str, labels: Collection[str], names: Collection[str], pattern: Callable[[list[str]], str]
+) -> list[str]:
+    """Return narrowed queries that fit into a URL and together cover the names; none if too many are needed."""
+    ordered, count = sorted(names), 1
+    most = _MOST_BATCHES if _preserved(query, labels) else 1  # otherwise each batch evaluates the whole query
+    while count <= min(most, len(ordered)):
+        texts = [narrow(query, labels, pattern(ordered[first::count])) for first in range(count)]
+        if all(len(quote_plus(text)) <= _LONGEST_QUERY for text in texts):
+            return texts
+        count *= 2
+    return []
+
+
+class NarrowingReader(PrometheusReader):
+    """A reader that, in a large cluster, asks only for what the inventory's scopes and pods require.
+
+    It keeps no sample from one read to the next, so late and corrected ones count as soon as Prometheus has them.
+    """
+
+    def _read_history(self, asked: dict[str, str], at: float, span: float) -> QueryRound:
+        """Read the newest evaluations of all objects, then the whole span of those that they leave undecided."""
+        scope, times = self._inventory().history, self._times(at, span)
+        if (
+            scope is None
+            or not self._large
+            or len(times) <= scope.slo_evaluations
+            or any(map(_FROM_START.search, asked.values()))
+        ):
+            return super()._read_history(asked, at, span)
+        texts = {name: age_as_timestamp(name, query) for name, query in asked.items()}
+        of_slos, last = (
+            {text for name, text in texts.items() if name.startswith("slo/")},
+            times[-scope.slo_evaluations :],
+        )
+        recent = self._round(asked, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
+
+        wanted = _by_query(scope.undecided(self._history(recent, workloads=False)), recent.tables)
+        run: dict[str, RunQuery] = {}
+        for name, objects in wanted.items():
+            shared = texts[name] in run  # equal queries are sent once, and that answer must serve both
+            run[texts[name]] = self._over(times) if shared else self._only(name, objects, self._over(times))
+        older = self._round({name: asked[name] for name in wanted}, times, lambda text: run[text](text))
+
+        # A difference means that samples arrived in between, or that narrowing changed the query's meaning.
+        if not all(_agree(recent.tables[name], table, wanted[name]) for name, table in older.tables.items()):
+            return super()._read_history(asked, at, span)
+        failed = {name: older.errors[name] for name in wanted if name not in older.tables}
+        tables = {
+            name: _extended(table, older.tables.get(name), wanted.get(name, ()), columns=len(times))
+            for name, table in recent.tables.items()
+            if name not in failed
+        }
+        errors = {name: text for name, text in recent.errors.items() if name not in tables or not tables[name].objects}
+        return QueryRound(asked=asked, tables=tables, errors=errors | failed, times=times)
+
+    def _read_pods(self, asked: dict[str, str], at: float) -> QueryRound:
+        pods = self._inventory().pods
+        if not (self._large and asked and isinstance(pods, Collection) and 0 < len(pods) <= _MOST_OBJECTS):
+            return super()._read_pods(asked, at)
+        whole = self._at(at)
+        narrowed = self._only(next(iter(asked)), pods, whole)
+        # Without any match, the whole answer shows whether the policy names the wrong labels.
+        return self._round(asked, np.array([at]), lambda text: narrowed(text) or whole(text))
+
+    def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
+        """Look up which pods left the nodes in scope, and read the usage of those alone."""
+        scope, times = self._inventory().traces, self._times(at, span)
+        if scope is None or not self._large or len(times) == 1:
+            return super()._read_traces(name, query, at, span)
+        nodes = self._pod_nodes(query, span, self._only("traces.node", scope.nodes, self._at(at)))
+        if nodes is None:
+            return super()._read_traces(name, query, at, span)
+        pods = {*nodes, *scope.pods}
+        if not pods:
+            self._troubles.tell(name, None)
+            return Traces(times=times)
+        found = self._reported(self._round({name: query}, times, self._only(name, pods, self._over(times))))
+        return Traces(times=times, use=grid_of(found.tables[name], None), nodes=nodes) if found.tables else None
+
+    @property
+    def _large(self) -> bool:
+        return len(self._inventory().nodes) >= _FEWEST_NODES
+
+    def _only(self, name: str, objects: Collection[str], ask: RunQuery) -> RunQuery:
+        """Return a function that runs the query of this name for at least these objects."""
+        inventory = self._inventory()
+        resolver, nodes = NameResolvers(self._policy, inventory).of(name), inventory.nodes
+        if resolver.what == "workload" or len(objects) > _MOST_OBJECTS:
+            return ask
+
+        def pattern(names: list[str]) -> str:
+            if resolver.what == "node":
+                return _node_pattern(nodes[one] for one in names if one in nodes)
+            return _pod_pattern(names)
+
+        def narrowed(query: str) -> list[Series]:
+            labels = [one for one in resolver.labels if one not in self._policy.signals.namespace_label]
+            if texts := _batches(query, labels, objects, pattern):
+                with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
+                    return _distinct(map(ask, texts))
+            return ask(query)
+
+        return narrowed
+
+
+def _distinct(answers: Iterable[list[Series]]) -> list[Series]:
+    """Join the answers of batches, leaving out the series that an earlier batch has matched too."""
+    found: list[Series] = []
+    for answer in answers:
+        seen = {frozenset(one.labels.items()) for one in found}
+        found += [one for one in answer if frozenset(one.labels.items()) not in seen]
+    return found
+
+
+def _by_query(undecided: Undecided, names: Collection[str]) -> dict[str, frozenset[str]]:
+    """Return the undecided objects of each of the named queries that has any."""
+    found = {f"{name}.{field}": nodes for name, nodes in undecided.resources.items() for field in NODE_FIELDS}
+    found |= {slo_name(name) + field: objects for name, objects in undecided.slos.items() for field in ("", ".age")}
+    return {name: objects for name, objects in found.items() if objects and name in names}
+
+
+def _agree(one: SampleTable, other: SampleTable, objects: Collection[str]) -> bool:
+    """Tell whether two tables have the same newest value of some objects, but for the order of additions."""
+    newest = (dict(zip(table.objects, table.values[:, -1].tolist(), strict=True)) for table in (one, other))
+    ours, theirs = ([values.get(name, np.nan) for name in objects] for values in newest)
+    return np.allclose(ours, theirs, rtol=1e-9, atol=1e-12, equal_nan=True)
+
+
+def _extended(recent: SampleTable, older: SampleTable | None, objects: Collection[str], *, columns: int) -> SampleTable:
+    """Return a table over the whole span, with the rows of `objects` from `older` and only recent cells in the rest."""
+    taken = {} if older is None else {name: row for row, name in enumerate(older.objects) if name in objects}
+    names = tuple(dict.fromkeys((*recent.objects, *taken)))
+    values, present = np.full((len(names), columns), np.nan), np.zeros((len(names), columns), np.bool_)
+    corner = np.s_[: len(recent.objects), columns - recent.values.shape[1] :]
+    values[corner], present[corner] = recent.values, recent.present
+    if older is None:
+        return replace(recent, values=values, present=present)
+    ours = [row for row, name in enumerate(names) if name in taken]
+    theirs = [taken[names[row]] for row in ours]
+    values[ours], present[ours] = older.values[theirs], older.present[theirs]
+    return SampleTable(objects=names, values=values, present=present, trouble=recent.trouble or older.trouble)
+
+
 class NarrowedQueryRunner(ThreadedQueryRunner):
     """Runs node queries for the inventory's nodes, usage queries for `residents` and SLO queries for `replicas`."""
 
@@ -82,8 +260,7 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
     ) -> None:
         super().__init__(timeout=policy.signals.prometheus.timeout, clock=SystemClock())
         self._resolvers = NameResolvers(policy, inventory)
-        hosts = _any_of(host for node in inventory.nodes.values() for host in (node.name, *node.addresses))
-        self._nodes = rf"\[?({hosts})\]?(:\d+)?"
+        self._nodes = _node_pattern(inventory.nodes.values())
         self._residents, self._replicas = _pod_pattern(residents), _pod_pattern(replicas)
         self._namespace_labels = policy.signals.namespace_label
 

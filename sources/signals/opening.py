@@ -5,7 +5,7 @@ from sources.kube.api import KubeApi
 from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
 from sources.signals.metrics_server import MetricsServerReader
-from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.narrowing import NarrowingReader
 from sources.signals.reader import InventoryProvider, OpenReader
 
 
@@ -19,7 +19,7 @@ def open_signals(
     """
     if policy.signals.source == "prometheus":
         source = PrometheusSource(policy.signals.prometheus, clock=clock)
-        return PrometheusReader(policy, source, inventory, clock=clock)
+        return NarrowingReader(policy, source, inventory, clock=clock)
     if api is None:
         raise ValueError("seen source metrics-server without a Kubernetes API; allowed is with one")
     return MetricsServerReader(policy, api, inventory)

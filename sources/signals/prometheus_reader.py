@@ -40,7 +40,7 @@ from sources.signals.queries import (
 )
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog
 
-_NODE_FIELDS: Final = ("node", "pressure", "age")
+NODE_FIELDS: Final = ("node", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
 _MAX_CLOCK_SKEW: Final = 10.0
 _SUMMED: Final = ("node", "pressure", "pod")
@@ -70,11 +70,12 @@ class QuerySource(Protocol):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class _Round:
-    """One batch of queries, their result tables by name, and the evaluation times."""
+class QueryRound:
+    """One batch of queries, the table or the error of each by name, and the evaluation times."""
 
     asked: dict[str, str]
     tables: dict[str, SampleTable]
+    errors: dict[str, str]
     times: Floats
 
 
@@ -102,8 +103,8 @@ class PrometheusReader:
     def latest(self, at: float) -> SignalHistory:
         """Return one column of nodes and workloads."""
         self._adapt_windows(at)
-        asked = queries.resource_queries(self._policy, (*_NODE_FIELDS, "workload"))
-        return self._history(self._instant(asked, at), workloads=True)
+        asked = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
+        return self._history(self._reported(self._instant(asked, at)), workloads=True)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return node and SLO signals over a span that ends within the last step.
@@ -114,8 +115,8 @@ class PrometheusReader:
         """
         self._adapt_windows(at)
         began = self._clock.monotonic()
-        asked = queries.resource_queries(self._policy, _NODE_FIELDS) | queries.slo_queries(self._policy)
-        found = self._range(asked, at, span)
+        asked = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
+        found = self._reported(self._read_history(asked, at, span))
         skew = clock_skew(self._source.dated, at=at, began=began)
         return self._history(found if skew is None else self._discard_results(found, skew), workloads=False)
 
@@ -123,28 +124,34 @@ class PrometheusReader:
         """Return what pods take of one resource."""
         self._adapt_windows(at)
         asked = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
-        return self._grid(self._instant(asked, at), f"{resource}.pod")
+        return self._grid(self._reported(self._read_pods(asked, at)), f"{resource}.pod")
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
         """Return pods' past usage of a resource, and their nodes according to the query's raw series."""
         self._adapt_windows(at)
         query = self._policy.signals.queries(resource).get("pod")
-        if query is None:
-            return Traces()
-        name = f"{resource}{_TRACES}"
-        found = self._range({name: query}, at, span)
+        return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
+
+    def _read_history(self, asked: dict[str, str], at: float, span: float) -> QueryRound:
+        return self._range(asked, at, span)
+
+    def _read_pods(self, asked: dict[str, str], at: float) -> QueryRound:
+        return self._instant(asked, at)
+
+    def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
+        found = self._reported(self._range({name: query}, at, span))
         if name not in found.tables:
             return None
         use = grid_of(found.tables[name], None)
-        nodes = self._pod_nodes(query, at, span) if use.objects else {}
+        nodes = self._pod_nodes(query, span, self._at(at)) if use.objects else {}
         return None if nodes is None else Traces(times=found.times, use=use, nodes=nodes)
 
-    def _pod_nodes(self, query: str, at: float, span: float) -> Mapping[str, frozenset[str]] | None:
+    def _pod_nodes(self, query: str, span: float, ask: RunQuery) -> Mapping[str, frozenset[str]] | None:
         """Return the nodes of each pod in a query's series; empty if the lookup is invalid, None if it fails."""
         namings, name = NameResolvers(self._policy, self._inventory()), "traces.node"
         pods, nodes = namings.of("traces.pod"), namings.of(name)
         text = recent_labels_query(query, (*pods.labels, *nodes.labels), window=span + self._policy.signals.step)
-        answer = self._asker.ask({name: text}, lambda asked: self._source.instant(asked, at))[name]
+        answer = self._asker.ask({name: text}, ask)[name]
         self._troubles.tell(name, answer.words if isinstance(answer, QueryFailure) else None)
         if isinstance(answer, QueryFailure):
             return {} if answer.misread else None
@@ -164,7 +171,7 @@ class PrometheusReader:
             for name, query in queries.resource_queries(self._policy, _SUMMED, resource=resource).items()
             for one in selectors(query)
         }
-        answers = self._asker.ask(asked, lambda query: self._source.instant(query, at))
+        answers = self._asker.ask(asked, self._at(at))
         for name, answer in answers.items():
             query = name.partition(" ")[0]
             if not isinstance(answer, QueryFailure):
@@ -179,7 +186,7 @@ class PrometheusReader:
         """Return what workloads use of one resource."""
         self._adapt_windows(at)
         asked = queries.resource_queries(self._policy, ("workload",), resource=resource)
-        return self._grid(self._instant(asked, at), f"{resource}.workload")
+        return self._grid(self._reported(self._instant(asked, at)), f"{resource}.workload")
 
     def failures(self) -> dict[str, str]:
         """Return the current error of each query."""
@@ -196,44 +203,54 @@ class PrometheusReader:
         if windows != self._windows:
             self._windows, self._policy = windows, with_rate_windows(self._given, windows)
 
-    def _instant(self, asked: dict[str, str], at: float) -> _Round:
-        return self._round(asked, np.array([at]), lambda query: self._source.instant(query, at))
+    def _instant(self, asked: dict[str, str], at: float) -> QueryRound:
+        return self._round(asked, np.array([at]), self._at(at))
 
-    def _range(self, asked: dict[str, str], at: float, span: float) -> _Round:
+    def _range(self, asked: dict[str, str], at: float, span: float) -> QueryRound:
+        times = self._times(at, span)
+        return self._instant(asked, at) if len(times) == 1 else self._round(asked, times, self._over(times))
+
+    def _times(self, at: float, span: float) -> Floats:
         step = self._policy.signals.step
-        columns = int(span / step + 1e-9)
-        if columns == 0:
-            return self._instant(asked, at)
-        end = align_to_step(at, step)
-        times = end - step * np.arange(columns, -1, -1, dtype=np.float64)
-        return self._round(
-            asked, times, lambda query: self._source.range(query, Span(start=float(times[0]), end=end, step=step))
-        )
+        return align_to_step(at, step) - step * np.arange(int(span / step + 1e-9), -1, -1, dtype=np.float64)
 
-    def _round(self, asked: dict[str, str], times: Floats, ask: RunQuery) -> _Round:
-        inventory = self._inventory()
+    def _at(self, at: float) -> RunQuery:
+        return lambda query: self._source.instant(query, at)
+
+    def _over(self, times: Floats) -> RunQuery:
+        span = Span(start=float(times[0]), end=float(times[-1]), step=self._policy.signals.step)
+        return lambda query: self._source.range(query, span)
+
+    def _round(self, asked: dict[str, str], times: Floats, ask: RunQuery) -> QueryRound:
+        naming = NameResolvers(self._policy, self._inventory())
         answers = self._asker.ask({name: queries.age_as_timestamp(name, query) for name, query in asked.items()}, ask)
-        naming = NameResolvers(self._policy, inventory)
-        tables: dict[str, SampleTable] = {}
-        troubles: dict[str, str | None] = {}
+        found = QueryRound(asked=asked, tables={}, errors={}, times=times)
         for name, answer in answers.items():
             if isinstance(answer, QueryFailure):
-                troubles[name] = answer.words
+                found.errors[name] = answer.words
                 continue
             with COLLECTOR.paused():
                 table = tabulate(answer, naming.of(name), times)
-            tables[name] = ages_of(table, times) if queries.is_age(name) else table
-            troubles[name] = _trouble(tables[name], expected=_expected(name, inventory))
-        # Do not repeat the warning for every batch while the source is down.
-        said = not tables and set(troubles.values()) <= set(self._troubles.now().values())
-        self._troubles.tell_all(troubles, said=said)
-        return _Round(asked=asked, tables=tables, times=times)
+            if table.trouble is None and not table.objects and _expected(name, naming.inventory):
+                found.errors[name] = "gave no series"
+            found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
+        return found
 
-    def _discard_results(self, found: _Round, words: str) -> _Round:
+    def _reported(self, found: QueryRound) -> QueryRound:
+        """Log the errors of a batch and keep them for `failures`."""
+        troubles = {
+            name: found.errors[name] if name in found.errors else found.tables[name].trouble for name in found.asked
+        }
+        # Do not repeat the warning for every batch while the source is down.
+        said = not found.tables and set(troubles.values()) <= set(self._troubles.now().values())
+        self._troubles.tell_all(troubles, said=said)
+        return found
+
+    def _discard_results(self, found: QueryRound, words: str) -> QueryRound:
         self._troubles.tell_all(dict.fromkeys(found.tables, words))
         return replace(found, tables={})
 
-    def _history(self, found: _Round, *, workloads: bool) -> SignalHistory:
+    def _history(self, found: QueryRound, *, workloads: bool) -> SignalHistory:
         troubles = self._troubles.now()
         failures = {name: troubles[name] for name in found.asked if name in troubles}
         return SignalHistory(
@@ -252,7 +269,7 @@ class PrometheusReader:
             rate_windows=self._windows,
         )
 
-    def _readings(self, found: _Round, name: str, *, workloads: bool) -> ResourceReadings:
+    def _readings(self, found: QueryRound, name: str, *, workloads: bool) -> ResourceReadings:
         signal = self._policy.signals.resources[name]
         return ResourceReadings(
             node=self._grid(found, f"{name}.node"),
@@ -260,7 +277,7 @@ class PrometheusReader:
             workload=None if signal.workload is None or not workloads else self._grid(found, f"{name}.workload"),
         )
 
-    def _grid(self, found: _Round, name: str) -> Grid:
+    def _grid(self, found: QueryRound, name: str) -> Grid:
         age = queries.age_name(name, found.asked)
         ages = None
         if age is not None:
@@ -276,6 +293,7 @@ class NameResolvers:
 
     def __init__(self, policy: Policy, inventory: Inventory) -> None:
         signals = policy.signals
+        self.inventory = inventory
         self._nodes = NodeNameResolver(inventory.nodes, signals.node_label)
         self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
         self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
@@ -307,7 +325,3 @@ def _expected(name: str, inventory: Inventory) -> bool:
         return False
     of_pods = name.rpartition(".")[2] in _OF_PODS and inventory.pods is not None
     return bool(inventory.nodes) and (not of_pods or bool(inventory.pods))
-
-
-def _trouble(table: SampleTable, *, expected: bool) -> str | None:
-    return "gave no series" if expected and table.trouble is None and not table.objects else table.trouble

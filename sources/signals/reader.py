@@ -2,12 +2,12 @@
 
 import logging
 import threading
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Protocol, TypeAlias
 
 from policies.values.cluster import Node
-from policies.values.signals import Grid, SignalHistory, Traces
+from policies.values.signals import Grid, SignalHistory, Traces, Undecided
 
 LOG = logging.getLogger("sources.signals.troubles")
 
@@ -59,14 +59,37 @@ class OpenReader(SignalReader, Protocol):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class HistoryScope:
+    """The part of a history that the caller needs.
+
+    That is the newest evaluation of every node, the newest `slo_evaluations` of every SLO, and the whole span of the
+    objects that `undecided` names when it is given those.
+    """
+
+    slo_evaluations: int
+    undecided: Callable[[SignalHistory], Undecided]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TraceScope:
+    """The traces that the caller needs: of pods whose series come from one of `nodes`, and of `pods`."""
+
+    nodes: Collection[str]
+    pods: Collection[str]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Inventory:
     """The nodes and live pods (`namespace/name`) to measure; series of other objects are dropped.
 
-    `pods` is None if the caller does not list pods (the extender requests no pod series).
+    `pods` is None if the caller does not list pods (the extender requests no pod series). With `history` or
+    `traces`, a reader may leave out what lies outside that scope.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
     pods: Container[str] | None = None
+    history: HistoryScope | None = None
+    traces: TraceScope | None = None
 
 
 InventoryProvider: TypeAlias = Callable[[], Inventory]

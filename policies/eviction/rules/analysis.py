@@ -12,8 +12,8 @@ from typing import Literal
 import numpy as np
 
 from policies.eviction.rules.departures import PastEvictions, departed_loads, evidence, read_ledger
-from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives
-from policies.model.policy import Policy
+from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
+from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
 from policies.placement.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
 from policies.scoring.contention import (
@@ -23,6 +23,7 @@ from policies.scoring.contention import (
     ResourceArithmetic,
     Trigger,
     detect_contention,
+    ends_trouble,
     evaluations_over,
     without_departed,
 )
@@ -39,7 +40,7 @@ from policies.scoring.resource_scores import (
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord
 from policies.values.pods import Pod
-from policies.values.signals import Floats, Grid, SignalHistory, Traces
+from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -80,6 +81,34 @@ def analyse_signals(
         evictions=evictions,
         objectives=evaluate_objectives(seen, inhabitants, policy=policy, evictions=evictions),
     )
+
+
+def undecided(
+    recent: SignalHistory, *, cluster: Cluster, records: Iterable[EvictionRecord], policy: Policy
+) -> Undecided:
+    """Return the objects for which older evaluations can change what the shipped rules decide.
+
+    A node whose newest headroom ends trouble is out of it whatever came before; taking off the load of departed pods
+    later only adds headroom. An SLO's debounce matters only while its newest average breaches.
+    """
+    policy = with_rate_windows(policy, recent.rate_windows)
+    measured = compute_saturation(trim_history(recent, span=0.0), policy.signals, nodes=tuple(cluster.nodes))
+    newest = without_departed(measured, read_ledger(records, cluster).departures, arithmetic=arithmetic(policy.signals))
+    clear = newest.whole & ends_trouble(1.0 - newest.scores, buoyancy_trigger(policy, step=recent.step))
+    return Undecided(
+        resources={
+            name: frozenset(newest.nodes[row] for row in np.flatnonzero(~clear[k, :, -1]))
+            for k, name in enumerate(newest.resources)
+            if newest.verified[k]
+        },
+        slos={slo.name: possibly_breaching(slo, recent) for slo in policy.slos},
+    )
+
+
+def nodes_of_concern(world: SignalAnalysis) -> frozenset[str]:
+    """Return the nodes where a departed pod can change a decision: hot, in trouble, or with a breaching pod."""
+    breaching = (pod.node or "" for objective in world.objectives for pod in objective.breaching())
+    return world.contention.troubled.union(world.contention.hot, breaching)
 
 
 def without_departed_load(
@@ -195,9 +224,9 @@ def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats
 
 def _capacities(grid: Grid, world: SignalAnalysis, resource: str) -> Floats:
     """Return the capacity of each pod's node, NaN where pod or node are not known."""
-    rooms = {name: capacity(node.allocatable, resource) for name, node in world.cluster.nodes.items()}
     pods = (world.inhabitants.by_name.get(name) for name in grid.objects)
-    return np.array([math.nan if pod is None else rooms.get(pod.node or "", math.nan) for pod in pods])
+    nodes = (None if pod is None else world.cluster.nodes.get(pod.node or "") for pod in pods)
+    return np.array([math.nan if node is None else capacity(node.allocatable, resource) for node in nodes])
 
 
 def build_candidate(world: SignalAnalysis, pod: Pod, *, rule: str, reason: str, slack: float | None) -> Candidate:

@@ -6,7 +6,7 @@ same ones as a loop.
 """
 
 import math
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -117,12 +117,30 @@ def possible_departures(cluster: Cluster, *, since: float) -> PossibleDepartures
     return PossibleDepartures(frozenset(str(pod) for pod in _staying_pods(cluster) if _bound_at(pod) <= since))
 
 
+@dataclass(frozen=True, slots=True)
+class DepartedSince:
+    """The names of `possible_departures`, looked up one by one among the bound pods by `namespace/name`."""
+
+    bound: Mapping[str, Pod]
+    since: float
+
+    def __contains__(self, name: object) -> bool:
+        pod = self.bound.get(str(name))
+        return pod is None or not _stays(pod) or _bound_at(pod) > self.since
+
+
+def leaving_pods(cluster: Cluster, nodes: Container[str]) -> frozenset[str]:
+    """Name the pods on some nodes that are terminating or have ended."""
+    return frozenset(str(pod) for pod in cluster.pods.values() if pod.node in nodes and not _stays(pod))
+
+
 def departed_loads(
     traces: Traces, cluster: Cluster, *, resource: str, signal: ResourceSignal
 ) -> Iterator[tuple[str, DepartedLoad]]:
     """Yield the name of each departed pod with its load on a resource."""
-    standing = {str(pod): pod for pod in cluster.pods.values() if pod.node is not None}
-    standing |= {str(pod): pod for pod in _staying_pods(cluster)}
+    traced = {name.partition("/")[2] for name in traces.use.objects}
+    named = [pod for pod in cluster.pods.values() if pod.name in traced and pod.node is not None] if traced else []
+    standing = {str(pod): pod for pod in sorted(named, key=_stays)}
     for name, used in zip(traces.use.objects, fresh_values(traces.use), strict=True):
         pod = standing.get(name)
         stays_from = _bound_at(pod) if pod is not None and _stays(pod) else math.inf

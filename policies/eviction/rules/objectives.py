@@ -4,6 +4,7 @@ Series that match no live pod or workload are ignored, because those of deleted 
 """
 
 import math
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias, TypeVar
@@ -16,9 +17,16 @@ from policies.model.slos import Slo
 from policies.scoring.contention import Trigger
 from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values
-from policies.scoring.slack import IndicatorSamples, SoftLimit, SoftLimitResults, evaluate_soft_limit, samples_wanted
+from policies.scoring.slack import (
+    IndicatorSamples,
+    SoftLimit,
+    SoftLimitResults,
+    evaluate_soft_limit,
+    samples_kept,
+    samples_wanted,
+)
 from policies.values.cluster import Cluster, WorkloadRef
-from policies.values.pods import Pod
+from policies.values.pods import Pod, live_pods
 from policies.values.signals import Grid, SignalHistory
 
 Key = TypeVar("Key")
@@ -36,10 +44,10 @@ class LiveBoundPods:
     @staticmethod
     def of(cluster: Cluster) -> "LiveBoundPods":
         """Index the bound pods of a cluster that have not ended."""
-        live = [pod for pod in cluster.pods.values() if pod.node is not None and not pod.ended]
-        by_node: dict[str, list[Pod]] = {}
+        live = [pod for pod in live_pods(cluster.pods.values()) if pod.node is not None]
+        by_node: dict[str, list[Pod]] = defaultdict(list)
         for pod in live:
-            by_node.setdefault(pod.node or "", []).append(pod)
+            by_node[pod.node or ""].append(pod)
         return LiveBoundPods(
             by_node={node: tuple(pods) for node, pods in by_node.items()},
             by_name={f"{pod.namespace}/{pod.name}": pod for pod in live},
@@ -105,6 +113,11 @@ class Objective:
         for at in np.flatnonzero(self.verdicts.trouble & self.verdicts.breaching):
             yield from self.subjects[at].pods
 
+    def breaching(self) -> Iterator[Pod]:
+        """Yield the pods whose newest average breaches, however briefly."""
+        for at in np.flatnonzero(self.verdicts.breaching):
+            yield from self.subjects[at].pods
+
     def breached(self) -> dict[str, list[SloReading]]:
         """Return all readings of each owner with a current breach, keyed and sorted by the owner's name."""
         owners = {self.subjects[at].owner for at in np.flatnonzero(self.verdicts.breaching)}
@@ -148,6 +161,25 @@ def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:
         window=slo.window,
         trigger=Trigger(below=slo.evict_below, clear_above=slo.clear_above, needed=consecutive),
     )
+
+
+def evaluations_averaged(policy: Policy) -> int:
+    """Return how many evaluations can enter the newest average of any objective."""
+    return max((samples_kept(slo.window, policy.signals.step) for slo in policy.slos), default=1)
+
+
+def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
+    """Name the objects whose newest average breaches an objective if all their samples count.
+
+    Leaving out samples from before a pod was Ready, or before an eviction, can only make that average unknown.
+    """
+    grid = history.slos.get(slo.name) or Grid.empty(len(history.times))
+    always = np.full(len(grid.objects), -math.inf)
+    samples = IndicatorSamples(
+        values=fresh_values(grid), times=history.times, step=history.step, since=always, judged_from=always
+    )
+    breaching = evaluate_soft_limit(samples, soft_limit(slo, consecutive=1)).breaching
+    return frozenset(grid.objects[row] for row in np.flatnonzero(breaching))
 
 
 def slack_by_pod(objectives: Iterable[Objective]) -> Mapping[str, float]:

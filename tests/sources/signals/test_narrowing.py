@@ -19,6 +19,8 @@ def test_selectors_are_narrowed_by_the_labels_that_reach_the_result():
         "sum by (pod) (a) or sum by (job) (b)",
         "sum without (pod) (a)",
         "topk(3, a)",
+        "a / median(a)",
+        "sum # all pods\n(a)",
         'label_replace(a, "pod", "$1", "name", "(.*)")',
     ],
 )
