@@ -24,13 +24,13 @@ _MANIFEST = f"{_MEDIA}manifest.v1+json"
 
 
 class ProgramImage:
-    """An image whose entry point is one static program in /usr/local/bin, run as a user other than root."""
+    """An image that runs one static program from /usr/local/bin, not as root, with a writable /scratch."""
 
     def __init__(self, name: str, program: Path) -> None:
         self.name = name
         self.blobs: dict[str, bytes] = {}
         # With the name in the layer, a node that has the same program under another name still has to pull it.
-        files = {f"usr/local/bin/{program.name}": program.read_bytes(), "image-name": name.encode()}
+        files = {f"usr/local/bin/{program.name}": program.read_bytes(), "image-name": name.encode(), "scratch/": b""}
         self.layer = self._add(_tar(files), f"{_MEDIA}layer.v1.tar")
         settings = {
             "os": "linux",
@@ -104,5 +104,7 @@ def _tar(files: Mapping[str, bytes]) -> bytes:
         for name, data in files.items():
             entry = tarfile.TarInfo(name)
             entry.size, entry.mode = len(data), 0o755
+            if name.endswith("/"):
+                entry.type, entry.mode = tarfile.DIRTYPE, 0o1777
             archive.addfile(entry, io.BytesIO(data))
     return buffer.getvalue()

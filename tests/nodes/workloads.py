@@ -15,9 +15,8 @@ def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, **spec):
         "args": ["-serve", *flags],
         "resources": {"requests": {"cpu": cpu, "memory": "16Mi"}, "limits": limits or {}},
         "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
-        "volumeMounts": [{"name": "scratch", "mountPath": "/scratch"}],
     }
-    return PodShape(spec={"containers": [container], "volumes": [{"name": "scratch", "emptyDir": {}}], **spec})
+    return PodShape(spec={"containers": [container], **spec})
 
 
 def answers(address, path="/ready", timeout=10):
