@@ -42,7 +42,7 @@ coverage: $(INSTALLED) ## unit tests with branch coverage and its floors
 	$(BIN)/python -m tests.coverage_floors build/coverage.json
 
 .PHONY: e2e
-e2e: $(INSTALLED) $(HELM) debian-packages build-control-plane ## end-to-end tests on a real control plane
+e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## end-to-end tests on a real control plane
 	@# Real processes on a shared machine can be late: what failed gets one more run, alone, and the log shows both.
 	$(E2E) || { \
 		echo "=== failed above; once more, only those"; \
@@ -55,14 +55,14 @@ e2e-nodes: build-nodes ## tests on real kubelets and containers (as root); some 
 .PHONY: demo
 demo: $(DEMO)/.installed ## a simulated cluster in trouble, mended before your eyes (about a minute, no root)
 	@mkdir -p build
-	$(DEMO)/bin/bayplan demo --picture build/demo.svg
+	$(DEMO)/bin/bayplan demo --picture build/demo.svg --html build/demo.html
 
 .PHONY: demo-cluster
 demo-cluster: $(INSTALLED) debian-packages build-control-plane ## a cluster in trouble, mended before your eyes (90 s once built)
 	$(BIN)/python -m demo
 
 .PHONY: bench
-bench: $(INSTALLED) build-control-plane ## speed and memory, written to docs/; one row with ROW=filter, the optimiser's with ROW=placements, the simulator's page with ROW=simulated
+bench: $(INSTALLED) chromium build-control-plane ## speed and memory, written to docs/; one row with ROW=filter, the optimiser's with ROW=placements, the simulator's page with ROW=simulated
 	$(BIN)/python -m bench $(ROW)
 
 .PHONY: evaluate
@@ -98,6 +98,10 @@ docs: $(INSTALLED) ## write generated pages and the copies in deploy/ anew (unit
 	deploy/refresh-policies
 	deploy/refresh-chart
 
+.PHONY: screenshots
+screenshots: $(INSTALLED) chromium demo ## take the pictures of the page in docs/ anew
+	$(BIN)/python -m demo.screenshots
+
 .PHONY: images
 images: ## build both images into build/images, without an engine or a registry (as root)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="buildah:buildah mmdebstrap:mmdebstrap"
@@ -127,6 +131,10 @@ debian-packages: ## install the Debian packages of the demonstration and the end
 	echo "installing$$missing with apt-get"; \
 	apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $$missing
 
+.PHONY: chromium
+chromium: ## install Debian's Chromium, in which the page is tested and timed
+	@$(MAKE) --no-print-directory debian-packages DEBIAN=chromium:chromium
+
 .PHONY: clean
 clean: ## remove the environment and everything made (the control plane stays in the cache)
 	rm -rf .venv build .coverage .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
@@ -152,6 +160,6 @@ $(DEMO)/.installed: pyproject.toml uv.lock $(UV)
 
 # No --python-downloads: the interpreter is the machine's own.
 $(INSTALLED): pyproject.toml uv.lock $(UV)
-	@echo "installing the locked packages into .venv (about 500 MB)"
+	@echo "installing the locked packages into .venv (about 650 MB)"
 	UV_PYTHON_DOWNLOADS=never $(UV) sync --frozen --all-extras --python $(PYTHON)
 	touch $@

@@ -62,6 +62,7 @@ COMMANDS: Final = {
         "bayplan.descheduler", "descheduler", "Evict the pods that a better placement would help."
     ),
     "explain": LazyCommand("bayplan.explain.command", "explain", "Say why a pod stays, goes or is Pending."),
+    "page": LazyCommand("bayplan.page", "page", "Open the live page of nodes, workloads, decisions and plans."),
     "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),
     "snapshot": LazyCommand("bayplan.live", "snapshot", "Save a cluster, to look at what a plan would do."),
     "policy": LazyCommand("bayplan.policy", "policy", "Check policies, show presets and the schema."),

@@ -246,6 +246,21 @@ policy_option = click.option(
 )
 
 
+def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path | None) -> Path | None:
+    """Reject an output file that cannot be created, before the run whose result it is to hold."""
+    if file is not None and not file.exists() and not (file.parent.is_dir() and os.access(file.parent, os.W_OK)):
+        raise click.BadParameter(f"cannot create {file}: {file.parent} is not a writable folder")
+    return file
+
+
+html_option = click.option(
+    "--html",
+    type=click.Path(dir_okay=False, writable=True, path_type=Path),
+    callback=in_writable_folder,
+    help="Also write a self-contained page with a time slider into this file.",
+)
+
+
 def console() -> Console:
     """Return a console on standard output: as wide as `COLUMNS` or the terminal, otherwise unlimited."""
     wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH

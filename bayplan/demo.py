@@ -5,6 +5,7 @@ import logging
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Final, NoReturn, Protocol
 
@@ -17,8 +18,9 @@ from rich.progress_bar import ProgressBar
 from rich.table import Table
 from rich.text import Text
 
-from bayplan.common import Exit, NotInstalled, console, stop_on_signals
+from bayplan.common import Exit, NotInstalled, console, html_option, in_writable_folder, stop_on_signals
 from bayplan.policy import preset_text
+from simulator.page import PageRecorder, write_page
 from simulator.story import scenario
 from simulator.story.observations import GroundTruth
 from simulator.story.results import ScenarioAssertion, minutes, picture, scenario_assertions
@@ -29,6 +31,11 @@ _FULL_BAR: Final = 1.5
 _RESERVED_LINES: Final = 21  # terminal lines taken by everything but the event log
 _BASELINE_TITLE: Final = "First, kube-scheduler alone"
 _BAYPLAN_TITLE: Final = "The same again, with Bayplan: extender, descheduler and solver as they are shipped"
+_PAGE_TITLE: Final = "Demo: 20 minutes of 12 nodes"
+_PAGE_NOTES: Final = (
+    "Cluster and load are simulated. Extender, descheduler and solver are the shipped ones.",
+    "Headroom and slack are as Bayplan measures them: noisy samples, averaged, and so later than the load itself.",
+)
 _NEXT_STEPS: Final = """\
 What next:
   bayplan policy preset {preset}  # the policy that was in force, apart from modes, trigger and objective
@@ -128,9 +135,11 @@ class Screen(Protocol):
     "--picture",
     "file",
     type=click.Path(dir_okay=False, writable=True, path_type=Path),
+    callback=in_writable_folder,
     help="Also draw both runs into this file, as SVG.",
 )
-def demo(*, plain: bool, file: Path | None) -> None:
+@html_option
+def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     """Watch a simulated cluster in trouble get well again.
 
     Some minutes of a cluster of 12 nodes, in seconds and without root, network or Kubernetes: first with kube-scheduler
@@ -140,23 +149,41 @@ def demo(*, plain: bool, file: Path | None) -> None:
         raise NotInstalled("the solver of plans needs OR-Tools: install Bayplan with its extra, `bayplan[optimiser]`")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
     out, stop = console(), stop_on_signals()
-    alone = _run_scenario(None, _BASELINE_TITLE, out, plain=plain, stop=stop)
+    policy = scenario.policy(preset_text(scenario.PRESET))
+    alone, ours = ScenarioRun(None), ScenarioRun(policy)
+    if html is not None:
+        alone.open_recorder = partial(PageRecorder, name="kube-scheduler alone", policy=policy)
+        ours.open_recorder = partial(PageRecorder, name="with Bayplan")
+    _run_scenario(alone, _BASELINE_TITLE, out, plain=plain, stop=stop)
     out.print()
-    ours = _run_scenario(scenario.policy(preset_text(scenario.PRESET)), _BAYPLAN_TITLE, out, plain=plain, stop=stop)
+    _run_scenario(ours, _BAYPLAN_TITLE, out, plain=plain, stop=stop)
     found = tuple(scenario_assertions(alone, ours))
     out.print()
     out.print(comparison_table(alone, ours), render_assertions(found), sep="\n")
     if file is not None:
-        file.write_text(picture(alone, ours), encoding="utf-8")
+        with _writing(file):
+            file.write_text(picture(alone, ours), encoding="utf-8")
         out.print(f"\nBoth runs are drawn in {file}", markup=False)
+    if html is not None:
+        runs = [run.recorder for run in (ours, alone) if run.recorder is not None]
+        with _writing(html):
+            write_page(html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES)
+        out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
     out.print(f"\n{_NEXT_STEPS.format(preset=scenario.PRESET)}", markup=False)
     if not all(claim.true for claim in found):
         raise SystemExit(Exit.INTERNAL)
 
 
-def _run_scenario(policy: str | None, title: str, out: Console, *, plain: bool, stop: threading.Event) -> ScenarioRun:
-    """Run and display the scenario once; with `policy` None, Bayplan is left out."""
-    story = ScenarioRun(policy)
+@contextmanager
+def _writing(file: Path) -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise click.UsageError(f"cannot write {file}: {error.strerror}") from error
+
+
+def _run_scenario(story: ScenarioRun, title: str, out: Console, *, plain: bool, stop: threading.Event) -> None:
+    """Run and display the scenario once."""
     with closing(story), _screen(title, out, plain=plain) as screen:
         for frame in story.tell():
             if stop.is_set():
@@ -164,7 +191,6 @@ def _run_scenario(policy: str | None, title: str, out: Console, *, plain: bool, 
             screen.show(frame)
     if stop.is_set():
         _interrupted(out)
-    return story
 
 
 def _interrupted(out: Console) -> NoReturn:

@@ -28,10 +28,11 @@ _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AdminAddress:
-    """The listen address for probes, metrics and explanations."""
+    """The listen address for probes, metrics and explanations, and whether it serves the live page."""
 
     host: str
     port: int
+    page: bool = False
 
 
 @click.group()
@@ -60,6 +61,13 @@ def extender() -> None:
 )
 @port_option("--admin-port", default=8889, meaning="Port for probes, metrics and explanations.")
 @click.option(
+    "--page",
+    is_flag=True,
+    envvar="BAYPLAN_PAGE",
+    show_envvar=True,
+    help="Serve the read-only page for `bayplan page` on the admin port, to loopback only.",
+)
+@click.option(
     "--tls-certificate", type=_FILE, envvar="BAYPLAN_TLS_CERTIFICATE", show_envvar=True, help="Own certificate (PEM)."
 )
 @click.option("--tls-key", type=_FILE, envvar="BAYPLAN_TLS_KEY", show_envvar=True, help="Its key (PEM).")
@@ -80,6 +88,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     tls_certificate: Path | None,
     tls_key: Path | None,
     tls_client_ca: Path | None,
+    page: bool = False,
 ) -> None:
     """Answer kube-scheduler's calls.
 
@@ -99,7 +108,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     with exit_on_bad_policy():
         policy_file = PolicyFile(process.policy)
     _check_api(process)
-    admin = AdminAddress(host=admin_host, port=admin_port)
+    admin = AdminAddress(host=admin_host, port=admin_port, page=page)
     ExtenderServer(listening, lambda: _service(process, policy_file, listening, admin)).run()
 
 
@@ -127,6 +136,7 @@ def _service(
             tls_trouble=listening.tls_trouble,
             admin_host=admin.host,
             admin_port=admin.port,
+            page=admin.page,
             run_probes=probe_in_child,
         )
     )

@@ -12,7 +12,7 @@ from typing import Final
 
 from bench import results, setup
 from bench.results import BenchResult, machine_facts
-from bench.rows import bind, cycle, explain, extender
+from bench.rows import bind, cycle, explain, extender, page
 from bench.setup import BenchEnvironment
 from controlplane.processes import RunSandbox
 
@@ -26,6 +26,7 @@ GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("bind",), bind.measure),
     (("cycle",), cycle.measure),
     (("explain",), explain.measure),
+    (("page",), page.measure),
 )
 ROWS: Final = tuple(row for rows, _ in GROUPS for row in rows)
 

@@ -117,9 +117,9 @@ class BenchEnvironment:
         bind = f"--bind=127.0.0.1:{self.run.port('flask')}"
         return self.program("flask", [_GUNICORN, *options, bind, "bench.echoing:create_app()"], ready="/healthz")
 
-    def extender(self, policy: str, kubeconfig: Path) -> ServiceProcess:
+    def extender(self, policy: str, kubeconfig: Path, *options: str) -> ServiceProcess:
         """Return the extender; `url("bayplan")` is where kube-scheduler calls it."""
-        return ServiceProcess(self._launch("extender", policy, kubeconfig, name="bayplan"))
+        return ServiceProcess(self._launch("extender", policy, kubeconfig, *options, name="bayplan"))
 
     def descheduler(self, policy: str, kubeconfig: Path, *, interval: str) -> ServiceProcess:
         """Return the descheduler as a loop."""

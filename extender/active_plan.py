@@ -58,6 +58,10 @@ class ActivePlan:
         if after is not None:
             self._plans[after.uid] = after
 
+    def known(self) -> tuple[Plan, ...]:
+        """Return all plans of the cluster, ended ones included."""
+        return tuple(self._plans.values())
+
     def due(self, now: float) -> ObeyedPlan | None:
         """Return the plan that should be in force now, dropping one whose slot was not renewed in time."""
         self._drop_silent(now)

@@ -15,7 +15,7 @@ from extender.state import (
     LedgerCache,
     PodAndNodeCache,
     ReportTotals,
-    decode_totals,
+    decode_report,
 )
 from policies.values import cluster
 from policies.values.cluster import Node
@@ -58,7 +58,7 @@ class ReplicaState:
 
 def watched_kinds(namespace: str) -> tuple[WatchedKind[Any], ...]:
     """Return what the extender watches: nodes, lean pods, and the ledger and the report in Bayplan's namespace."""
-    reports = WatchedKind(name=REPORTS, path=reports_path(namespace), decode=decode_totals, key=by_name)
+    reports = WatchedKind(name=REPORTS, path=reports_path(namespace), decode=decode_report, key=by_name)
     return *extender_kinds(namespace), reports
 
 

@@ -254,6 +254,7 @@ class SignalSourceConfig:
     pods: Callable[[], Iterable[Pod]]
     health: Health
     clock: Clock
+    by_workload: bool = False  # whether slack is also wanted by workload, for the page
 
 
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
@@ -276,9 +277,10 @@ def _from_prometheus(opening: SignalSourceConfig) -> Sources:
     """
     apart = bool(opening.policy.signals.resources)
     reading = (SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory)
-    if not opening.policy.slos or opening.policy.buoyancy.include_slack == "off":
+    if not opening.policy.slos or (opening.policy.buoyancy.include_slack == "off" and not opening.by_workload):
         return Sources(signals=reading, close=reading.close)
-    folder, stop = SlackPoller(opening.policy, opening.pods, clock=opening.clock), threading.Event()
+    folder = SlackPoller(opening.policy, opening.pods, clock=opening.clock, by_workload=opening.by_workload)
+    stop = threading.Event()
 
     def fold() -> None:
         supervise("slacks", lambda: folder.run(stop), stop=stop, health=opening.health, clock=opening.clock)

@@ -18,6 +18,8 @@ from extender.decisions import ExtenderHandler, HandlerState, explain
 from extender.gauges import Gauges
 from extender.lease import PlanAcknowledgement, Replica, ReplicaLease
 from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
+from extender.page.frames import FrameReader
+from extender.page.live import LivePage
 from extender.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
 from extender.state import CompiledPolicy
 from extender.waking import OwnPod, Waker
@@ -56,6 +58,7 @@ class ExtenderDependencies:
     `identity` is its pod's name, or the host's where there is no pod. `close` ends the API's open watches, so that
     their threads come back. `tls_trouble` says why kube-scheduler cannot connect now, nothing where it can.
     Without an `admin_port` there is no second listener, without `run_probes` no check of the queries.
+    With `page`, the second listener also serves the live page.
     """
 
     api: KubeApi
@@ -69,6 +72,7 @@ class ExtenderDependencies:
     admin_port: int | None = 0
     clock: Clock = field(default_factory=SystemClock)
     run_probes: RunProbes | None = None
+    page: bool = False
 
 
 class ExtenderService:
@@ -241,6 +245,7 @@ class ExtenderService:
                 pods=census.pods,
                 health=self.health,
                 clock=self._clock,
+                by_workload=self._around.page,
             )
         )
 
@@ -263,7 +268,14 @@ class ExtenderService:
 
     def _listen(self, host: str, port: int) -> AdminServer:
         app = create_admin_app(self.readiness, self.memory.meters.registry, self.explain, nodes=self.nodes)
+        if self._around.page:
+            reader, title = FrameReader(self.memory, paced=True), f"{self._around.namespace}/{self._around.identity}"
+            app.register_blueprint(LivePage(reader, title=title, clock=self._clock, warnings=self._warnings).routes)
         return AdminServer(app, host=host, port=port)
+
+    def _warnings(self) -> Iterator[str]:
+        yield from (f"The extender is not ready; unmet condition: {name}" for name in self.readiness.lacking())
+        yield from self.readiness.remarks()
 
     def _make_handler(self) -> ExtenderHandler:
         memory = self.memory

@@ -6,8 +6,8 @@ Each kind of object has a single writer, its watch; requests only read.
 import sys
 import threading
 from collections import Counter, deque
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
 from policies.model.policy import Policy
@@ -16,6 +16,7 @@ from policies.scoring.assumed_load import PodTransition, WorkloadPod
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
+from sources.kube.decode_fields import unix_seconds_or_none
 
 
 class PodAndNodeCache:
@@ -197,15 +198,46 @@ def _owners(record: EvictionRecord) -> set[WorkloadRef]:
     return {owner for owner in (record.workload, record.controller) if owner is not None}
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ReportStatus:
+    """A DeschedulerReport's totals, its `lastRun` as written, and the reason why pending pods have no plan."""
+
+    totals: Mapping[str, int] = field(default_factory=dict)
+    last_run: Mapping[str, Any] = field(default_factory=dict)
+    last_run_at: float | None = None
+    no_plan: str | None = None
+
+
 class ReportTotals:
-    """The totals of the newest report, by name (`refusals/pdb`)."""
+    """The newest report and its totals by name (`refusals/pdb`); `listeners` are called with each report."""
 
     def __init__(self) -> None:
         self.totals: Mapping[str, int] = {}
+        self.status = ReportStatus()
+        self.listeners: list[Callable[[ReportStatus], None]] = []
 
-    def put(self, totals: Mapping[str, int]) -> None:
-        """Record a new or changed report."""
-        self.totals = totals
+    def put(self, totals: ReportStatus | Mapping[str, int]) -> None:
+        """Record a new or changed report, or only its totals."""
+        self.status = totals if isinstance(totals, ReportStatus) else ReportStatus(totals=totals)
+        self.totals = self.status.totals
+        for listener in self.listeners:
+            listener(self.status)
+
+
+def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
+    """Read a DeschedulerReport.
+
+    Raises:
+        TypeError, ValueError, AttributeError: malformed.
+    """
+    status = raw.get("status") or {}
+    last_run = status.get("lastRun") or {}
+    return ReportStatus(
+        totals=decode_totals(raw),
+        last_run=last_run,
+        last_run_at=unix_seconds_or_none(last_run.get("at")),
+        no_plan=(status.get("noPlan") or {}).get("reason"),
+    )
 
 
 def decode_totals(raw: Mapping[str, Any]) -> Mapping[str, int]:

@@ -359,7 +359,9 @@ class InProcessSlacks:
 
     def __init__(self, policy: Policy, scraper: Scraper, pods: Callable[[], Iterable[Pod]], clock: Clock) -> None:
         source = SimulatedPrometheus(policy, scraper)
-        self._folder = SlackPoller(policy, pods, clock=clock, open_child=lambda: _InProcessWorker(policy, source))
+        self._folder = SlackPoller(
+            policy, pods, clock=clock, open_child=lambda: _InProcessWorker(policy, source), by_workload=True
+        )
 
     def newest(self) -> Any:  # noqa: ANN401  # what the folder gives
         """Aggregate the slacks synchronously and return them."""
@@ -373,7 +375,7 @@ class InProcessSlacks:
 
 class _InProcessWorker:
     def __init__(self, policy: Policy, source: SimulatedPrometheus) -> None:
-        self._folder = SlackAggregator(policy, source)
+        self._folder = SlackAggregator(policy, source, by_workload=True)
         self._told: dict[Key, Place] = {}
 
     def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the answer's own shape

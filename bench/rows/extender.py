@@ -26,7 +26,7 @@ _VICTIMS: Final = (1, 2)
 _BODIES: Final = 40
 _FILTERS: Final = (25.0, 1_500)  # rounds a second and in all: a minute
 _PREEMPTIONS: Final = (25.0, 500)
-_SETTLED_AFTER: Final = 20.0  # a poll, and the folding away of what was listed
+SETTLED_AFTER: Final = 20.0  # a poll, and the folding away of what was listed
 _VERBS: Final = ("filter", "prioritize")
 _MIB: Final = 2**20
 _SECONDS: Final = "bayplan_extender_request_seconds"
@@ -38,8 +38,8 @@ _WITH: Final = {"filter": "", "preempt": "", _PLANNED: f", active plan of {polic
 def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the wanted rows. `planned` restarts the extender; the other rows share one process."""
     if wanted - {_PLANNED}:
-        with _load(stage) as (extender, started_in), stage.go_echo():
-            time.sleep(_SETTLED_AFTER)
+        with loaded_extender(stage) as (extender, started_in), stage.go_echo():
+            time.sleep(SETTLED_AFTER)
             if "filter" in wanted:
                 yield from _filter_rows(stage, extender)
             if "preempt" in wanted:
@@ -48,19 +48,22 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
             if "memory" in wanted:
                 yield from _memory_rows(extender, started_in)
     if _PLANNED in wanted:
-        with _load(stage, plan=policies.active_plan_objects(SIZES)) as (extender, _):
-            time.sleep(_SETTLED_AFTER)
+        with loaded_extender(stage, plan=policies.active_plan_objects(SIZES)) as (extender, _):
+            time.sleep(SETTLED_AFTER)
             yield from _planned_rows(stage, extender)
 
 
 @contextmanager
-def _load(stage: BenchEnvironment, plan: dict[str, Any] | None = None) -> Iterator[tuple[ServiceProcess, float]]:
+def loaded_extender(
+    stage: BenchEnvironment, plan: dict[str, Any] | None = None, *, options: tuple[str, ...] = ()
+) -> Iterator[tuple[ServiceProcess, float]]:
+    """Run an extender against the stub servers; yield it with the seconds that it took to become ready."""
     policy = policies.policy(stage.url("prometheus"))
     answers = policies.stub_answers(policy, policies.stub_series(SIZES), policies.draw_busy_value, seed=stage.seed)
     sizes = f"--nodes={SIZES.nodes}", f"--pods={SIZES.pods}", f"--workloads={SIZES.workloads}", f"--rate={EVENTS}"
     active = () if plan is None else (f"--plan={stage.run.write('active.json', orjson.dumps(plan).decode())}",)
     with stage.module("kube", *sizes, *active, ready="/api/v1/nodes?limit=1"), stage.prometheus(answers):
-        extender = stage.extender(policy, stage.plain_kubeconfig(stage.url("kube")))
+        extender = stage.extender(policy, stage.plain_kubeconfig(stage.url("kube")), *options)
         began = time.monotonic()
         with extender:
             yield extender, time.monotonic() - began

@@ -44,6 +44,9 @@ podAnnotations: {}
 fixedUser: true  # false leaves user and groups to the cluster (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
+page:
+  enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
+
 networkPolicy:
   enabled: true
   extraEgressPorts: []  # as {port: 5353, protocol: UDP}; DNS, 443, 6443, 9090 and the port of Prometheus' URL are open

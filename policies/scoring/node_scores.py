@@ -7,7 +7,7 @@ node, which `Standings.after` recomputes.
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple, TypeAlias, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -78,16 +78,32 @@ class SloCompliance(NamedTuple):
     compliance: float
 
 
+class WorkloadSlack(TypedDict):
+    """A workload under one objective: its least `s_bar` (None if unknown), and that of its lowest pods by name.
+
+    Of its `subjects` (pods, or the workload itself), `measured` have an average and `below` are under `evictBelow`.
+    """
+
+    name: str
+    slo: str
+    slack: float | None
+    subjects: int
+    measured: int
+    below: int
+    pods: dict[str, float]
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeSlacks:
     """The least `s_bar` of each node's pods, by node name; `verified` leaves out indicators without an age.
 
-    `objectives` has the same averages by objective, for reporting only.
+    `objectives` and `workloads` have the same averages by objective and by workload, for reporting only.
     """
 
     any: Mapping[str, float] = field(default_factory=dict)
     verified: Mapping[str, float] = field(default_factory=dict)
     objectives: Mapping[str, SloCompliance] = field(default_factory=dict, compare=False)
+    workloads: Sequence[WorkloadSlack] = field(default=(), compare=False)
 
 
 NO_SLACKS: Final = NodeSlacks()

@@ -1,12 +1,13 @@
 """One run of the demo scenario: injects load on schedule and records what the services do."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final
 
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw
 from simulator.loads import DemandModel, Profile
+from simulator.page import PageRecorder
 from simulator.prometheus import RunningPod, running
 from simulator.story import observations, scenario
 from simulator.story.observations import GroundTruth, RecordedMove, ReportedDecision, decisions, move
@@ -41,6 +42,7 @@ class ScenarioRun:
     """One run of the scenario. With a `policy`, Bayplan is installed after the warm-up.
 
     `beginning` is the placement after the warm-up, used to check that two runs start from the same cluster.
+    `open_recorder` makes the `recorder` that collects frames for the HTML page.
     """
 
     policy: str | None
@@ -53,6 +55,8 @@ class ScenarioRun:
     beginning: tuple[RunningPod, ...] = ()
     ending: tuple[RunningPod, ...] = ()
     granted: int = 0
+    open_recorder: Callable[[SimulatedCluster], PageRecorder] | None = None
+    recorder: PageRecorder | None = None
 
     def __post_init__(self) -> None:
         """Create the cluster with its nodes and workloads."""
@@ -77,9 +81,13 @@ class ScenarioRun:
         slow, hot = scenario.latency_surge(self.beginning), scenario.overload_surge(self.beginning)
         if self.policy is not None:
             self.cluster.install(self.policy)
+        if self.open_recorder is not None:
+            self.recorder = self.open_recorder(self.cluster)
         while (at := self.cluster.clock.monotonic() - SCENARIO_WARM_UP) < SCENARIO_DURATION:
             told = tuple(self._act(at, slow, hot))
             self.cluster.run(STEP)
+            if self.recorder is not None:
+                self.recorder.capture(told)
             self.frames.append(
                 ScenarioFrame(
                     moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP),

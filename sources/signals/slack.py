@@ -6,6 +6,7 @@ in time is killed; the next poll starts another.
 """
 
 import logging
+import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
@@ -14,18 +15,19 @@ from typing import IO, Any, Final, Protocol, cast
 from policies.eviction.rules.objectives import slo_matcher
 from policies.model.loading import dump
 from policies.model.policy import Policy
+from policies.placement.scope import workload_of
 from policies.scoring.node_scores import NO_SLACKS, NodeSlacks, SloCompliance
 from policies.values.pods import Pod
 from sources import runtime
 from sources.runtime import Clock, SystemClock
 from sources.signals import slack_worker
 from sources.signals.reader import QueryErrorLog
-from sources.signals.slack_worker import pod_slos, read_frame, write_frame
+from sources.signals.slack_worker import polled_slos, read_frame, write_frame
 
 _LOG = logging.getLogger("sources.signals.folding")
 _CHUNK: Final = 2000  # pod placements per message: holds the GIL for about a millisecond
 _DECODING: Final = 10.0  # seconds allowed for decoding: 150,000 series take 2
-Place = tuple[str, float | None]
+Place = tuple[str, float | None] | tuple[str, float | None, str]  # node, since when samples count, workload
 Key = tuple[int, str]
 
 
@@ -42,7 +44,10 @@ class SlackWorker(Protocol):
 
 
 class SlackPoller:
-    """Polls the worker once per policy step; `newest` never blocks. The default worker is a child process."""
+    """Polls the worker once per policy step; `newest` never blocks. The default worker is a child process.
+
+    With `by_workload` the result also has the slack of workloads, including objectives that are `per: workload`.
+    """
 
     def __init__(
         self,
@@ -52,14 +57,19 @@ class SlackPoller:
         clock: Clock | None = None,
         decoding: float = _DECODING,
         open_child: "Callable[[], SlackWorker] | None" = None,
+        by_workload: bool = False,
     ) -> None:
+        self._by_workload = by_workload
+        self._slos = polled_slos(policy, by_workload=by_workload)
         self._policy = policy
-        self._patience = 2 * policy.signals.prometheus.timeout * max(1, len(pod_slos(policy))) + decoding
+        self._patience = 2 * policy.signals.prometheus.timeout * max(1, len(self._slos)) + decoding
         self._pods = pods
         self._clock = clock or SystemClock()
-        self._reaches = [slo_matcher(slo, policy) for slo in pod_slos(policy)]
+        self._reaches = [slo_matcher(slo, policy) for slo in self._slos]
         self._troubles = QueryErrorLog()
-        self._open_child = open_child or (lambda: _SlackProcess(policy, patience=self._patience))
+        self._open_child = open_child or (
+            lambda: _SlackProcess(policy, patience=self._patience, by_workload=by_workload)
+        )
         self._child: SlackWorker | None = None
         self._newest = NO_SLACKS
         self._answered_at = -float("inf")
@@ -76,7 +86,7 @@ class SlackPoller:
 
     def run(self, stop: threading.Event) -> None:
         """Poll once per step until `stop` is set, then shut the worker down."""
-        if not self._reaches or self._policy.buoyancy.include_slack == "off":
+        if not self._reaches or (self._policy.buoyancy.include_slack == "off" and not self._by_workload):
             stop.wait()
             return
         try:
@@ -97,7 +107,9 @@ class SlackPoller:
             self._troubles.tell("slack folding", f"the child was ended and is started again: {problem}")
             return
         objectives = {name: SloCompliance(*each) for name, each in answer["objectives"].items()}
-        self._newest = NodeSlacks(any=answer["any"], verified=answer["verified"], objectives=objectives)
+        self._newest = NodeSlacks(
+            any=answer["any"], verified=answer["verified"], objectives=objectives, workloads=answer.get("workloads", ())
+        )
         self._answered_at = self._clock.monotonic()
         self._troubles.replace(answer["failures"])
 
@@ -116,7 +128,12 @@ class SlackPoller:
             if about is None:
                 about = tried[template] = tuple(at for at, reaches in enumerate(self._reaches) if reaches(pod))
             for slo in about:
-                found[slo, f"{pod.namespace}/{pod.name}"] = (pod.node, pod.ready_since)
+                if not self._by_workload:
+                    found[slo, str(pod)] = (pod.node, pod.ready_since)
+                elif self._slos[slo].per == "pod":
+                    found[slo, str(pod)] = (pod.node, pod.ready_since, sys.intern(workload_of(pod)))
+                elif pod.owner is not None:
+                    found[slo, workload_of(pod)] = ("", 0.0, workload_of(pod))
         return found
 
     def _end_child(self) -> None:
@@ -128,12 +145,12 @@ class SlackPoller:
 class _SlackProcess:
     """The worker process, and the pod placements last sent to it."""
 
-    def __init__(self, policy: Policy, *, patience: float) -> None:
+    def __init__(self, policy: Policy, *, patience: float, by_workload: bool = False) -> None:
         self._patience = patience
         self._told: dict[Key, Place] = {}
         self._process = runtime.spawn_with_stdio("sources.signals.slack_worker")
         self._to, self._from = cast("IO[bytes]", self._process.stdin), cast("IO[bytes]", self._process.stdout)
-        write_frame(self._to, {"policy": dump(policy)})
+        write_frame(self._to, {"policy": dump(policy), "byWorkload": by_workload})
 
     def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the child's answer
         """Send the changed placements and wait for the result, for at most `patience` seconds.

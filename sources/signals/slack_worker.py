@@ -12,6 +12,7 @@ import signal
 import struct
 import sys
 from collections.abc import Iterator, Mapping
+from itertools import islice
 from typing import IO, Any, Final
 
 import numpy as np
@@ -21,6 +22,7 @@ from policies.eviction.rules.objectives import soft_limit
 from policies.model.loading import load
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.slos import Slo
+from policies.scoring.node_scores import WorkloadSlack
 from policies.scoring.resource_scores import fresh_values
 from policies.scoring.slack import IndicatorSamples, SoftLimit, evaluate_soft_limit, samples_kept
 from policies.values.signals import Floats, Grid
@@ -28,11 +30,23 @@ from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import QueryError
 from sources.runtime import SystemClock
 from sources.signals import queries
-from sources.signals.grids import Ages, PodNameResolver, SampleTable, ages_of, grid_of, tabulate
+from sources.signals.grids import (
+    Ages,
+    NameResolver,
+    PodNameResolver,
+    SampleTable,
+    WorkloadNameResolver,
+    ages_of,
+    grid_of,
+    tabulate,
+)
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.queries import ScrapeIntervals
 
 _LENGTH: Final = struct.Struct("<I")
+# Limits of the result by workload, so that the parent decodes it in about a millisecond.
+_MAX_WORKLOADS: Final = 500
+_MAX_PODS: Final = 5000
 
 
 class PipeClosed(Exception):  # noqa: N818  # the other side is gone: nothing was wrong here
@@ -88,6 +102,7 @@ class SlackColumns:
         self._times = np.full(samples_kept(limit.window, step), -math.inf)
         self._row: dict[str, int] = {}
         self._node: list[str | None] = []
+        self._workload: dict[str, str] = {}
         self._free: list[int] = []
         self._since: Floats = np.empty(0)
         self._values: Floats = np.empty((0, len(self._times)))
@@ -101,17 +116,20 @@ class SlackColumns:
     def __iter__(self) -> Iterator[str]:
         return iter(self._row)
 
-    def place(self, pod: str, node: str, since: float | None) -> None:
+    def place(self, pod: str, node: str, since: float | None, workload: str | None = None) -> None:
         """Add a pod or update its node. Its samples count from `since`, or not at all if that is None."""
         row = self._row.get(pod)
         if row is None:
             row = self._row[pod] = self._free.pop() if self._free else self._grown()
             self._values[row] = np.nan
+        if workload is not None:
+            self._workload[pod] = sys.intern(workload)
         self._node[row] = node
         self._since[row] = math.inf if since is None else since
 
     def remove(self, pod: str) -> None:
         """Forget a pod."""
+        self._workload.pop(pod, None)
         row = self._row.pop(pod, None)
         if row is not None:
             self._node[row] = None
@@ -156,6 +174,23 @@ class SlackColumns:
                 found[node] = average
         return found
 
+    def workloads(self, slo: Slo, averages: Floats) -> Iterator[WorkloadSlack]:
+        """Yield the averages grouped by workload, each one's pods lowest first."""
+        members: dict[str, list[tuple[float, str]]] = {}
+        for pod, workload in self._workload.items():
+            members.setdefault(workload, []).append((averages.item(self._row[pod]), pod))
+        for workload, pods in members.items():
+            known = sorted(one for one in pods if math.isfinite(one[0]))
+            yield WorkloadSlack(
+                name=workload,
+                slo=slo.name,
+                slack=round(known[0][0], 3) if known else None,
+                subjects=len(pods),
+                measured=len(known),
+                below=sum(average < slo.evict_below for average, _ in known),
+                pods={pod: round(average, 3) for average, pod in known if slo.per == "pod"},
+            )
+
     def _grown(self) -> int:
         """Return a new row. Capacity grows by half each time, so that 150,000 pods need few copies."""
         row = len(self._node)
@@ -168,17 +203,23 @@ class SlackColumns:
 
 
 def pod_slos(policy: Policy) -> tuple[Slo, ...]:
-    """Return the objectives that are measured by pod, in the order that messages number them."""
+    """Return the objectives that are measured by pod."""
     return tuple(slo for slo in policy.slos if slo.per == "pod")
+
+
+def polled_slos(policy: Policy, *, by_workload: bool) -> tuple[Slo, ...]:
+    """Return the objectives that a worker queries, in the order that messages number them."""
+    return policy.slos if by_workload else pod_slos(policy)
 
 
 class SlackAggregator:
     """Tracks pod placements and recent SLO samples, and aggregates their slack by node."""
 
-    def __init__(self, policy: Policy, source: QuerySource) -> None:
+    def __init__(self, policy: Policy, source: QuerySource, *, by_workload: bool = False) -> None:
+        self._by_workload = by_workload
         self._signals = policy.signals
         self._source = source
-        self._slos = pod_slos(policy)
+        self._slos = polled_slos(policy, by_workload=by_workload)
         self._given = policy
         self._sampling = ScrapeIntervals(policy, source, SystemClock())
         self._queries: Mapping[str, str] = {}
@@ -188,8 +229,8 @@ class SlackAggregator:
         """Apply a message with pod placements."""
         for slo, pod in message.get("gone", ()):
             self._columns[slo].remove(pod)
-        for slo, pod, node, since in message.get("pods", ()):
-            self._columns[slo].place(pod, node, since)
+        for slo, pod, *place in message.get("pods", ()):
+            self._columns[slo].place(pod, *place)
 
     def fold(self, at: float) -> dict[str, Any]:
         """Ask for every objective and return the least average slack by node, and what went wrong."""
@@ -202,11 +243,15 @@ class SlackAggregator:
         verified: dict[str, float] = {}
         failures: dict[str, str] = {}
         objectives: dict[str, tuple[float, float]] = {}  # least average, and the share that is met
+        workloads: list[WorkloadSlack] = []
         for slo, columns in zip(self._slos, self._columns, strict=True):
             columns.advance(at)
             grid = self._measured(slo, columns, at, failures)
             columns.fill(dict(zip(grid.objects, fresh_values(grid)[:, 0].tolist(), strict=True)))
             averages = columns.averages()
+            workloads += columns.workloads(slo, averages)
+            if slo.per == "workload":
+                continue  # it says nothing about a node
             known = averages[np.isfinite(averages)]
             if len(known):
                 objectives[slo.name] = (float(known.min()), float((known >= 0).mean()))
@@ -214,12 +259,18 @@ class SlackAggregator:
             _lower(every, least)
             if slo.age is not None:
                 _lower(verified, least)
-        return {"any": every, "verified": verified, "failures": failures, "objectives": objectives}
+        result = {"any": every, "verified": verified, "failures": failures, "objectives": objectives}
+        return {**result, "workloads": _lowest_workloads(workloads)} if self._by_workload else result
 
     def _measured(self, slo: Slo, columns: SlackColumns, at: float, failures: dict[str, str]) -> Grid:
         """Return the newest values; indicator and age one after the other, as each fills 150 MB while it is decoded."""
         name = queries.slo_name(slo.name)
-        naming = PodNameResolver(columns, namespaces=self._signals.namespace_label, pods=self._signals.pod_label)
+        signals = self._signals
+        naming: NameResolver = (
+            PodNameResolver(columns, namespaces=signals.namespace_label, pods=signals.pod_label)
+            if slo.per == "pod"
+            else WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
+        )
         ages = None
         if slo.age is not None:
             moments = self._table(f"{name}.age", naming, at, failures)
@@ -228,7 +279,7 @@ class SlackAggregator:
         table = self._table(name, naming, at, failures)
         return Grid.empty() if table is None else grid_of(table, ages)
 
-    def _table(self, name: str, naming: PodNameResolver, at: float, failures: dict[str, str]) -> SampleTable | None:
+    def _table(self, name: str, naming: NameResolver, at: float, failures: dict[str, str]) -> SampleTable | None:
         try:
             table = tabulate(self._source.instant(self._queries[name], at), naming, np.zeros(1))
         except QueryError as problem:
@@ -237,6 +288,13 @@ class SlackAggregator:
         if table.trouble is not None:
             failures[name] = table.trouble
         return table
+
+
+def _lowest_workloads(workloads: list[WorkloadSlack]) -> list[WorkloadSlack]:
+    """Return the workloads with the least slack, unknown ones last, each cut to an equal share of `_MAX_PODS`."""
+    workloads.sort(key=lambda one: (math.inf if one["slack"] is None else one["slack"], one["name"]))
+    lowest = workloads[:_MAX_WORKLOADS]
+    return [{**one, "pods": dict(islice(one["pods"].items(), _MAX_PODS // len(lowest)))} for one in lowest]
 
 
 def _lower(totals: dict[str, float], least: Mapping[str, float]) -> None:
@@ -263,12 +321,13 @@ def main() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is the parent's to handle: it closes our input
     incoming, outgoing = sys.stdin.buffer, os.fdopen(os.dup(sys.stdout.fileno()), "wb")
     os.dup2(sys.stderr.fileno(), sys.stdout.fileno())  # whatever prints must not end up between two messages
-    policy = load(read_frame(incoming)["policy"], file="the parent's policy").policy
+    settings = read_frame(incoming)
+    policy = load(settings["policy"], file="the parent's policy").policy
     source = PrometheusSource(policy.signals.prometheus)
     logging.disable()  # errors are returned with each result, and the parent logs them
     gc.disable()  # decoding makes 500,000 objects at a time and no cycles: looking for them takes longer than decoding
     try:
-        serve(SlackAggregator(policy, source), incoming, outgoing)
+        serve(SlackAggregator(policy, source, by_workload=settings.get("byWorkload", False)), incoming, outgoing)
     finally:
         source.close()
 

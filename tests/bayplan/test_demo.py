@@ -11,16 +11,22 @@ from bayplan.common import Exit
 from bayplan.policy import preset_text
 from simulator.story import scenario
 from simulator.story.run import ScenarioRun
+from tests.pages import recording_in
 
 
 @pytest.mark.timeout(600)
 def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path):
     file = tmp_path / "demo.svg"
-    result = CliRunner().invoke(main, ["demo", "--picture", str(file)])
+    result = CliRunner().invoke(main, ["demo", "--picture", str(file), "--html", str(tmp_path / "demo.html")])
     assert result.exit_code == Exit.OK, result.output
     assert len(re.findall(r"^true  ", result.output, re.MULTILINE)) == 7
     assert "FALSE" not in result.output
     assert file.read_text().startswith("<svg")
+    ends = [run["summaries"][-1] for run in recording_in(tmp_path / "demo.html")["runs"]]
+    assert [(end["pending"], end["evicted"] > 0, end["slack"] > 0) for end in ends] == [
+        (0, True, True),
+        (3, False, False),
+    ]
     again, told = ScenarioRun(scenario.policy(preset_text(scenario.PRESET))), []
     for frame in again.tell():
         told += frame.news
@@ -29,6 +35,13 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path):
     again.close()
     assert len(told) >= 5
     assert all(line in result.output for line in told)
+
+
+@pytest.mark.parametrize("flag", ["--html", "--picture"])
+def test_a_missing_folder_is_refused_before_the_run(tmp_path, flag):
+    result = CliRunner().invoke(main, ["demo", flag, str(tmp_path / "no/file")])
+    assert result.exit_code == Exit.USAGE
+    assert "is not a writable folder" in result.output
 
 
 def test_a_false_claim_ends_with_1(monkeypatch):

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import re
 import subprocess
 
@@ -91,6 +92,20 @@ def test_option_adds_the_objects_of_kustomize(kustomize, folder, values):
     default = render()
 
     assert {key: raw for key, raw in render(**values).items() if key not in default} == kustomize(folder)
+
+
+@pytest.mark.parametrize("folder", ["base", "overlays/control-plane-host", "overlays/service"])
+def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path, folder):
+    layout, deploy = folder.rpartition("/")[2], os.path.relpath(DEPLOY, tmp_path)
+    overlay = {"resources": [f"{deploy}/{folder}"], "components": [f"{deploy}/components/page"]}
+    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
+    off, expected = render(layout=layout), kustomize(tmp_path)
+
+    changed = {key: raw for key, raw in render(layout=layout, page={"enabled": True}).items() if raw != off.get(key)}
+
+    assert changed == {key: expected[key] for key in changed}
+    assert (str(off).count("BAYPLAN_PAGE"), str(changed).count("BAYPLAN_PAGE")) == (0, 1)
+    assert (granted(off, "pods/portforward"), granted(changed, "pods/portforward")) == (set(), {NAMESPACE})
 
 
 def test_rights_follow_the_policy():

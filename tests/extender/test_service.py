@@ -45,7 +45,7 @@ class Replica:
     """A service with its surroundings, started, and stopped after the test."""
 
     def __init__(
-        self, clock: ManualClock, folder: Path, *, api: ApiServer | None = None, run_probes: Any = None
+        self, clock: ManualClock, folder: Path, *, api: ApiServer | None = None, run_probes: Any = None, **settings: Any
     ) -> None:
         self.api = api or ApiServer(clock)
         self.api.put(raw_node("n1"), raw_node("n2"), PENDING, raw_pod("extender-0", namespace=OWN))
@@ -66,6 +66,7 @@ class Replica:
                 tls_trouble=lambda: self.tls_trouble,
                 clock=clock,
                 run_probes=run_probes,
+                **settings,
             )
         )
         self.service.start()
@@ -105,6 +106,17 @@ def test_a_congested_node_is_refused_and_a_pod_waits_where_the_policy_says_so(re
 
     assert replica.filter("n1", "n2") == ["n2"]
     assert replica.filter("n1") == []
+
+
+@pytest.mark.parametrize(("settings", "status"), [({}, 404), ({"page": True}, 200)])
+def test_the_page_is_off_by_default_and_needs_no_further_right(clock, tmp_path, settings, status):
+    made = Replica(clock, tmp_path, **settings)
+    try:
+        answer = made.service.admin._server.app.test_client().get("/page/frame")
+        assert (answer.status_code, '"n2"' in answer.text) == (status, bool(settings))
+        assert made.webhooks.get("/page/").status_code == 404
+    finally:
+        made.service.stop()
 
 
 def test_signals_are_read_once_the_nodes_are_known(clock: ManualClock, tmp_path: Path) -> None:

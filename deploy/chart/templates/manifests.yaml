@@ -6,6 +6,7 @@
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
+{{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
 {{- /* A budget for a single replica would block every drain. */ -}}
 {{- if lt (int .Values.extender.replicas) 2 }}{{ $omitted = append $omitted "PodDisruptionBudget" }}{{ end -}}

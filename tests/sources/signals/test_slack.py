@@ -6,6 +6,7 @@ import signal
 import threading
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -277,3 +278,22 @@ def test_closed_pipes_are_told() -> None:
         read_frame(io.BytesIO(b"\x05\x00\x00\x00ab"))
     with pytest.raises(slack_worker.PipeClosed, match="sent no message"):
         read_frame(io.BytesIO(b"\x02\x00\x00\x00{["))
+
+
+def test_slack_by_workload_includes_objectives_per_workload_which_say_nothing_of_nodes(folding, server, pods):
+    pods[:] = [replace(one, owner=replace(one.owner, name="web")) for one in pods]
+    whole = [{"metric": {"namespace": "shop", "workload": "web"}, "value": [1, "3"]}]
+    server.script(
+        QUERY,
+        answer(a=0.5, b=1.5),
+        Reply(body={"status": "success", "data": {"resultType": "vector", "result": whole}}),
+    )
+    folder = folding(slo(), slo(name="whole", per="workload"), by_workload=True)
+
+    folder.fold()
+
+    as_whole, by_pod = folder.newest().workloads
+    assert (as_whole["name"], as_whole["slack"], as_whole["pods"]) == ("shop/web", -2.0, {})
+    assert (by_pod["subjects"], by_pod["measured"], by_pod["below"]) == (3, 2, 1)
+    assert by_pod["pods"] == {"shop/b": -0.5, "shop/a": 0.5}
+    assert folder.newest().any == {"n1": -0.5}

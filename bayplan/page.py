@@ -1,0 +1,121 @@
+"""`bayplan page`: serve an extender's live page on this machine, by port forwarding through the API server."""
+
+import threading
+import webbrowser
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from http import HTTPStatus
+from pathlib import Path
+from typing import Final
+
+import click
+from flask import Flask, Response, redirect, request
+
+from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option, stop_on_signals
+from extender.admin import AdminServer
+from extender.page.live import error_response, loopback_blueprint
+from sources.kube.api import ApiError, Unreachable
+from sources.kube.client import KubeClient, connect
+from sources.kube.extender_proxy import AdminPage, ExtenderPod, find_replicas, get_page
+
+_HOST: Final = "127.0.0.1"
+_TIMEOUT: Final = 10.0
+_SWITCH_ON: Final = (
+    "switch it on with the chart's `page.enabled=true`, the Kustomize component `page`, or `extender run --page`"
+)
+_RIGHTS: Final = "It needs `list` on pods, and `get` and `create` on pods/portforward, as in the Role bayplan-page"
+
+
+class PageForwarder:
+    """Forwards requests to one replica, and changes to another when that one fails."""
+
+    def __init__(self, client: KubeClient, namespace: str) -> None:
+        self.replica: ExtenderPod | None = None
+        self._client = client
+        self._namespace = namespace
+
+    def get(self, path: str, query: Mapping[str, str] | None = None) -> AdminPage:
+        """Return the response to `/page/<path>`.
+
+        Raises:
+            ApiError: no replica serves the page; the message has the reason for each.
+        """
+        errors: dict[str, str] = {}
+        for replica in self._candidates():
+            if replica.name in errors:
+                continue
+            try:
+                # Only a forwarded port arrives on the pod's loopback; pods/proxy would be refused.
+                answer = get_page(
+                    self._client, replace(replica, loopback=True), f"/page/{path}", query=query, timeout=_TIMEOUT
+                )
+            except ApiError as error:
+                errors[replica.name] = str(error)
+                continue
+            if answer.status != HTTPStatus.NOT_FOUND:
+                self.replica = replica
+                return answer
+            errors[replica.name] = f"the page is off in extender {replica}: {_SWITCH_ON}"
+        none = f"there is no extender pod in namespace {self._namespace}; name Bayplan's with --namespace"
+        raise Unreachable("\n".join(errors.values()) or none)
+
+    def _candidates(self) -> Iterator[ExtenderPod]:
+        if self.replica is not None:
+            yield self.replica
+        yield from find_replicas(self._client, self._namespace)
+
+
+def create_forwarding_app(forwarder: PageForwarder) -> Flask:
+    """Return an application that forwards the page's three routes, and nothing else of the admin listener."""
+    routes = loopback_blueprint()
+
+    @routes.get("/")
+    @routes.get("/<any(frame, pods):path>")
+    def forward(path: str = "") -> Response:
+        try:
+            answer = forwarder.get(path, request.args)
+        except ApiError as error:
+            return error_response(HTTPStatus.BAD_GATEWAY, str(error))
+        return Response(answer.body, status=answer.status, mimetype="application/json" if path else "text/html")
+
+    app = Flask("bayplan-page", static_folder=None)
+    app.register_blueprint(routes)
+    app.add_url_rule("/", "root", lambda: redirect("/page/"))
+    return app
+
+
+@click.command()
+@kubeconfig_option
+@namespace_option
+@click.option("--port", type=click.IntRange(0, 65535), default=0, help="Local port. Default: a free one.")
+@click.option("--no-browser", is_flag=True, help="Only print the address.")
+def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool) -> None:
+    """Open the live page of nodes, workloads, decisions and plans.
+
+    Forwards it from an extender through the API server to 127.0.0.1, until Ctrl-C. The page is read-only. The extender
+    must run with --page (Helm: page.enabled=true).
+    """
+    forwarder = _connect(kubeconfig, namespace)
+    try:
+        server = AdminServer(create_forwarding_app(forwarder), host=_HOST, port=port)
+    except OSError as error:
+        raise click.ClickException(
+            f"cannot listen on {_HOST} port {port}; without --port a free one is taken"
+        ) from error
+    stop, url = stop_on_signals(), f"http://{_HOST}:{server.port}/page/"
+    click.echo(f"The page of extender {forwarder.replica} is at {url} (Ctrl-C ends it)")
+    if not no_browser:
+        # In a thread, because some browsers' commands return only when their window is closed.
+        threading.Thread(target=webbrowser.open, args=(url,), daemon=True).start()
+    server.run(stop)
+
+
+def _connect(kubeconfig: Path | None, namespace: str) -> PageForwarder:
+    try:
+        forwarder = PageForwarder(connect(kubeconfig), namespace)
+        answer = forwarder.get("")
+    except ApiError as error:
+        raise ClusterUnreachable(f"{error}\n{_RIGHTS}" if "403: " in str(error) else str(error)) from error
+    if answer.status != HTTPStatus.OK:
+        raise ClusterUnreachable(f"extender {forwarder.replica} answered {answer.status}: {answer.text[:200]}")
+    return forwarder

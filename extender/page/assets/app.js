@@ -1,0 +1,215 @@
+// The page's layout, and its two sources of frames: an extender, or the recording inside the file.
+
+const REFRESH_MS = 5000;
+const TIMEOUT_MS = 15000;
+const PLAY_MS = 250;
+const MAX_TREND = 720; // an hour of refreshes
+const CYCLE_OVERDUE = 600; // seconds; five runs of the shipped CronJob
+
+function Header({ onSearch, children }) {
+  const [dark, setDark] = useState(matchMedia("(prefers-color-scheme: dark)").matches);
+  const toggle = () => {
+    document.documentElement.style.colorScheme = dark ? "light" : "dark";
+    setDark(!dark);
+  };
+  const onSubmit = (event) => {
+    event.preventDefault();
+    onSearch(event.target.elements.text.value.trim());
+  };
+  return html`<header>
+    <span class="logo"><i /><i /><i /><i /></span>
+    <h1 class="grow">Bayplan <span class="muted">${document.title}</span></h1>
+    ${children}
+    ${onSearch && html`<form role="search" onSubmit=${onSubmit}>
+      <input class="control" type="search" name="text" required aria-label="Find a node or pod" placeholder="Find a node or pod" />
+    </form>`}
+    <button class="control" onClick=${toggle}>${dark ? "Light" : "Dark"}</button>
+  </header>`;
+}
+
+function Warnings() {
+  const { warnings, nodes, policy, cycle, at } = useContext(View);
+  const lacking = ["stale", "missing"].map((state) => {
+    const number = policy.resources.length && nodes.filter((node) => node.signals === state).length;
+    return number && `Signals are ${state} for ${count(number)} of ${plural(nodes.length, "node")}: headroom is unknown there.`;
+  });
+  const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
+  const all = [
+    ...lacking,
+    overdue && `The descheduler last reported ${duration(at - cycle.at)} ago.`,
+    ...warnings,
+    ...Object.entries(cycle.troubles).map(([step, text]) => `Descheduler, ${step}: ${text}`),
+  ];
+  const [shown, more] = useFirst(all.filter(Boolean), 3);
+  return shown.length > 0 && html`<section class="notice" aria-label="Warnings">
+    ${shown.map((text) => html`<p>${text}</p>`)}${more}
+  </section>`;
+}
+
+/** Draws a frame. `source` has the fields of `View` that depend on where frames come from. */
+function Dashboard({ frame, source, tools, notes = [], installed = true, outdated, children }) {
+  const [trail, setTrail] = useState([]);
+  const open = (kind, id) => setTrail((before) => [...before, { kind, id }]);
+  const nodes = useMemo(() => frame.nodes.map(decodeNode).sort((a, b) => compareNames(a.name, b.name)), [frame.nodes]);
+  const decisions = [...frame.plans, ...frame.decisions].sort((a, b) => a.at - b.at).reverse();
+  const { policy, cycle } = frame;
+  const reported = cycle.at == null ? "The descheduler has not reported." : `Last cycle at ${source.time(cycle.at)}.`;
+  return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open }}>
+    <${Header} onSearch=${(text) => open("search", text)}>
+      ${installed && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
+      ${tools}
+    <//>
+    <main class=${outdated && "outdated"}>
+      ${children}
+      <${Warnings} />
+      <${KeyFigures} />
+      <div class="columns">
+        <div>
+          <${Nodes} />
+          ${installed && html`<${PlanPanel} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
+        </div>
+        <div><${Workloads} /><${Decisions} /></div>
+      </div>
+    </main>
+    <footer class="muted">
+      ${notes.map((text) => html`<p>${text}</p>`)}
+      <p>
+        Headroom is 1 minus the score of a node's most contended resource; slack is the margin to an objective, as a fraction of it.
+        ${installed && ` Policy ${policy.hash}. ${reported}`}
+      </p>
+    </footer>
+    ${trail.length > 0 && html`<${Details} trail=${trail} setTrail=${setTrail} />`}
+  <//>`;
+}
+
+// ---------------------------------------------------------------- live
+
+async function getJson(path) {
+  const response = await fetch(path, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => {
+    throw new Error("no answer; is `bayplan page` still running?");
+  });
+  const body = await response.json().catch(() => ({ error: `HTTP ${response.status} without JSON` }));
+  if (body.error) throw new Error(body.error);
+  return body;
+}
+
+function LiveApp() {
+  const [{ frame, trend, error }, setState] = useState({ trend: [] });
+  const [paused, setPaused] = useState(false);
+  useLayoutEffect(() => {
+    if (paused) return;
+    let busy = false;
+    const refresh = async () => {
+      if (busy || document.hidden) return;
+      busy = true;
+      await getJson("frame").then(
+        (next) => setState((state) => ({ frame: next, trend: [...state.trend, next.summary].slice(-MAX_TREND) })),
+        (problem) => setState((state) => ({ ...state, error: problem.message })),
+      );
+      busy = false;
+    };
+    const timer = setInterval(refresh, REFRESH_MS);
+    document.addEventListener("visibilitychange", refresh);
+    refresh();
+    return () => {
+      clearInterval(timer);
+      document.removeEventListener("visibilitychange", refresh);
+    };
+  }, [paused]);
+
+  const alert = error && html`<p class="notice failure" role="alert">
+    ${frame && `Outdated: this is the state of ${localTime(frame.at)}. `}The extender cannot be read: ${error}
+  </p>`;
+  if (!frame) return html`<${Header} /><main>${alert || html`<${Empty}>Loading…<//>`}</main>`;
+  const findPods = (by, value) => getJson(`pods?${new URLSearchParams({ by, value })}`);
+  const [tone, status] = error ? ["bad", "Outdated"] : paused ? ["warn", "Paused"] : ["good", "Live"];
+  const tools = html`<${Badge} tone=${tone}>${status} · ${localTime(frame.at)}<//>
+    <button class="control" onClick=${() => setPaused(!paused)}>${paused ? "Resume" : "Pause"}</button>`;
+  return html`<${Dashboard} frame=${frame} source=${{ time: localTime, trends: [trend], findPods }} tools=${tools}
+    outdated=${!!error}>${alert}<//>`;
+}
+
+// ---------------------------------------------------------------- recording
+
+const rowsAt = (versions, at) =>
+  versions.filter((one) => one.from <= at && at < (one.until ?? Infinity)).map((one) => one.row);
+
+/** The index of the last of a run's frames or summaries up to `offset` seconds after its start. */
+const indexAt = (run, items, offset) => Math.max(0, items.findLastIndex((one) => one.at - run.start <= offset));
+
+/** A whole frame. Decisions are stored once, in their final state, so what happened later is removed. */
+function recordedFrame(run, index) {
+  const frame = run.frames[index];
+  const decisions = run.decisions.filter((one) => one.at <= frame.at).map((one) => ({
+    ...one,
+    until: one.until && Math.min(one.until, frame.at),
+    outcome: one.outcome?.at > frame.at ? { landing: "Pending" } : one.outcome,
+  }));
+  return { ...frame, decisions, plans: rowsAt(run.plans, frame.at).sort((a, b) => a.at - b.at) };
+}
+
+function TimeSlider({ run, index, onChange }) {
+  const [playing, setPlaying] = useState(false);
+  const last = run.frames.length - 1;
+  const time = (at) => elapsed(run.frames[at].at - run.start);
+  useEffect(() => {
+    if (!playing) return;
+    const timer = setTimeout(() => (index < last ? onChange(index + 1) : setPlaying(false)), PLAY_MS);
+    return () => clearTimeout(timer);
+  }, [playing, index, run]);
+  const toggle = () => {
+    if (!playing && index === last) onChange(0);
+    setPlaying(!playing);
+  };
+  const marks = useMemo(() => {
+    const entries = [...run.decisions, ...run.plans.map((one) => one.row)];
+    const byFrame = Map.groupBy(entries, (one) => run.frames.findIndex((frame) => frame.at >= one.at));
+    return [...byFrame].map(([at, own]) => html`<span style=${{ left: percent(at / (last || 1)) }}>
+      ${[...new Set(own.map((one) => KINDS[one.kind].tone))].map((tone) => html`<i class=${tone} />`)}
+    </span>`);
+  }, [run]);
+  return html`<div class="panel slider">
+    <button class="control primary" onClick=${toggle}>${playing ? "Pause" : "Play"}</button>
+    <span class="clock"><b>${time(index)}</b> <span class="muted">of ${time(last)}</span></span>
+    <div class="grow">
+      <div class="marks">${marks}</div>
+      <input type="range" min="0" max=${last} value=${index} aria-label="Time" aria-valuetext=${time(index)}
+        onInput=${(event) => onChange(event.target.valueAsNumber)} />
+    </div>
+    <p class="legend" aria-hidden="true">
+      ${["event", "evicted", "refused", "plan"].map((kind) => html`<span><i class="dot ${KINDS[kind].tone}" />${kind}</span>`)}
+    </p>
+  </div>`;
+}
+
+function RecordedApp({ runs, notes }) {
+  const [run, setRun] = useState(runs[0]);
+  const [offset, setOffset] = useState(Infinity);
+  if (!run) return html`<${Header} /><main><${Empty}>Nothing was recorded.<//></main>`;
+  const index = indexAt(run, run.frames, offset);
+  const frame = recordedFrame(run, index);
+  const other = runs.find((one) => one !== run);
+  const aligned = (one) => one.summaries.map((summary) => ({ ...summary, at: summary.at - one.start + run.start }));
+  const source = {
+    time: (at) => elapsed(at - run.start),
+    trends: other ? [run.summaries, aligned(other)] : [run.summaries],
+    other: other && { name: other.name, summary: other.summaries[indexAt(other, other.summaries, frame.at - run.start)] },
+    findPods: async (by, value) => ({
+      pods: rowsAt(run.pods, frame.at).filter((pod) => (by === "search" ? pod.name.includes(value) : pod[by] === value)),
+    }),
+  };
+  const tools = other
+    ? html`<${Switch} label="Run" options=${runs.map((one) => [one, one.name])} value=${run} onChange=${setRun} />`
+    : html`<${Badge} tone="neutral">${run.name}<//>`;
+  return html`<${Dashboard} frame=${frame} source=${source} tools=${tools} notes=${notes} installed=${run.installed}>
+    <${TimeSlider} run=${run} index=${index} onChange=${(at) => setOffset(run.frames[at].at - run.start)} />
+  <//>`;
+}
+
+const recording = JSON.parse(document.getElementById("recording").textContent);
+preact.render(
+  recording
+    ? html`<${RecordedApp} runs=${recording.runs.filter((run) => run.frames.length)} notes=${recording.notes} />`
+    : html`<${LiveApp} />`,
+  document.getElementById("app"),
+);

@@ -1,0 +1,184 @@
+// The dialog with the numbers of a node, pod, workload, rail or decision, and with search results.
+
+/** A list of terms and values; those without a value are left out. */
+function Facts({ facts }) {
+  const known = Object.entries(facts).filter(([, value]) => value || value === 0);
+  return html`<dl>${known.map(([term, value]) => html`<dt>${term}</dt><dd>${value}</dd>`)}</dl>`;
+}
+
+function Section({ title, head, rows }) {
+  return rows.length > 0 && html`<h3>${title}</h3><${Table} head=${head} rows=${rows} />`;
+}
+
+function RelatedDecisions({ test }) {
+  return html`<h3>Decisions</h3><${DecisionList} decisions=${useContext(View).decisions.filter(test)} />`;
+}
+
+/** Looks pods up once, since that is a pass over all pods in the extender. Gives `pods`, or a `status` to show. */
+function usePods(by, value) {
+  const { findPods } = useContext(View);
+  const [result, setResult] = useState({ status: "Loading…" });
+  useEffect(() => {
+    findPods(by, value).then(setResult, (error) => setResult({ status: `Pods cannot be read: ${error.message}` }));
+  }, []);
+  return result;
+}
+
+function quantity(resource, amount) {
+  if (amount == null) return UNKNOWN;
+  if (resource === "cpu") return figure(amount / 1000);
+  if (!/memory|storage|hugepages/.test(resource)) return count(amount);
+  return amount < 2 ** 30 ? `${Math.round(amount / 2 ** 20)}Mi` : `${+(amount / 2 ** 30).toFixed(1)}Gi`;
+}
+
+function podSlack(workloads, pod) {
+  const known = workloads.map((workload) => workload.pods[pod.name]).filter((slack) => slack != null);
+  return known.length ? Math.min(...known) : null;
+}
+
+function PodTable({ by, value }) {
+  const { workloads } = useContext(View);
+  const { pods, truncated, status } = usePods(by, value);
+  if (!pods?.length) return html`<h3>Pods</h3><${Empty}>${status ?? "No pods."}<//>`;
+  const rows = pods.toSorted((a, b) => compareNames(a.name, b.name)).map((pod) => [
+    link("pod", pod.name),
+    (by !== "node" && link("node", pod.node)) || pod.status,
+    quantity("cpu", pod.requests.cpu),
+    quantity("memory", pod.requests.memory),
+    signed(podSlack(workloads, pod)),
+  ]);
+  return html`<${Section} title="Pods and their requests (${truncated ? "the first " : ""}${count(pods.length)})"
+    head=${["Pod", by === "node" ? "Status" : "Node", "CPU", "Memory", "Slack"]} rows=${rows} />`;
+}
+
+function NodeDetails({ id }) {
+  const { nodes, policy } = useContext(View);
+  const node = nodes.find((one) => one.name === id);
+  const places = (one) => [one.node, one.destination, ...(one.steps ?? []).flatMap((step) => [step.source, step.target])];
+  const related = html`<${RelatedDecisions} test=${(one) => places(one).includes(id)} />`;
+  if (!node) return html`<${Empty}>There is no such node at this time.<//>${related}`;
+  const rows = policy.resources.map((name, index) => {
+    const score = node.scores[index];
+    if (typeof score !== "number") return [name, score ?? "missing", UNKNOWN];
+    const bar = html`<${Bar} tone=${score > 1 ? "bad" : "accent"} fraction=${score} />${decimal(score, 3)}`;
+    return [name, bar, figure(node.assumed[index] ?? 0)];
+  });
+  const facts = {
+    Headroom: `${decimal(node.headroom, 3)} (descheduled below ${figure(policy.descheduleBelow)})`,
+    Buoyancy: `${decimal(node.buoyancy, 3)} (filtered below ${figure(policy.filterBelow)})`,
+    Contested: node.contested,
+    "Least slack": node.slack != null && signed(node.slack),
+    Signals: node.signals,
+    Unusable: node.unusable,
+  };
+  return html`<${Facts} facts=${facts} />
+    <${Section} title="Resources" head=${["Resource", "Score (1 is saturated)", "Of that assumed"]} rows=${rows} />
+    <${PodTable} by="node" value=${id} />${related}`;
+}
+
+function PodDetails({ id }) {
+  const { workloads, at } = useContext(View);
+  const { pods: [pod] = [], status } = usePods("name", id);
+  const facts = pod && {
+    Status: pod.status,
+    Unscheduled: pod.unscheduled,
+    Node: link("node", pod.node),
+    Workload: link("workload", pod.workload),
+    Slack: signed(podSlack(workloads, pod)),
+    Requests: Object.entries(pod.requests).map(([name, amount]) => `${name} ${quantity(name, amount)}`).join(", "),
+    Priority: pod.priority,
+    Scheduler: pod.scheduler,
+    Age: duration(at - pod.createdAt),
+  };
+  const about = (one) => [one, one.outcome, ...(one.others ?? one.steps ?? [])].some((part) => part?.pod === id);
+  return html`${pod ? html`<${Facts} facts=${facts} />` : html`<${Empty}>${status ?? "There is no such pod at this time."}<//>`}
+    <${RelatedDecisions} test=${about} />`;
+}
+
+function WorkloadDetails({ id }) {
+  const measured = useContext(View).workloads.filter((one) => one.name === id);
+  return html`<ul>${measured.map((one) => html`<${WorkloadRow} workload=${one} />`)}</ul>
+    <${PodTable} by="workload" value=${id} />
+    <${RelatedDecisions} test=${(one) => one.workload?.endsWith(` ${id}`)} />`;
+}
+
+function RailDetails({ id }) {
+  const rail = useContext(View).rails.find((one) => one.rail === id);
+  return html`<${Facts} facts=${{ "All cycles": rail?.total, "Last cycle": rail?.last, "Last message": rail?.message }} />
+    <${RelatedDecisions} test=${(one) => one.rail === id} />`;
+}
+
+function DecisionDetails({ id }) {
+  const { decisions, time } = useContext(View);
+  const one = decisions.find((decision) => decision.id === id);
+  if (!one) return html`<${Empty}>This decision is no longer kept.<//>`;
+  const { before = {}, after = {}, ...outcome } = (one.kind === "evicted" && one.outcome) || {};
+  const facts = {
+    Kind: html`<${Badge} tone=${KINDS[one.kind].tone}>${KINDS[one.kind].label}<//>`,
+    Time: time(one.at) + (one.until > one.at ? `, repeated until ${time(one.until)}` : ""),
+    Plan: one.steps && `${one.id}: ${one.phase}, ${planProgress(one)}`,
+    Trigger: one.trigger,
+    Pod: link("pod", one.pod),
+    Workload: link("workload", one.workload?.replace(/^\S+ /, "")),
+    Node: link("node", one.node),
+    Destination: link("node", one.destination),
+    Rule: one.rule,
+    Reason: one.reason ?? one.trouble,
+    Rail: link("rail", one.rail),
+    Refusal: one.message,
+    "Eviction API": one.answer,
+    Outcome: outcome.landing,
+    Replacement: outcome.pod && html`${link("pod", outcome.pod)} on ${link("node", outcome.node) ?? "no node"}`,
+  };
+  return html`<${Facts} facts=${facts} />
+    ${one.steps && html`<${PlanMoves} plan=${one} />`}
+    <${Section} title="Evidence" head=${["Figure", "Value"]}
+      rows=${Object.entries(one.evidence ?? {}).map(([name, value]) => [name, figure(value)])} />
+    <${Section} title="Effect" head=${["Figure", "Before", "After"]}
+      rows=${Object.keys(after).map((name) => [name, figure(before[name]), figure(after[name])])} />
+    <${Section} title="Also refused" head=${["Pod and refusal"]}
+      rows=${(one.others ?? []).map((other) => [html`${link("pod", other.pod)}<small class="muted">${other.message}</small>`])} />`;
+}
+
+function SearchResults({ id }) {
+  const nodes = useContext(View).nodes.filter((node) => node.name.includes(id));
+  const rows = nodes.map((node) => [link("node", node.name), decimal(node.headroom), nodeGroup(node)]);
+  return html`<${Section} title="Nodes" head=${["Node", "Headroom", "Contested"]} rows=${rows} />
+    <${PodTable} by="search" value=${id} />`;
+}
+
+const DETAILS = {
+  node: [(id) => `Node ${id}`, NodeDetails],
+  pod: [(id) => `Pod ${id}`, PodDetails],
+  workload: [(id) => `Workload ${id}`, WorkloadDetails],
+  rail: [(id) => `Rail ${id}`, RailDetails],
+  decision: [() => "Decision", DecisionDetails],
+  search: [(id) => `Names with “${id}”`, SearchResults],
+  pending: [() => "Pending pods", () => html`<${PodTable} by="node" value="" />`],
+};
+
+/** Shows the last entry of `trail`. The native dialog traps focus, closes on Escape and gives focus back. */
+function Details({ trail, setTrail }) {
+  const dialog = useRef();
+  const { kind, id } = trail.at(-1);
+  const [title, Content] = DETAILS[kind];
+  useLayoutEffect(() => {
+    if (!dialog.current.open) dialog.current.showModal();
+    dialog.current.querySelector("h2").focus();
+  }, [trail]);
+  const close = () => {
+    dialog.current.close();
+    setTrail([]);
+  };
+  return html`<dialog ref=${dialog} aria-labelledby="details-title" onCancel=${close}
+    onClick=${(event) => event.target === dialog.current && close()}>
+    <div>
+      <div class="panel-head">
+        <h2 id="details-title" class="grow" tabindex="-1">${title(id)}</h2>
+        ${trail.length > 1 && html`<button class="control" onClick=${() => setTrail(trail.slice(0, -1))}>Back</button>`}
+        <button class="control" onClick=${close}>Close</button>
+      </div>
+      <${Content} key="${kind}/${id}" id=${id} />
+    </div>
+  </dialog>`;
+}

@@ -1,0 +1,235 @@
+// The panels beside the heat map: key figures, workloads, decisions, rails, budgets and the plan.
+
+// ---------------------------------------------------------------- key figures
+
+/** One field of each run's summaries over time; the first run is the one shown. Unknown values leave gaps. */
+function Trend({ field }) {
+  const { trends, at } = useContext(View);
+  const [start, end] = [trends[0][0].at, trends[0].at(-1).at];
+  const x = (time) => (100 * (time - start)) / (end - start || 1);
+  const values = trends.flat().map((one) => one[field] ?? 0);
+  const [low, high] = [Math.min, Math.max].map((pick) => values.reduce((a, b) => pick(a, b), 0));
+  const y = (value) => 95 - (90 * (value - low)) / (high - low || 1);
+  const point = (one, index, all) =>
+    one[field] == null ? "" : `${all[index - 1]?.[field] == null ? "M" : "L"}${x(one.at)} ${y(one[field])}`;
+  const lines = trends.map((run, index) => html`<path class=${index ? "other" : "shown"} d=${run.map(point).join("")} />`);
+  return html`<svg class="trend" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+    <path class="axis" d="M0 ${y(0)}H100" />
+    ${lines.reverse()} ${at < end && html`<path class="cursor" d="M${x(at)} 0V100" />`}
+  </svg>`;
+}
+
+function KeyFigures() {
+  const { summary, other, nodes, policy, workloads, decisions } = useContext(View);
+  const observing = policy.mode === "observe";
+  const congested = nodes.filter((node) => node.congested).length;
+  const missed = new Set(workloads.filter((workload) => workload.below).map((workload) => workload.name)).size;
+  const refusals = decisions.filter((decision) => decision.kind === "refused").length;
+  const card = (label, field, format, bad, note) => html`<div class="panel key-figure">
+    <h2>${label}</h2>
+    <b class=${bad && "bad"}>${format(summary[field])}</b>
+    <${Trend} field=${field} />
+    <p class="muted">
+      ${other?.summary
+        ? html`<i class="dashes" />${other.name}: ${format(other.summary[field])}`
+        : summary[field] == null ? "not measured" : note}
+    </p>
+  </div>`;
+  const pending = html`<${Link} kind="pending" id="Pending pods" />`;
+  const [label, field] = observing ? ["Would evict", "observed"] : ["Evictions", "evicted"];
+  return html`<section class="key-figures" aria-label="Key figures">
+    ${card("Least headroom", "headroom", decimal, summary.headroom < policy.descheduleBelow && summary.headroom != null,
+      `${count(congested)} of ${plural(nodes.length, "node")} congested`)}
+    ${card("Least slack", "slack", signed, missed > 0, `${plural(missed, "workload")} below the threshold`)}
+    ${card(pending, "pending", count, summary.pending > 0, `${plural(summary.pods, "pod")} on nodes`)}
+    ${card(label, field, count, false, `${plural(refusals, "refusal")} in the time line`)}
+  </section>`;
+}
+
+// ---------------------------------------------------------------- workloads
+
+const sloOf = (policy, workload) => policy.slos.find((slo) => slo.name === workload.slo);
+const objectiveText = (slo) => `${slo.name} ${slo.atMost == null ? `≥ ${slo.atLeast}` : `≤ ${slo.atMost}`}`;
+
+/** A workload's pods as dots on a scale of slack from −1 to 1, with the threshold. */
+function WorkloadRow({ workload }) {
+  const slo = sloOf(useContext(View).policy, workload);
+  if (!slo) return null; // measured under a policy that was just replaced
+  const position = (slack) => percent((slack + 1) / 2);
+  const dots = slo.per === "pod" ? Object.values(workload.pods) : workload.measured ? [workload.slack] : [];
+  const unmeasured = workload.subjects - workload.measured;
+  const pods = `${workload.below} of ${plural(workload.subjects, "pod")} below${unmeasured ? `, ${unmeasured} without data` : ""}`;
+  return html`<li class="workload">
+    ${link("workload", workload.name)}
+    <span class="scale">
+      <span class="breach" style=${{ width: position(slo.evictBelow) }} />
+      ${dots.map((slack) => html`<i class=${slack < slo.evictBelow ? "bad" : "good"} style=${{ left: position(slack) }} />`)}
+    </span>
+    <b class=${workload.below > 0 && "bad"}>${signed(workload.slack)}</b>
+    <span class="muted">
+      ${objectiveText(slo)} · threshold ${figure(slo.evictBelow)} ·
+      ${" "}${!workload.measured ? "no data" : slo.per === "pod" ? pods : "measured as a whole"}
+    </span>
+  </li>`;
+}
+
+function Workloads() {
+  const { workloads, policy } = useContext(View);
+  const [shown, more] = useFirst(workloads, 4);
+  const why = policy.slos.length ? "No slack is known for any objective." : "The policy has no objectives (slos).";
+  return html`<${Panel} title="Workloads" hint="by slack; a dot is a pod, the line the threshold">
+    ${shown.length
+      ? html`<ul>${shown.map((one) => html`<${WorkloadRow} key="${one.slo}/${one.name}" workload=${one} />`)}</ul>`
+      : html`<${Empty}>${why}<//>`}
+    ${more}
+  <//>`;
+}
+
+// ---------------------------------------------------------------- decisions
+
+const KINDS = {
+  evicted: { label: "Evicted", tone: "accent", filter: "Evictions" },
+  observed: { label: "Would evict", tone: "accent", filter: "Evictions" },
+  unconfirmed: { label: "Unconfirmed", tone: "warn", filter: "Evictions" },
+  refused: { label: "Refused", tone: "warn", filter: "Refusals" },
+  plan: { label: "Plan", tone: "plan", filter: "Plans" },
+  event: { label: "Event", tone: "neutral" },
+};
+
+/** The headline and the reason of an entry in the time line. */
+function decisionText(one) {
+  if (one.kind === "event") return [null, one.reason];
+  if (one.kind === "plan") return [planProgress(one), [one.phase, one.reason].filter(Boolean).join(": ")];
+  const subject = (one.pod ?? one.workload ?? one.node ?? one.trouble ?? "") + (one.more ? ` and ${one.more} more` : "");
+  if (one.kind !== "refused") return [subject, `${one.rule}: ${one.reason}`];
+  return [subject, one.rail ? `${one.rail}: ${one.message}` : one.answer];
+}
+
+function DecisionList({ decisions, step = 6 }) {
+  const { time, open } = useContext(View);
+  const [shown, more] = useFirst(decisions, step);
+  const row = (one) => {
+    const [headline, reason] = decisionText(one);
+    const target = one.kind !== "refused" && (one.outcome?.node ?? one.destination);
+    return html`<li key=${one.id}>
+      <button class="decision" onClick=${() => open("decision", one.id)}>
+        <span class="muted">${time(one.at)}</span>
+        <span>
+          <span class="headline">
+            <${Badge} tone=${KINDS[one.kind].tone}>${KINDS[one.kind].label}<//>
+            <b>${headline}</b>
+            <span class="muted">${one.pod && one.node}${target && ` → ${target}`}</span>
+          </span>
+          <span class="reason muted">${reason}${one.until > one.at && ` (repeated until ${time(one.until)})`}</span>
+        </span>
+      </button>
+    </li>`;
+  };
+  return shown.length ? html`<ol>${shown.map(row)}</ol>${more}` : html`<${Empty}>No decisions so far.<//>`;
+}
+
+function Decisions() {
+  const { decisions } = useContext(View);
+  const [filter, setFilter] = useState("All");
+  const chosen = decisions.filter((one) => filter === "All" || KINDS[one.kind].filter === filter);
+  const options = ["All", "Evictions", "Refusals", "Plans"].map((name) => [name, name]);
+  return html`<${Panel} title="Decisions" hint="newest first"
+    tools=${html`<${Switch} label="Kind of decision" options=${options} value=${filter} onChange=${setFilter} />`}>
+    <div class="scroll"><${DecisionList} step=${30} decisions=${chosen} /></div>
+  <//>`;
+}
+
+function Rails() {
+  const { rails } = useContext(View);
+  const rows = rails.map((one) => [
+    link("rail", one.rail),
+    html`<${Bar} tone="warn" fraction=${one.total / rails[0].total} />${count(one.total)}`,
+    count(one.last),
+  ]);
+  return html`<${Panel} title="Refusals by rail">
+    ${rows.length
+      ? html`<${Table} head=${["Rail", "All cycles", "Last"]} rows=${rows} step=${7} />`
+      : html`<${Empty}>No refusals are reported.<//>`}
+  <//>`;
+}
+
+function Budgets() {
+  const { budgets, at } = useContext(View);
+  const [wanted, setSection] = useState("eviction");
+  const sections = Map.groupBy(budgets, (one) => one.section);
+  const section = sections.has(wanted) ? wanted : budgets[0]?.section;
+  const options = [["eviction", "Evictions"], ["plan.eviction", "Plans"]];
+  const row = (one) => [
+    html`${one.scope} <span class="muted">per ${duration(one.window)}</span>
+      <small class="muted">${one.member}</small>`,
+    html`<${Bar} tone="good" fraction=${one.left / (one.max || 1)} />
+      <span class=${!one.left && "bad"}>${one.left} of ${one.max}</span>
+      <small class="muted">${one.freesAt && `frees in ${duration(one.freesAt - at)}`}</small>`,
+  ];
+  return html`<${Panel} title="Budgets left"
+    tools=${sections.size > 1 && html`<${Switch} label="Limits of" options=${options} value=${section} onChange=${setSection} />`}>
+    ${section
+      ? html`<${Table} head=${["Limit, where most used", "Left"]} rows=${sections.get(section).map(row)} />`
+      : html`<${Empty}>The policy has no limits.<//>`}
+  <//>`;
+}
+
+// ---------------------------------------------------------------- plan
+
+const ACTIONS = { place: ["placed", "good"], move: ["moved", "plan"], evict: ["evicted", "bad"] };
+
+function planProgress(plan) {
+  const parts = [...Map.groupBy(plan.steps, (step) => step.action)].map(([action, steps]) =>
+    plan.observing
+      ? `${steps.length} would be ${ACTIONS[action][0]}`
+      : `${plan.done[action]} of ${steps.length} ${ACTIONS[action][0]}`,
+  );
+  return parts.join(", ") || "no steps";
+}
+
+/** Source nodes on the left, target nodes on the right, and an arrow for each pod. */
+function PlanMoves({ plan }) {
+  const [steps, more] = useFirst(plan.steps, 12);
+  const sources = Map.groupBy(steps, (step) => step.source);
+  const left = [...sources.values()].flat();
+  const targets = Map.groupBy(left, (step) => step.target);
+  const right = [...targets.values()].flat();
+  const tone = (step) => ACTIONS[step.action][1];
+  const boxes = (groups, none) => html`<div>
+    ${[...groups].map(([node, own]) => html`<div class="box ${node ? "" : "none"}" style=${{ gridRow: `span ${own.length}` }}>
+      ${link("node", node) ?? none}
+    </div>`)}
+  </div>`;
+  const pod = (step) => html`<li class=${tone(step)}>
+    ${link("pod", step.pod)}
+    <span class="unseen">${step.action} from ${step.source ?? "Pending"} to ${step.target ?? "no node"}</span>
+  </li>`;
+  const curve = (step, row) => {
+    const [from, to] = [row + 0.5, right.indexOf(step) + 0.5];
+    return html`<path class=${tone(step)} d="M0 ${from}C.5 ${from} .5 ${to} 1 ${to}" />`;
+  };
+  return html`<div class="moves">
+      ${boxes(sources, "Pending")}
+      <ul>${left.map(pod)}</ul>
+      <div class="curves">
+        <svg viewBox="0 0 1 ${left.length}" preserveAspectRatio="none" aria-hidden="true">${left.map(curve)}</svg>
+      </div>
+      <div>${right.map((step) => html`<i class=${tone(step)} />`)}</div>
+      ${boxes(targets, "No node")}
+    </div>
+    ${more}`;
+}
+
+function PlanPanel() {
+  const { plans, noPlan, time } = useContext(View);
+  const plan = plans.find((one) => one.active) ?? plans.at(-1);
+  const why = noPlan && html`<p class="notice">No plan for the pending pods: ${noPlan}</p>`;
+  if (!plan) return html`<${Panel} title="Plan">${why || html`<${Empty}>No plan so far.<//>`}<//>`;
+  const tone = plan.active || plan.observing ? "plan" : plan.phase === "Completed" ? "good" : "warn";
+  return html`<${Panel} title=${plan.active ? "Active plan" : "Last plan"}
+    hint="${time(plan.at)} · ${plan.trigger} · ${planProgress(plan)}"
+    tools=${html`<${Badge} tone=${tone}>${plan.observing ? "Observed" : plan.phase}<//>`}>
+    ${why}<${PlanMoves} key=${plan.id} plan=${plan} />
+    ${tone === "warn" && html`<p class="muted">${plan.reason}</p>`}
+  <//>`;
+}

@@ -1,0 +1,170 @@
+"""A frame: what the page shows at one moment, read from a replica's caches without any I/O.
+
+The format is private to the page, whose script is always shipped with its data. An unknown value is null, never 0.
+"""
+
+import time
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from operator import attrgetter
+from typing import Final, NamedTuple, TypeVar
+
+from extender.memory import ReplicaState
+from extender.page import timeline
+from extender.page.timeline import Json, RefusalLog
+from policies.placement.scope import workload_of
+from policies.values.cluster import Node, why_unusable
+from policies.values.evictions import RecordState
+from policies.values.pods import Pod
+
+T = TypeVar("T")
+
+MAX_RECORDS: Final = 300
+MAX_PLANS: Final = 5
+_WORK: Final = 0.0003  # seconds; less than the interpreter's switch interval
+_REST: Final = 0.0007
+
+
+class _NodeRow(NamedTuple):
+    """A node, sent as an array because keys would triple a frame; `decodeNode` in nodes.js has the same order."""
+
+    name: str
+    unusable: str | None
+    signals: str = "missing"
+    headroom: float | None = None
+    contested: str | None = None
+    slack: float | None = None
+    buoyancy: float | None = None
+    congested: bool = False
+    scores: Sequence[float | str | None] = ()  # by resource: its score, or why there is none
+    assumed: Sequence[float | None] = ()
+
+
+class FrameReader:
+    """Reads frames and pods from a replica's state. If `paced`, it keeps releasing the GIL to webhook threads."""
+
+    def __init__(self, memory: ReplicaState, *, paced: bool = False) -> None:
+        self.memory = memory
+        self._paced = paced
+        self._refusals = RefusalLog()
+        self._refusals.add(memory.reports.status)
+        memory.reports.listeners.append(self._refusals.add)
+
+    def frame(self, *, now: float, warnings: Iterable[str] = ()) -> Json:
+        """Return the state at `now` (Unix seconds), with `warnings` to show above it."""
+        memory = self.memory
+        compiled, report, slacks = memory.rulings.current, memory.reports.status, memory.board.readings.slacks
+        policy = compiled.policy
+        resources = sorted(policy.signals.resources)
+        nodes = [self._node(node, resources) for node in self._each([*memory.census.nodes.values()])]
+        records = sorted(memory.ledger.all(), key=attrgetter("at"))
+        states = Counter(record.state for record in records)
+        plans = sorted(memory.plans.orders.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
+        return {
+            "at": now,
+            "warnings": list(warnings),
+            "policy": {
+                "hash": compiled.digest,
+                "mode": report.last_run.get("mode", policy.eviction.mode),
+                "filterBelow": policy.buoyancy.filter_below,
+                "descheduleBelow": policy.buoyancy.deschedule_below,
+                "resources": resources,
+                "slos": [
+                    {
+                        "name": slo.name,
+                        "per": slo.per,
+                        "atMost": slo.at_most,
+                        "atLeast": slo.at_least,
+                        "evictBelow": slo.evict_below,
+                    }
+                    for slo in policy.slos
+                ],
+            },
+            "summary": {
+                "at": now,
+                "headroom": _lowest(node.headroom for node in nodes),
+                "slack": _lowest(workload["slack"] for workload in slacks.workloads),
+                "pods": len(memory.census),
+                "pending": len(memory.census.pending()),
+                "evicted": states[RecordState.ACCEPTED],
+                "observed": states[RecordState.OBSERVED],
+            },
+            "nodes": [*map(tuple, nodes)],
+            "workloads": slacks.workloads,
+            "cycle": {"at": report.last_run_at, "troubles": report.last_run.get("troubles") or {}},
+            "decisions": [*map(timeline.describe_record, self._each(records[-MAX_RECORDS:])), *self._refusals.entries],
+            "rails": timeline.describe_rails(report),
+            "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now))],
+            "plans": [*map(timeline.describe_plan, self._each(plans))],
+            "noPlan": report.no_plan,
+        }
+
+    def pods(self) -> Iterator[Pod]:
+        """Yield the pending pods, then the bound ones."""
+        yield from self._each(self.memory.census.pending())
+        yield from self._each(self.memory.census.pods())
+
+    def _node(self, node: Node, resources: Sequence[str]) -> _NodeRow:
+        board = self.memory.board
+        standing = board.standing(node.name)
+        if standing is None:
+            return _NodeRow(node.name, why_unusable(node))
+        if standing.headroom is None:
+            signals = "stale" if "stale" in standing.absent.values() else "missing"
+        else:
+            signals = "partial" if standing.absent else "fresh"
+        scores = standing.scores
+        return _NodeRow(
+            name=node.name,
+            unusable=why_unusable(node),
+            signals=signals,
+            headroom=_rounded(standing.headroom),
+            contested=standing.contested,
+            slack=_rounded(standing.slack),
+            buoyancy=_rounded(standing.filter_buoyancy),
+            congested=node.name in board.ratings.below,
+            scores=[_rounded(scores[name]) if name in scores else standing.absent.get(name) for name in resources],
+            assumed=[_rounded(standing.assumed.get(name, 0)) for name in resources] if standing.assumed else (),
+        )
+
+    def _each(self, items: Iterable[T]) -> Iterable[T]:
+        return _with_pauses(items) if self._paced else items
+
+
+def describe_pod(pod: Pod) -> Json:
+    """Return a pod's row; `node` is empty while it is pending."""
+    return {
+        "name": str(pod),
+        "node": pod.node or "",
+        "workload": workload_of(pod),
+        "status": "Terminating"
+        if pod.terminating
+        else "Ready"
+        if pod.ready
+        else "Not ready"
+        if pod.node
+        else "Pending",
+        "unscheduled": pod.unscheduled,
+        "scheduler": pod.scheduler_name,
+        "priority": pod.priority,
+        "createdAt": pod.created_at,
+        "requests": {name: float(amount) for name, amount in pod.requests.amounts.items() if name != "pods"},
+    }
+
+
+def _with_pauses(items: Iterable[T]) -> Iterator[T]:
+    """Yield the items, sleeping whenever the consumer has worked for `_WORK` seconds."""
+    until = time.perf_counter() + _WORK
+    for item in items:
+        yield item
+        if time.perf_counter() > until:
+            time.sleep(_REST)
+            until = time.perf_counter() + _WORK
+
+
+def _rounded(value: float | None) -> float | None:
+    return None if value is None else round(float(value), 3)
+
+
+def _lowest(values: Iterable[float | None]) -> float | None:
+    return min((value for value in values if value is not None), default=None)

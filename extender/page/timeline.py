@@ -1,0 +1,152 @@
+"""The descheduler's part of a frame: evictions and budgets from its records, refusals from its report, and plans."""
+
+from collections.abc import Iterator, Sequence
+from typing import Any, Final, TypeAlias
+
+from extender.state import ReportStatus
+from policies.model.eviction import Limit
+from policies.model.policy import Policy
+from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.plans import Plan
+
+Json: TypeAlias = dict[str, Any]
+
+MAX_REFUSALS: Final = 200
+_MAX_REFUSED_PODS: Final = 20  # listed in one entry
+_KINDS: Final = {RecordState.ACCEPTED: "evicted", RecordState.OBSERVED: "observed", RecordState.REFUSED: "refused"}
+
+
+class RefusalLog:
+    """Recent refusals, collected from successive reports, since a report holds only the last cycle.
+
+    Refusals by one rail on one node (or for one workload) in consecutive cycles are a single entry, with the messages
+    of its first cycle. `entries` is replaced as a whole, so readers need no lock.
+    """
+
+    def __init__(self) -> None:
+        self.entries: tuple[Json, ...] = ()
+        self._open: dict[tuple[str, ...], Json] = {}
+        self._last_at: float | None = None
+
+    def add(self, report: ReportStatus) -> None:
+        """Add the report's last cycle, unless it has been added."""
+        at = report.last_run_at
+        if at is None or at == self._last_at:
+            return
+        groups: dict[tuple[str, ...], list[Json]] = {}
+        for line in _refused(report):
+            subject = line.get("node") or line.get("workload") or line.get("trouble", "")
+            groups.setdefault((line.get("rail", ""), line.get("rule", ""), subject), []).append(line)
+        self._last_at = at
+        self._open = {
+            key: (self._open.get(key) or _refusal(key, lines, at)) | {"until": at} for key, lines in groups.items()
+        }
+        current = {entry["id"] for entry in self._open.values()}
+        ended = (entry for entry in self.entries if entry["id"] not in current)
+        self.entries = (*ended, *self._open.values())[-MAX_REFUSALS:]
+
+
+def _refused(report: ReportStatus) -> list[Json]:
+    return [line for line in report.last_run.get("decisions") or () if line.get("decision") == "refused"]
+
+
+def _refusal(key: tuple[str, ...], lines: Sequence[Json], at: float) -> Json:
+    return lines[0] | {
+        "id": "/".join((*key, str(at))),
+        "kind": "refused",
+        "at": at,
+        "more": len(lines) - 1,
+        "others": [{"pod": line.get("pod"), "message": line.get("message")} for line in lines[1:_MAX_REFUSED_PODS]],
+    }
+
+
+def describe_rails(report: ReportStatus) -> list[Json]:
+    """Return each rail's refusals in total and in the last cycle, most frequent first."""
+    last = report.last_run.get("refusals") or {}
+    messages = {line.get("rail"): line.get("message") for line in reversed(_refused(report))}
+    totals = {key.partition("/")[2]: count for key, count in report.totals.items() if key.startswith("refusals/")}
+    return [
+        {"rail": rail, "total": total, "last": last.get(rail, 0), "message": messages.get(rail)}
+        for rail, total in sorted(totals.items(), key=lambda item: (-item[1], item[0]))
+    ]
+
+
+def describe_record(record: EvictionRecord) -> Json:
+    """Return an eviction record as an entry of the time line."""
+    seen = record.verification
+    return {
+        "id": record.name,
+        "kind": _KINDS.get(record.state, "unconfirmed"),
+        "at": record.at,
+        "pod": f"{record.namespace}/{record.pod}",
+        "workload": record.workload and str(record.workload),
+        "node": record.node,
+        "destination": record.destination,
+        "rule": record.rule,
+        "reason": record.reason,
+        "answer": record.answer,
+        "evidence": dict(record.evidence),
+        "outcome": {
+            "landing": seen.landing,
+            "pod": seen.replacement and f"{record.namespace}/{seen.replacement}",
+            "node": seen.node,
+            "at": seen.ready_at,
+            "before": dict(seen.before),
+            "after": dict(seen.after),
+        },
+    }
+
+
+def describe_plan(plan: Plan) -> Json:
+    """Return a plan with its steps in order."""
+    return {
+        "id": plan.name,
+        "kind": "plan",
+        "at": plan.started_at,
+        "phase": plan.phase,
+        "active": not plan.phase.ended,
+        "observing": plan.observing,
+        "trigger": plan.trigger,
+        "reason": plan.reason,
+        "done": {"place": plan.progress.placed, "move": plan.progress.moved, "evict": plan.progress.evicted},
+        "steps": [
+            {"action": entry.action, "pod": str(entry), "source": entry.source, "target": entry.target}
+            for entry in plan.entries
+        ],
+    }
+
+
+def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
+    """Yield what is left of each rolling limit, for the workload, namespace or node that has used most of it.
+
+    Records count as for the rail `limits`: observed ones only while observing.
+    """
+    sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
+    if policy.plan.active:
+        sections.append(("plan.eviction", policy.plan.eviction.limits, policy.carries_out_plans))
+    for section, limits, enforced in sections:
+        counted = [one for one in records if one.counts or (not enforced and _observed_in_scope(one))]
+        for limit in limits:
+            yield {"section": section} | _budget(limit, counted, now)
+
+
+def _observed_in_scope(record: EvictionRecord) -> bool:
+    return record.state is RecordState.OBSERVED and not record.hypothetical
+
+
+def _budget(limit: Limit, records: Sequence[EvictionRecord], now: float) -> Json:
+    times: dict[object, list[float]] = {}
+    for record in records:
+        if record.at > now - limit.window:
+            members = {"workload": record.workload, "namespace": record.namespace, "node": record.node}
+            times.setdefault(members.get(limit.scope), []).append(record.at)
+    member = max(times, key=lambda one: len(times[one]), default=None)
+    used = sorted(times.get(member, ()))
+    return {
+        "scope": limit.scope,
+        "max": limit.max,
+        "window": limit.window,
+        "member": member and str(member),
+        "left": max(0, limit.max - len(used)),
+        "freesAt": used[-limit.max] + limit.window if 0 < limit.max <= len(used) else None,
+    }

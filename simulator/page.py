@@ -1,0 +1,173 @@
+"""Record frames of a simulated cluster, and write them as a self-contained HTML page with a time slider."""
+
+import threading
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Final
+
+from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
+from extender.page.document import render_document
+from extender.page.frames import FrameReader, describe_pod
+from extender.page.timeline import Json
+from extender.polling import Poller, Sources
+from extender.state import CompiledPolicy
+from simulator.cluster import SimulatedCluster
+from simulator.kube.server import NonBlockingApi
+from simulator.prometheus import InProcessSlacks, simulated_reader
+from simulator.services import OWN, policy_file
+from sources.kube.informers import ClusterWatch, WatchSettings
+from sources.signals.reader import Inventory
+
+MAX_FRAMES: Final = 500
+MAX_NODE_ROWS: Final = 200_000  # in all frames of a run: about 20 MB
+
+
+class PageRecorder:
+    """Collects the frames of one run, named `name`; its clock starts now. It writes nothing to the cluster.
+
+    Headroom and slack are measured by the installed policy or, without Bayplan, by the YAML text `policy`.
+
+    Raises:
+        ValueError: there is neither an extender nor a policy.
+    """
+
+    def __init__(self, cluster: SimulatedCluster, *, name: str, policy: str | None = None) -> None:
+        self._cluster = cluster
+        self._name = name
+        self._start = cluster.clock.now()
+        self._installed = cluster.extender is not None
+        self._replica = _PassiveReplica(cluster, _measuring_policy(cluster, policy))
+        self._reader = FrameReader(self._replica.memory)
+        self._frames: dict[int, Json] = {}  # by the number of their capture
+        self._stride = 1
+        self._summaries: list[Json] = []
+        self._decisions: dict[str, Json] = {}
+        self._pods, self._plans = _VersionedRows(), _VersionedRows()
+
+    def capture(self, events: Iterable[str] = ()) -> None:
+        """Add a frame of the present state, with the `events` of the step since the last one."""
+        now = self._cluster.clock.now()
+        # Events are dated at the start of their step, so that they precede what they caused.
+        began = self._summaries[-1]["at"] if self._summaries else self._start
+        self._replica.sync()
+        frame = self._reader.frame(now=now, warnings=self._warnings())
+        for text in events:
+            key = f"event/{len(self._decisions)}"
+            self._decisions[key] = {"id": key, "kind": "event", "at": began, "reason": _encodable(text)}
+        self._decisions |= {decision["id"]: decision for decision in frame.pop("decisions")}
+        self._plans.update({plan["id"]: plan for plan in frame.pop("plans")}, now)
+        self._pods.update({pod.uid: describe_pod(pod) for pod in self._reader.pods()}, now)
+        # Records expire, whereas a run's totals must not fall.
+        kinds = Counter(decision["kind"] for decision in self._decisions.values())
+        frame["summary"] |= {kind: kinds[kind] for kind in ("evicted", "observed")}
+        self._keep(frame)
+
+    def recording(self) -> Json:
+        """Return the run as the page reads it."""
+        return {
+            "name": _encodable(self._name),
+            "start": self._start,
+            "installed": self._installed,
+            "frames": [*self._frames.values()],
+            "summaries": self._summaries,
+            "decisions": [*self._decisions.values()],
+            "plans": self._plans.versions,
+            "pods": self._pods.versions,
+        }
+
+    def _warnings(self) -> Iterator[str]:
+        if self._installed and self._cluster.extender is None:
+            yield "The extender is down: kube-scheduler places pods without it."
+        yield from (f"{source}: {text}" for source, text in self._replica.errors().items())
+
+    def _keep(self, frame: Json) -> None:
+        """Keep the newest frame and evenly spaced earlier ones, within the limits."""
+        limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, len(frame["nodes"]))))
+        while sum(number % self._stride == 0 for number in self._frames) >= limit:
+            self._stride *= 2
+        self._frames = {number: one for number, one in self._frames.items() if number % self._stride == 0}
+        self._frames[len(self._summaries)] = frame
+        self._summaries.append(frame["summary"])
+
+
+def write_page(file: Path, runs: Sequence[PageRecorder], *, title: str, notes: Sequence[str] = ()) -> None:
+    """Write one run, or two to compare, with `notes` on what is modelled. The first run is shown first.
+
+    Raises:
+        OSError: the file cannot be written.
+    """
+    recording = {"runs": [run.recording() for run in runs], "notes": [*map(_encodable, notes)]}
+    file.write_text(render_document(_encodable(title), recording), encoding="utf-8")
+
+
+def _measuring_policy(cluster: SimulatedCluster, text: str | None) -> CompiledPolicy:
+    if cluster.extender is not None:
+        return cluster.extender.service.memory.rulings.current
+    if text is None:
+        raise ValueError("the cluster has no extender; call install() first, or give a policy to measure it by")
+    loaded = policy_file(text).current
+    return CompiledPolicy.of(loaded.policy, digest=loaded.hash, own_namespace=OWN)
+
+
+def _encodable(text: str) -> str:
+    """Replace the lone surrogates of a file name that is not UTF-8."""
+    return text.encode(errors="replace").decode()
+
+
+class _VersionedRows:
+    """Rows that seldom change, each version stored once with the times `from` and `until` which it held."""
+
+    def __init__(self) -> None:
+        self.versions: list[Json] = []
+        self._current: dict[str, Json] = {}
+
+    def update(self, rows: Mapping[str, Json], now: float) -> None:
+        """Record the rows that exist now, by key."""
+        for key in [key for key, version in self._current.items() if version["row"] != rows.get(key)]:
+            self._current.pop(key)["until"] = now
+        for key, row in rows.items():
+            if key not in self._current:
+                self._current[key] = {"from": now, "row": row}
+                self.versions.append(self._current[key])
+
+
+class _PassiveReplica:
+    """An extender's caches, filled by watches and polls, without webhooks, Lease or pod.
+
+    Unlike the cluster's extender it can be updated for a frame without changing the run, and exists in every run.
+    """
+
+    def __init__(self, cluster: SimulatedCluster, compiled: CompiledPolicy) -> None:
+        self._clock = clock = cluster.clock
+        self.memory = ReplicaState.under(compiled)
+        census = self.memory.census
+        self._watch = ClusterWatch(
+            NonBlockingApi(cluster.server, "page"),
+            settings=WatchSettings(kinds=watched_kinds(OWN), clock=clock),
+            on_change=WatchDispatcher(memory=self.memory, clock=clock),
+        )
+        sources = Sources(
+            signals=simulated_reader(compiled.policy, cluster.scraper, lambda: Inventory(nodes=census.nodes), clock),
+            slacks=InProcessSlacks(compiled.policy, cluster.scraper, census.pods, clock),
+        )
+        self._poller = Poller(self.memory, sources, clock=clock)
+        self._poll()
+
+    def sync(self) -> None:
+        """Apply pending watch events."""
+        self._watch.step(threading.Event())
+
+    def errors(self) -> dict[str, str]:
+        """Return the errors of watches and queries."""
+        return {
+            **self._watch.troubles(),
+            **self.memory.board.readings.history.failures,
+            **self._poller.sources.troubles(),
+        }
+
+    def _poll(self) -> None:
+        """Read the signals at every step of the policy, however rare frames are: an average needs all its samples."""
+        self.sync()
+        self._poller.poll()
+        self._clock.call_after(self.memory.rulings.current.policy.signals.step, self._poll)

@@ -1,0 +1,227 @@
+"""The page in headless Chromium, as a file and live. Any script error or request to another host fails a test."""
+
+import json
+import re
+import subprocess
+import zipfile
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+from playwright.sync_api import expect
+
+from extender.memory import ReplicaState
+from extender.page.document import render_document
+from extender.page.timeline import describe_plan
+from extender.state import CompiledPolicy
+from launching.browser import chromium
+from policies.model.policy import Policy
+from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from simulator.clock import ManualClock
+from simulator.page import PageRecorder
+from tests.builders import make_node, make_pod
+from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
+
+pytestmark = pytest.mark.together
+expect.set_options(timeout=30_000)
+
+ROOT = Path(__file__).parents[2]
+MOVE = PlanEntry(action=PlanAction.MOVE, namespace="shop", pod="frontend-x", uid="x", source="n0", target="n1")
+PLACE = replace(MOVE, action=PlanAction.PLACE, pod="large", source=None, target="n0")
+PLAN = Plan(name="one", phase=PlanPhase.EVICTING, entries=(MOVE, PLACE))
+
+
+@pytest.fixture(scope="module")
+def browser():
+    with chromium() as started:
+        yield started
+
+
+@pytest.fixture
+def page(browser):
+    errors, requests = [], []
+    with browser.new_page() as opened:
+        opened.on("pageerror", lambda error: errors.append(str(error)))
+        opened.on("console", lambda message: errors.append(message.text))
+        opened.on("request", lambda request: requests.append(request.url))
+        yield opened
+        assert [url for url in requests if not url.startswith(opened.url)] == []
+    assert [text for text in errors if not text.startswith("Failed to load resource")] == []
+
+
+@pytest.fixture(scope="module")
+def recording():
+    """Five minutes with Bayplan and without; n2 has no samples after the first two."""
+    runs = []
+    for name in ("ours", "alone"):
+        with closing(hot_cluster()) as cluster:
+            if name == "ours":
+                cluster.install(POLICY)
+            recorder = record(cluster, PageRecorder(cluster, name=name, policy=POLICY), 8)
+            cluster.lose_scrapes("n2", 1000)
+            runs.append(record(cluster, recorder, 12).recording())
+    at = runs[0]["start"] + 60
+    runs[0]["plans"] = [{"from": at, "row": describe_plan(replace(PLAN, started_at=at))}]
+    return {"runs": runs, "notes": ["frontend is modelled"]}
+
+
+@pytest.fixture
+def show(page, tmp_path):
+    def open_file(recording, title="test"):
+        (tmp_path / "page.html").write_text(render_document(title, recording))
+        page.goto((tmp_path / "page.html").as_uri())
+
+    return open_file
+
+
+@pytest.fixture
+def memory():
+    policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
+    return ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
+
+
+def panel(page, name):
+    return page.get_by_role("region", name=name)
+
+
+def button(within, name):
+    return within.get_by_role("button", name=name).first
+
+
+def assert_accessible(page):
+    # Without preloading, which would fetch the page again.
+    results = Axe().run(page, options={"resultTypes": ["violations"], "preload": False})
+    assert results.violations_count == 0, results.generate_report()
+
+
+def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
+    show(recording)
+    expect(panel(page, "Active plan")).to_contain_text("move from n0 to n1")
+    expect(panel(page, "Workloads")).to_contain_text("threshold 0")
+    expect(panel(page, "Budgets left")).to_contain_text("0 of 1")
+    expect(panel(page, "Refusals by rail")).to_contain_text("cool-down")
+    expect(panel(page, "Warnings")).to_contain_text("missing for 1 of 3 nodes")
+    page.get_by_role("slider").press("Home")
+    expect(page.get_by_role("slider")).to_have_attribute("aria-valuetext", "0:15")
+    expect(panel(page, "Plan")).to_contain_text("No plan so far")
+    expect(button(page, "n0, headroom")).to_contain_text("cpu · congested")
+    button(page, "alone").click()
+    expect(panel(page, "Decisions")).to_contain_text("No decisions so far")
+    button(page, "Play").click()
+    expect(page.get_by_role("slider")).not_to_have_value("0")
+
+
+def test_a_decision_leads_to_its_pod_and_its_node(page, show, recording):
+    show(recording)
+    dialog = page.get_by_role("dialog")
+    button(panel(page, "Decisions"), "Evictions").click()
+    button(panel(page, "Decisions"), "Evicted").click()
+    expect(dialog).to_contain_text(re.compile(r"Moved.*Evidence.*headroom"))
+    button(dialog, "shop/frontend-").click()
+    expect(dialog).to_contain_text("no such pod at this time")
+    button(dialog, "Back").click()
+    button(dialog, "n0").click()
+    button(dialog, "shop/hog-").click()
+    expect(dialog).to_contain_text("cpu 0.5, memory 512Mi")
+
+
+def test_stale_signals_give_no_headroom_and_a_silent_descheduler_is_named(page):
+    with closing(hot_cluster()) as cluster:
+        cluster.install(POLICY)
+        cluster.run(30)
+    memory = cluster.extender.service.memory
+    cluster.clock.jump(900)
+    memory.board.age(now=cluster.clock.now())
+    with served(live_app(memory, cluster.clock)) as url:
+        page.goto(url)
+        expect(panel(page, "Warnings")).to_contain_text(
+            re.compile(r"stale for 3 of 3 nodes.*last reported 1\d min ago")
+        )
+        expect(button(page, "n0, stale")).to_have_class("heat-none")
+
+
+def test_the_keyboard_is_enough(page, show, recording):
+    show(recording)
+    button(page, "By headroom").focus()
+    for key in ("Tab", "End", "ArrowLeft", "Enter"):
+        page.keyboard.press(key)
+    expect(page.get_by_role("heading", name="Node n1")).to_be_focused()
+    page.keyboard.press("Escape")
+    expect(button(page, "n1, headroom")).to_be_focused()
+    page.keyboard.press("Tab")
+    expect(button(panel(page, "Nodes"), "All")).to_be_focused()
+    page.keyboard.press("Shift+Tab")
+    expect(button(page, "n1, headroom")).to_be_focused()
+
+
+@pytest.mark.parametrize(
+    ("scheme", "other", "background"), [("light", "Dark", "243, 245, 248"), ("dark", "Light", "13, 18, 25")]
+)
+def test_both_colour_schemes_are_accessible(page, show, recording, scheme, other, background):
+    page.emulate_media(color_scheme=scheme)
+    show(recording)
+    expect(page.locator("body")).to_have_css("background-color", f"rgb({background})")
+    assert_accessible(page)
+    page.get_by_role("button", name=other, exact=True).click()
+    expect(page.locator("body")).not_to_have_css("background-color", f"rgb({background})")
+    button(page, "n0, headroom").click()
+    expect(page.get_by_role("dialog")).to_contain_text("shop/hog")
+    assert_accessible(page)
+
+
+def test_markup_in_names_stays_text_and_fits_a_phone(page, show, recording):
+    text = re.sub("n0|frontend|ours|cpu", lambda name: name[0] + json.dumps(MARKUP)[1:-1], json.dumps(recording))
+    page.set_viewport_size({"width": 400, "height": 800})
+    show(json.loads(text), title=MARKUP)
+    for name in ("Nodes", "Workloads", "Decisions", "Active plan", "Budgets left"):
+        expect(panel(page, name)).to_contain_text(MARKUP)
+    assert page.evaluate("document.documentElement.scrollWidth") == 400
+    button(panel(page, "Nodes"), "n0").click()
+    expect(page.get_by_role("dialog")).to_contain_text(f"Node n0{MARKUP}")
+    assert (page.title(), page.locator("img").count()) == (MARKUP, 0)
+
+
+def test_a_file_without_frames_says_so(page, show, recording):
+    show({"runs": [recording["runs"][0] | {"frames": []}], "notes": []})
+    expect(page.get_by_role("main")).to_have_text("Nothing was recorded.")
+
+
+def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
+    clock = ManualClock()
+    page.clock.install()
+    with served(live_app(memory, clock)) as url:
+        page.goto(url)
+        for text in ("No nodes are known", "not measured", "no objectives", "No decisions", "has not reported"):
+            expect(page.locator("#app")).to_contain_text(text)
+        assert_accessible(page)
+        memory.census.nodes["n1"] = make_node("n1")
+        memory.plans.orders.plan(None, PLAN)
+        clock.advance(5)
+        page.clock.fast_forward(5000)
+        expect(panel(page, "Active plan")).to_contain_text("0 of 1 moved")
+    page.clock.fast_forward(5000)
+    expect(page.get_by_role("alert")).to_contain_text("Outdated: this is the state of")
+    button(page, "n1, no data").click()
+    expect(page.get_by_role("dialog")).to_contain_text("Pods cannot be read")
+
+
+def test_5000_nodes_are_drawn_and_searched(page, memory):
+    memory.census.nodes |= {f"n{at}": make_node(f"n{at}") for at in range(5000)}
+    memory.census.put(make_pod("needle", node="n4999"), now=0)
+    with served(live_app(memory, ManualClock())) as url:
+        page.goto(url)
+        expect(page.locator(".cells button")).to_have_count(5000)
+        page.locator("[type=search]").fill("n4999")
+        page.keyboard.press("Enter")
+        button(page.locator("dialog"), "n4999").click()
+        expect(page.locator("dialog")).to_contain_text("needle")
+
+
+def test_the_wheel_has_the_assets_and_their_licences(tmp_path):
+    subprocess.run([ROOT / "build/uv/bin/uv", "build", "--quiet", "--wheel", "--out-dir", tmp_path, ROOT], check=True)
+    with zipfile.ZipFile(next(tmp_path.glob("*.whl"))) as wheel:
+        names = set(wheel.namelist())
+    assert {str(file.relative_to(ROOT)) for file in ROOT.glob("extender/page/assets/**/*.*")} <= names
+    assert sum(bool(re.search(r"dist-info/.*LICENSE\.(preact|htm)", name)) for name in names) == 2

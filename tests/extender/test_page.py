@@ -1,0 +1,96 @@
+"""The live page's routes, and the refusals and budgets in its frames."""
+
+import pytest
+
+from extender.memory import ReplicaState
+from extender.page import frames, live, timeline
+from extender.state import CompiledPolicy, decode_report
+from policies.model.loading import load
+from policies.values.evictions import EvictionRecord, RecordState
+from sources.kube.decode_fields import rfc3339
+from tests.builders import make_node, make_pod
+from tests.pages import POLICY, live_app
+
+ENFORCING = load(POLICY, file="test").policy
+
+
+@pytest.fixture
+def memory():
+    return ReplicaState.under(CompiledPolicy.of(ENFORCING, digest="abc", own_namespace="ours"))
+
+
+@pytest.fixture
+def client(memory, clock):
+    return live_app(memory, clock).test_client()
+
+
+def report(at, *nodes):
+    lines = [{"decision": "refused", "rail": "pdb", "node": node, "message": f"at {at}"} for node in nodes]
+    run = {"at": rfc3339(at), "decisions": lines, "refusals": {"pdb": len(lines)}}
+    return decode_report({"status": {"lastRun": run, "totals": {"refusals/pdb": 9, "cycles": 3}}})
+
+
+@pytest.mark.parametrize("path", ["/page/", "/page/frame", "/page/pods?by=node"])
+def test_only_reads_from_loopback_are_answered(client, path):
+    assert client.get(path).status_code == 200
+    assert client.get(path, environ_base={"REMOTE_ADDR": "::1"}, headers={"Host": "[::1]:80"}).status_code == 200
+    assert client.post(path).status_code == 405
+    assert client.get(path, headers={"Host": "localhost.invalid"}).status_code == 403
+    for peer in ("192.0.2.1", "127.0.0.6"):
+        refused = client.get(path, environ_base={"REMOTE_ADDR": peer}, headers={"X-Forwarded-For": "127.0.0.1"})
+        assert (refused.status_code, "bayplan page" in refused.json["error"]) == (403, True)
+
+
+def test_viewers_share_a_frame_and_an_unmeasured_node_has_no_headroom(client, memory, clock):
+    first = client.get("/page/frame").json
+    memory.census.nodes["n1"] = make_node("n1")
+    assert client.get("/page/frame").json == first
+    clock.advance(2)
+    assert client.get("/page/frame").json["nodes"][0][:4] == ["n1", None, "missing", None]
+
+
+def test_pods_are_found_up_to_a_limit_with_pauses_for_webhooks(client, memory, monkeypatch):
+    pauses = []
+    monkeypatch.setattr(live, "MAX_PODS", 2)
+    monkeypatch.setattr(frames, "_WORK", -1)
+    monkeypatch.setattr(frames.time, "sleep", pauses.append)
+    for name, node in (("a", "n1"), ("b", "n2"), ("c", None)):
+        memory.census.put(make_pod(name, namespace="shop", node=node, owner=None), now=0)
+
+    for query, name in {
+        "node&value=n2": "b",
+        "node": "c",
+        "name&value=shop/a": "a",
+        "workload&value=shop/b": "b",
+    }.items():
+        assert [pod["name"] for pod in client.get(f"/page/pods?by={query}").json["pods"]] == [f"shop/{name}"]
+    assert client.get("/page/pods?by=search&value=sho").json["truncated"]
+    assert "allowed are node" in client.get("/page/pods?by=colour").json["error"]
+    assert pauses
+
+
+def test_a_refusal_is_one_entry_for_as_long_as_it_repeats(client, memory):
+    for one in (report(10, "n1", "n1"), report(20, "n1"), report(20, "n1"), report(30), report(40, "n1")):
+        memory.reports.put(one)
+
+    frame = client.get("/page/frame").json
+    assert [(one["at"], one["until"], one["more"]) for one in frame["decisions"]] == [(10, 20, 1), (40, 40, 0)]
+    assert frame["rails"] == [{"rail": "pdb", "total": 9, "last": 1, "message": "at 40"}]
+
+
+def test_the_log_of_refusals_is_bounded():
+    log = timeline.RefusalLog()
+    for at in range(1, 300):
+        log.add(report(at, f"n{at}"))
+    assert (len(log.entries), log.entries[-1]["node"]) == (timeline.MAX_REFUSALS, "n299")
+
+
+@pytest.mark.parametrize(("mode", "left", "frees_at"), [("enforce", 1, None), ("observe", 0, 1100)])
+def test_budgets_count_records_as_the_rail_does(mode, left, frees_at):
+    policy = ENFORCING.model_copy(update={"eviction": ENFORCING.eviction.model_copy(update={"mode": mode})})
+    states = {400: "Accepted", 500: "Accepted", 600: "Intent", 700: "Unknown", 800: "Accepted", 900: "Observed"}
+    same = {"name": "", "pod_uid": "", "pod": "", "namespace": "shop", "node": "n1", "rule": "", "reason": ""}
+    records = [EvictionRecord(at=at, state=RecordState(one), **same) for at, one in (states | {950: "Refused"}).items()]
+
+    (budget,) = (one for one in timeline.describe_budgets(policy, records, now=1000) if one["scope"] == "namespace")
+    assert (budget["member"], budget["max"], budget["left"], budget["freesAt"]) == ("shop", 5, left, frees_at)

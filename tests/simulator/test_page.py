@@ -1,0 +1,63 @@
+"""Frames of a simulated cluster, and the file that holds them."""
+
+from contextlib import closing
+
+import pytest
+
+from simulator import page
+from simulator.cluster import SimulatedCluster
+from simulator.page import PageRecorder, write_page
+from tests.pages import MARKUP, POLICY, hot_cluster, record, recording_in
+
+
+@pytest.fixture
+def cluster():
+    with closing(hot_cluster()) as made:
+        yield made
+
+
+def test_a_long_run_is_thinned_evenly_and_keeps_its_last_frame_and_its_decisions(cluster, monkeypatch):
+    monkeypatch.setattr(page, "MAX_FRAMES", 4)
+    cluster.install(POLICY)
+    run = record(cluster, PageRecorder(cluster, name="a"), 10).recording()
+
+    assert [frame["at"] - run["start"] for frame in run["frames"]] == [15, 75, 135, 150]
+    (evicted,) = (one for one in run["decisions"] if one["kind"] == "evicted")
+    assert (evicted["node"], evicted["outcome"]["landing"]) == ("n0", "Moved")
+    present = {one["row"]["name"] for one in run["pods"] if "until" not in one}
+    assert evicted["pod"] not in present
+    assert evicted["outcome"]["pod"] in present
+
+
+def test_a_cluster_without_bayplan_is_measured_and_not_changed(cluster):
+    before = cluster.server.all("pods")
+    recorder = PageRecorder(cluster, name="a", policy=POLICY)
+    cluster.run(120)
+    recorder.capture()
+    (summary,) = recorder.recording()["summaries"]
+
+    assert summary["headroom"] < 0
+    assert summary["slack"] < 0
+    assert cluster.server.all("pods") == before
+    with pytest.raises(ValueError, match="give a policy"):
+        PageRecorder(cluster, name="a")
+
+
+def test_frames_say_while_the_extender_is_down(cluster):
+    cluster.install(POLICY)
+    recorder = record(cluster, PageRecorder(cluster, name="a"), 1)
+    for fault in (cluster.kill_extender, cluster.restart_extender):
+        fault()
+        record(cluster, recorder, 1)
+
+    assert ["is down" in str(frame["warnings"]) for frame in recorder.recording()["frames"]] == [False, True, False]
+
+
+def test_the_file_keeps_text_as_text_and_has_the_licences(tmp_path):
+    recorder, file = PageRecorder(SimulatedCluster(), name="latin-\udce9", policy=POLICY), tmp_path / "page.html"
+    recorder.capture([MARKUP])
+    write_page(file, [recorder], title=MARKUP, notes=[MARKUP])
+
+    assert recording_in(file)["notes"] == [MARKUP]
+    assert "<img" not in file.read_text()
+    assert all(name in file.read_text() for name in ("MIT License", "Apache License"))
