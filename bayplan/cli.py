@@ -65,6 +65,9 @@ COMMANDS: Final = {
     "page": LazyCommand("bayplan.page", "page", "Open the live page of nodes, workloads, decisions and plans."),
     "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),
     "snapshot": LazyCommand("bayplan.live", "snapshot", "Save a cluster, to look at what a plan would do."),
+    "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
+    "record": LazyCommand("bayplan.trials.record", "record", "Record a cluster and its signals for a replay."),
+    "replay": LazyCommand("bayplan.trials.commands", "replay", "Show what a policy would have done with a recording."),
     "policy": LazyCommand("bayplan.policy", "policy", "Check policies, show presets and the schema."),
     "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Find what keeps Bayplan from working."),
 }

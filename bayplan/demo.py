@@ -25,6 +25,7 @@ from simulator.story import scenario
 from simulator.story.observations import GroundTruth
 from simulator.story.results import ScenarioAssertion, minutes, picture, scenario_assertions
 from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, ScenarioFrame, ScenarioRun
+from simulator.trials.comparison import format_elapsed
 
 _BAR_WIDTH: Final = 24
 _FULL_BAR: Final = 1.5
@@ -76,11 +77,6 @@ def demand_bar(demand: float) -> Text:
     filled = min(_BAR_WIDTH, round(_BAR_WIDTH * demand / _FULL_BAR))
     style = "bold red" if demand > 1.0 else "yellow" if demand > 0.8 else "green"  # noqa: PLR2004  # nearly full
     return Text(f"{'█' * filled}{'·' * (_BAR_WIDTH - filled)} {demand:.0%}", style=style)
-
-
-def format_elapsed(seconds: float) -> str:
-    """Return a time as minutes and seconds."""
-    return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
 
 
 def comparison_table(alone: ScenarioRun, ours: ScenarioRun) -> Table:

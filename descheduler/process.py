@@ -64,6 +64,7 @@ class CycleRunner:
     clock: Clock
     stop: Event
     interval: float | None = None
+    listeners: list[Callable[[CycleResult], None]] = field(default_factory=list)
 
     def loop(self) -> None:
         """Run cycles until `stop`; a cycle that takes longer than the interval is followed by the next at once."""
@@ -91,6 +92,8 @@ class CycleRunner:
             self.metrics.cycles.labels("failed").inc()
             return None
         self.metrics.cycles.labels("done").inc()
+        for listener in self.listeners:
+            listener(result)
         return result
 
     def once(self) -> CycleResult:

@@ -12,7 +12,7 @@ from functools import cache, lru_cache
 from itertools import groupby
 from operator import itemgetter
 from sys import intern
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
 import numpy as np
 
@@ -68,12 +68,24 @@ class RunningPod:
     node: str
 
 
+class ReplaySource(Protocol):
+    """Query results that come from a recording instead of scrapes."""
+
+    def evaluate(self, name: str, times: Floats) -> list[Series]:
+        """Return the series of the query with this name."""
+        ...
+
+    def pod_nodes(self) -> Mapping[str, str]:
+        """Return the last node of every pod, deleted ones included."""
+        ...
+
+
 @dataclass(slots=True, kw_only=True)
 class Scraper:
     """Scrapes every `interval` seconds; a sample becomes visible `lag` seconds after it was taken.
 
     `noise` is the relative standard deviation of samples. `silent` maps a node to the Unix time until which it has
-    none.
+    none. Once `replayed` is set, scraping ends and queries are answered from there.
     """
 
     server: ApiServer
@@ -85,6 +97,7 @@ class Scraper:
     seed: int = 1
     silent: dict[str, float] = field(default_factory=dict)
     scrapes: list[SimulatedScrape] = field(default_factory=list)
+    replayed: ReplaySource | None = None
     _chance: np.random.Generator = field(init=False)
 
     def __post_init__(self) -> None:
@@ -116,6 +129,8 @@ class Scraper:
         self.silent[node] = max(self.silent.get(node, 0.0), self.server.clock.now() + seconds)
 
     def _scrape(self) -> None:
+        if self.replayed is not None:
+            return
         now = self.server.clock.now()
         while self.scrapes and self.scrapes[0].at < now - _RETENTION:
             self.scrapes.pop(0)
@@ -245,13 +260,15 @@ class SimulatedPrometheus:
         name = self._names.get(query)
         if name is None:
             raise QueryRefused(_BAD_REQUEST, f"the simulated Prometheus knows the policy's own queries only: {query}")
+        if self.scraper.replayed is not None:
+            return self.scraper.replayed.evaluate(name, times)
         what = _QuerySpec.of(name, self.policy)
         moments, objects, values = self.scraper.table(what.metric, after=times[0] - max(_LOOKBACK_DELTA, what.window))
         if what.age or not what.window:
             found = _newest(moments, values, times, taken=what.age)
         else:
             found = _means(moments, values, times, window=what.window)
-        return _series(map(what.labels, objects), times, found)
+        return series_of(map(what.labels, objects), times, found)
 
     def _places(self, at: float, window: float) -> list[Series]:
         """Return one series for each pod and node on which it was scraped within the window."""
@@ -259,6 +276,8 @@ class SimulatedPrometheus:
         where = {
             place: None for one in self.scraper.seen() if at - window < one.at <= at for place in one.places.items()
         }
+        if self.scraper.replayed is not None:
+            where = dict.fromkeys(self.scraper.replayed.pod_nodes().items())
         names = signals.namespace_label[0], signals.pod_label[0], signals.node_label[0]
         return [Series(dict(zip(names, (*pod.split("/"), node), strict=True)), [at], [1.0]) for pod, node in where]
 
@@ -321,7 +340,7 @@ def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int,
     return enumerate(map(slice, first.tolist(), last.tolist()))
 
 
-def _series(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats) -> list[Series]:
+def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats) -> list[Series]:
     """Return one series for each column of `found`, without its gaps."""
     rows = np.ascontiguousarray(found.T)
     known = np.isfinite(rows)

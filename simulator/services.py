@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
+from descheduler.decisions import CycleResult
 from descheduler.process import DeschedulerConfig, Process
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.problem import Problem
@@ -136,6 +137,10 @@ class SimulatedDescheduler:
             self._begun = True
             self._turns.start("cycles", self._parts.runner.loop)
             self._turns.start("plans", self._make_plans)
+
+    def on_cycle(self, listener: Callable[[CycleResult], None]) -> None:
+        """Call `listener` with the result of every cycle from now on."""
+        self._parts.runner.listeners.append(listener)
 
     def close(self) -> None:
         """Stop both loops and the plan service."""

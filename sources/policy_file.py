@@ -136,15 +136,23 @@ def _read(path: Path) -> bytes:
     return content
 
 
+def read_yaml_text(path: Path) -> str:
+    """Return the text of a file under the size and encoding rules of policies, or raise `PolicyErrors`."""
+    return _decode(_read(path), path)
+
+
 def _parse(content: bytes, path: Path) -> LoadedPolicy:
+    return load(_decode(content, path), file=str(path))
+
+
+def _decode(content: bytes, path: Path) -> str:
     try:
-        text = content.decode()
+        return content.decode()
     except UnicodeDecodeError as cause:
         line = content.count(b"\n", 0, cause.start) + 1
         raise _unreadable(
             path, f"byte {content[cause.start]:#x} is not UTF-8; allowed is YAML in UTF-8", line=line
         ) from cause
-    return load(text, file=str(path))
 
 
 def _unreadable(path: Path, message: str, *, line: int = 1) -> PolicyErrors:

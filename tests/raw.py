@@ -3,21 +3,21 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from simulator.kube.encoding import encode_node, encode_pod
 from simulator.kube.objects import Raw, merged, timestamp
 from tests.builders import HOUR, NOW, make_node, make_pod
-from tests.encoding import node_json, pod_json
 
 OLD = timestamp(NOW - HOUR)
 
 
 def raw_node(name: str = "n1", *, patch: Raw | None = None, **fields: Any) -> Raw:
     """Return a Ready node; `fields` are those of `make_node`, `patch` is merged over the raw object."""
-    return merged(node_json(make_node(name, **fields)), patch or {})  # type: ignore[no-any-return]  # JSON
+    return merged(encode_node(make_node(name, **fields), now=NOW), patch or {})  # type: ignore[no-any-return]  # JSON
 
 
 def raw_pod(name: str = "web-0", *, patch: Raw | None = None, **fields: Any) -> Raw:
     """Return a running pod; `fields` are those of `make_pod`, `patch` is merged over the raw object."""
-    return merged(pod_json(make_pod(name, **fields)), patch or {})  # type: ignore[no-any-return]  # JSON
+    return merged(encode_pod(make_pod(name, **fields), now=NOW), patch or {})  # type: ignore[no-any-return]  # JSON
 
 
 def raw_object(api_version: str, kind: str, name: str, *, namespace: str | None = "default", **more: Any) -> Raw:

@@ -165,7 +165,7 @@ class LiveInputs:
         inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live)
         residents = [pod for pod, node in live.items() if node in case.measured]
         runner = NarrowedQueryRunner(policy, inventory, residents=residents, replicas=live)
-        reader = PrometheusReader(policy, self._prometheus(), lambda: inventory, asker=runner)
+        reader = PrometheusReader(policy, self.prometheus(), lambda: inventory, asker=runner)
         try:
             history = reader.history(cluster.now, span=policy.history_span)
             if history.lost:
@@ -181,8 +181,10 @@ class LiveInputs:
         context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
         return replace(case, context=context, history=history, pod_use=use)
 
-    def _prometheus(self) -> QuerySource:
+    def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
+        """Open the policy's Prometheus, through the API server if it is a Service and this is no pod."""
         settings = self.loaded.policy.signals.prometheus
+        settings = settings.model_copy(update={"timeout": max(settings.timeout, min_timeout)})
         proxied = None if in_pod() else ProxiedPrometheus.find(self._api, settings, own_namespace=self.namespace)
         if proxied is not None:
             return proxied

@@ -122,7 +122,7 @@ def value_at(data: Any, at: Location) -> Any:  # noqa: ANN401  # any YAML value
     return data
 
 
-def parse_yaml_document(text: str, *, file: str) -> YamlDocument:
+def parse_yaml_document(text: str, *, file: str, kind: str = "Policy") -> YamlDocument:
     """Parse one YAML document whose root is a mapping; errors are collected in its `problems`."""
     document = YamlDocument(file=file)
     try:
@@ -131,10 +131,10 @@ def parse_yaml_document(text: str, *, file: str) -> YamlDocument:
         document.problems.append(_syntax(error, file, text))
         return document
     if root is None:
-        document.problems.append(document.problem((), "the file is empty; allowed is one Policy"))
+        document.problems.append(document.problem((), f"the file is empty; allowed is one {kind}"))
     elif not isinstance(root, yaml.MappingNode):
         seen = "a list" if isinstance(root, yaml.SequenceNode) else f"the text {shown(root.value)}"
-        document.problems.append(document.problem((), f"seen {seen}; allowed is one Policy, a mapping"))
+        document.problems.append(document.problem((), f"seen {seen}; allowed is one {kind}, a mapping"))
     else:
         document.data = _NodeConverter(document).value(root, ())
     return document

@@ -12,7 +12,7 @@ import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from types import NoneType
-from typing import Annotated, Any, Final, get_args, get_origin
+from typing import Annotated, Any, Final, TypeVar, get_args, get_origin
 
 import yaml
 from pydantic import ValidationError
@@ -48,6 +48,8 @@ _BOUNDS: Final[Mapping[str, tuple[str, str]]] = {
 }
 _TYPE_NAMES: Final[Mapping[type, str]] = {bool: "a switch", int: "a number", float: "a number", str: "text"}
 
+_Root = TypeVar("_Root", bound=Section)
+
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud
 
 
@@ -56,17 +58,17 @@ def fields_by_yaml_key(section: type[Section]) -> dict[str, FieldInfo]:
     return {field.alias or name: field for name, field in section.model_fields.items()}
 
 
-def section_at(at: Location) -> type[Section] | None:
+def section_at(at: Location, root: type[Section] = Policy) -> type[Section] | None:
     """Return the section class at a location, or None if the location is not a section."""
-    kind: Any = Policy
+    kind: Any = root
     for part in at:
         kind = _bare(_inner(kind, part))
     return kind if isinstance(kind, type) and issubclass(kind, Section) else None
 
 
-def field_at(at: Location) -> FieldInfo | None:
+def field_at(at: Location, root: type[Section] = Policy) -> FieldInfo | None:
     """Return the field at a location, or None for an unknown location or an item of a list or mapping."""
-    section = section_at(at[:-1]) if at else None
+    section = section_at(at[:-1], root) if at else None
     return fields_by_yaml_key(section).get(str(at[-1])) if section is not None else None
 
 
@@ -92,12 +94,12 @@ def _bare(kind: Any) -> Any:  # noqa: ANN401  # types as typing gives them
     return kind
 
 
-def describe_validation_error(error: ErrorDetails, *, written: object) -> str:
+def describe_validation_error(error: ErrorDetails, *, written: object, root: type[Section] = Policy) -> str:
     """Describe a pydantic error for an operator; `written` is the value in the YAML text."""
     kind, context = error["type"], error.get("ctx", {})
     match kind:
         case "extra_forbidden":
-            return _unknown_key(tuple(error["loc"]))
+            return _unknown_key(tuple(error["loc"]), root)
         case "missing":
             return "missing; it must be given"
         case "conflict":
@@ -126,8 +128,8 @@ def _seen(value: object) -> str:
     return f"{shown(value)} ({word})" if word else shown(value)
 
 
-def _unknown_key(at: Location) -> str:
-    section = section_at(at[:-1])
+def _unknown_key(at: Location, root: type[Section]) -> str:
+    section = section_at(at[:-1], root)
     known = list(fields_by_yaml_key(section)) if section is not None else []
     near = _nearest(str(at[-1]), known)
     hint = f"did you mean {near}? " if near else ""
@@ -161,11 +163,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
         PolicyErrors: the text is no YAML or no valid policy; all errors are in it.
     """
     document = parse_yaml_document(text, file=file)
-    if document.data is None:
-        raise PolicyErrors(document.problems)
-    policy, found = _validated(document)
-    if policy is None or found:
-        raise PolicyErrors(sorted(found, key=lambda problem: problem.line))
+    policy = validate_document(document, Policy)
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
@@ -174,33 +172,39 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     )
 
 
+def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
+    """Return a document as the model `root`, or raise `PolicyErrors` with all its errors."""
+    if document.data is None:
+        raise PolicyErrors(document.problems)
+    model, found = _validated(document, root)
+    if model is None or found:
+        raise PolicyErrors(sorted(found, key=lambda problem: problem.line))
+    return model
+
+
 def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyProblem, ...]:
     problems = (document.problem(remark.at, remark.message) for remark in remarks)
     return tuple(sorted(problems, key=lambda problem: problem.line))
 
 
-def _validated(document: YamlDocument) -> tuple[Policy | None, list[PolicyProblem]]:
-    problems, mended = list(document.problems), _RepairedCopy(copy.deepcopy(document.data))
+def _validated(document: YamlDocument, root: type[_Root]) -> tuple[_Root | None, list[PolicyProblem]]:
+    problems, mended = list(document.problems), _RepairedCopy(copy.deepcopy(document.data), root)
     while True:
         try:
-            return _validate(mended.data), problems
+            return root.model_validate(mended.data, context=FROM_TEXT, by_alias=True, by_name=False), problems
         except ValidationError as invalid:
             errors = [error for error in invalid.errors(include_url=False) if not _is_secondary_error(error)]
         found = [error for error in errors if not mended.explains(error)]
-        problems += [_problem(error, document) for error in found]
+        problems += [_problem(error, document, root) for error in found]
         causes = [place for error in errors for place in _causes(error)]
         # If replacing the values makes no progress, replace their parents.
         if not mended.mend_all(causes) and not mended.mend_all(map(_around, causes)):
             return None, problems
 
 
-def _validate(data: dict[str, Any]) -> Policy:
-    return Policy.model_validate(data, context=FROM_TEXT, by_alias=True, by_name=False)
-
-
-def _problem(error: ErrorDetails, document: YamlDocument) -> PolicyProblem:
+def _problem(error: ErrorDetails, document: YamlDocument, root: type[Section]) -> PolicyProblem:
     at = _place(error)
-    return document.problem(at, describe_validation_error(error, written=value_at(document.data, at)))
+    return document.problem(at, describe_validation_error(error, written=value_at(document.data, at), root=root))
 
 
 def _is_secondary_error(error: ErrorDetails) -> bool:
@@ -233,8 +237,8 @@ def _around(at: Location) -> Location:
 class _RepairedCopy:
     """A copy of the data in which whatever was wrong is replaced by a default or an example."""
 
-    def __init__(self, data: dict[str, Any]) -> None:
-        self.data = data
+    def __init__(self, data: dict[str, Any], root: type[Section]) -> None:
+        self.data, self._root = data, root
         self._places: set[Location] = set()
 
     def explains(self, error: ErrorDetails) -> bool:
@@ -255,7 +259,7 @@ class _RepairedCopy:
         if not at or at in self._places:
             return
         self._places.add(at)
-        above, field = value_at(self.data, at[:-1]), field_at(at)  # None: already removed
+        above, field = value_at(self.data, at[:-1]), field_at(at, self._root)  # None: already removed
         if isinstance(above, list):
             self._mend_item(above, at)
         elif isinstance(above, dict) and field is not None and field.examples:
@@ -264,7 +268,7 @@ class _RepairedCopy:
             above.pop(str(at[-1]), None)
 
     def _mend_item(self, items: list[Any], at: Location) -> None:
-        if section_at(at) is not None:
+        if section_at(at, self._root) is not None:
             items[int(at[-1])] = {}  # the next pass fills in its required fields
         else:
             self.mend(at[:-1])

@@ -82,12 +82,16 @@ class ReplicaSets:
         if current is not None:
             self._reconcile(current, writer)
 
+    def naming(self, replica_set: str) -> dict[str, str]:
+        """Return the metadata that names a ReplicaSet's next pod."""
+        return {"generateName": f"{replica_set}-"}
+
     def _reconcile(self, replica_set: Raw, writer: Writer) -> None:
         pods = active(owned(writer.store, PODS, replica_set))
         wanted = replica_set["spec"].get("replicas", 1)
         namespace, name = key_of(replica_set)
         for _ in range(wanted - len(pods)):
-            pod = pod_from(replica_set["spec"]["template"], replica_set, generateName=f"{name}-")
+            pod = pod_from(replica_set["spec"]["template"], replica_set, **self.naming(name))
             writer.create(PODS, pod, namespace=namespace)
         for pod in _surplus(pods, len(pods) - wanted):
             writer.delete(PODS, key_of(pod), DeleteOptions())

@@ -258,6 +258,10 @@ class ApiServer:
         """Unregister a controller."""
         self._controllers = tuple(one for one in self._controllers if one is not controller)
 
+    def replace_controllers(self, *controllers: SimulatedController) -> None:
+        """Register these controllers in place of all others."""
+        self._controllers = controllers
+
     @contextmanager
     def writing(self) -> Iterator[Writer]:
         """Yield the writer under the server's lock; controllers and watches see the changes when the block ends."""

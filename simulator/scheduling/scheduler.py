@@ -41,6 +41,7 @@ class KubeScheduler:
         seed: int = 0,
     ) -> None:
         self.name = name
+        self.scheduler_names = {name}  # a replay adds those of the recorded pods
         self._server = server
         self._preemption = preemption
         self._random = random.Random(seed)  # noqa: S311  # it breaks ties
@@ -64,7 +65,7 @@ class KubeScheduler:
             self._on_pod_gone(change.now)
         elif change.now["spec"].get("nodeName"):
             self._on_bound_pod(change)
-        elif change.now["spec"].get("schedulerName", "default-scheduler") == self.name:
+        elif change.now["spec"].get("schedulerName", "default-scheduler") in self.scheduler_names:
             self._on_pending_pod(change.now)
 
     def _emit(self, *events: Event) -> None:

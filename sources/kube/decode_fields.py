@@ -242,3 +242,8 @@ def disk_of(source: Mapping[str, Any]) -> Attachment | None:
         if member in source:
             return Attachment(migrated.driver, str(source[member][migrated.identity]))
     return None
+
+
+def in_tree_source(disk: Attachment) -> dict[str, Any]:
+    """Return the volume source that `disk_of` reads as this disk; empty for a driver without an in-tree one."""
+    return {name: {one.identity: disk.volume} for name, one in _IN_TREE_SOURCES.items() if one.driver == disk.driver}

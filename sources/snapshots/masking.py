@@ -7,7 +7,7 @@ Evidence, free text and annotations that no rail reads are dropped.
 
 import hashlib
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
@@ -87,6 +87,11 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     plain = ADAPTER.dump_python(document(snapshot), mode="json")
     masked = {key: _Mask(salt).value(value, member=key) for key, value in plain.items() if key != "kind"}
     return snapshot_of(ADAPTER.validate_python({"kind": "Snapshot", **masked}))
+
+
+def name_masker(salt: str) -> Callable[[str], str]:
+    """Return a function that masks one name, or `namespace/name`, as `mask` does with this salt."""
+    return _Mask(salt).text
 
 
 class _Mask:

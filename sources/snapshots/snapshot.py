@@ -125,7 +125,12 @@ def dump_snapshot(snapshot: Snapshot) -> bytes:
 
 
 def write_snapshot(snapshot: Snapshot, path: Path) -> None:
-    """Write a snapshot, readable only by its owner because it names everything that runs in the cluster.
+    """Write a snapshot, readable only by its owner because it names everything that runs in the cluster."""
+    write_private(dump_snapshot(snapshot), path)
+
+
+def write_private(content: bytes, path: Path) -> None:
+    """Replace a file atomically with one that only its owner can read.
 
     If `path` is a symlink, its target is written.
 
@@ -139,7 +144,7 @@ def write_snapshot(snapshot: Snapshot, path: Path) -> None:
     handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with os.fdopen(handle, "wb") as file:
-            file.write(dump_snapshot(snapshot))
+            file.write(content)
         Path(name).replace(path)
     except BaseException:
         Path(name).unlink(missing_ok=True)

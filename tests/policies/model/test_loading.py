@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 
 from policies.model.document import PolicyErrors, PolicyProblem, YamlDocument
 from policies.model.loading import LoadedPolicy, _validated, content_hash, dump, load, policy_to_dict
+from policies.model.policy import Policy
 from tests.policies.model.policy_data import Data, policies
 
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
@@ -109,7 +110,7 @@ def test_any_other_text_ends_in_errors_with_places(text: str) -> None:
 def test_what_cannot_be_mended_still_ends() -> None:
     data = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", 5: "no text has such a key"}
 
-    policy, problems = _validated(YamlDocument(file="p.yaml", data=data))
+    policy, problems = _validated(YamlDocument(file="p.yaml", data=data), Policy)
 
     assert policy is None
     assert [str(problem) for problem in problems] == [

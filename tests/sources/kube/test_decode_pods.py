@@ -20,10 +20,10 @@ from policies.values.pods import (
 )
 from policies.values.resources import CPU, MEMORY, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement
 from policies.values.volumes import Attachment
+from simulator.kube.encoding import encode_pod
 from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.kube.decode_pods import decode_lean_pod, decode_pod, pod_constraints, pod_requests
 from tests.builders import GIB, NOW, make_pod
-from tests.encoding import pod_json
 from tests.sources.kube.raw import raw_pod
 
 
@@ -285,7 +285,9 @@ def test_times_are_unix_seconds_of_what_happened() -> None:
 
 @pytest.mark.parametrize("lean", [False, True])
 def test_a_node_whose_clock_is_behind_makes_no_pod_older_than_it_can_be(lean: bool) -> None:  # noqa: FBT001  # two rows
-    raw = pod_json(make_pod(created_at=NOW - 60, bound_at=NOW - 59, started_at=NOW - 359, ready_since=NOW - 350))
+    raw = encode_pod(
+        make_pod(created_at=NOW - 60, bound_at=NOW - 59, started_at=NOW - 359, ready_since=NOW - 350), now=NOW
+    )
 
     pod = (decode_lean_pod if lean else decode_pod)(raw)
 
@@ -316,8 +318,8 @@ def test_gated_pod_does_not_wait_for_the_scheduler() -> None:
 def test_a_refusal_after_scheduling_gates_does_not_tell_when_it_was() -> None:
     pod = make_pod(node=None, created_at=NOW - HOUR, unschedulable_since=NOW - HOUR)
 
-    assert decode_pod(pod_json(pod)).unschedulable_since == NOW - HOUR
-    assert decode_pod(pod_json(pod)).refused_at is None
+    assert decode_pod(encode_pod(pod, now=NOW)).unschedulable_since == NOW - HOUR
+    assert decode_pod(encode_pod(pod, now=NOW)).refused_at is None
     assert replace(pod, unschedulable_since=NOW - 60).refused_at == NOW - 60
 
 

@@ -1,0 +1,1 @@
+"""The commands for trying a policy: `bayplan simulate`, `record` and `replay`."""

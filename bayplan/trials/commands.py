@@ -1,0 +1,204 @@
+"""`bayplan simulate` and `bayplan replay`: run one or two policies on a scenario or a recording."""
+
+import importlib.util
+import json
+import os
+from collections.abc import Callable, Sequence
+from contextlib import closing
+from pathlib import Path
+from threading import Event
+from typing import Final, TypeVar
+
+import click
+from rich.console import Console
+from rich.markup import escape
+from rich.progress import Progress
+
+from bayplan.common import (
+    BadSnapshot,
+    Exit,
+    LogFormat,
+    LogLevel,
+    NotInstalled,
+    console,
+    exit_on_bad_policy,
+    html_option,
+    output_option,
+    set_up_logging,
+    stop_on_signals,
+)
+from bayplan.policy import load_preset
+from bayplan.trials.printing import TrialReport, print_report, report_as_dict
+from policies.model.loading import dump
+from policies.model.policy import Policy
+from simulator.page import PageRecorder, write_page
+from simulator.replay.trial import ReplayTrial, recording_notes
+from simulator.scenarios.model import read_scenario, shipped_scenarios
+from simulator.scenarios.trial import SCENARIO_NOTES, ScenarioTrial
+from simulator.story.scenario import PRESET
+from simulator.trials.outcome import OutcomeCollector, Trial
+from sources.policy_file import read_policy, read_yaml_text
+from sources.recordings.reading import read_recording
+from sources.snapshots.reading import SnapshotErrors
+
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_compare_option = click.option("--compare", type=_FILE, help="A second policy, shown beside the first.")
+_enforce_option = click.option("--enforce", is_flag=True, help="Run as if eviction.mode and plan.mode were enforce.")
+_seed_option = click.option(
+    "--seed", type=click.IntRange(0, 2**31 - 1), default=1, show_default=True, help="The same seed gives the same run."
+)
+_Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
+
+
+@click.command()
+@click.argument("scenario", required=False)
+@click.option("--policy", type=_FILE, help=f"The policy. Default: the preset {PRESET}, enforcing, with plans.")
+@_compare_option
+@_enforce_option
+@_seed_option
+@click.option("--print", "print_only", is_flag=True, help="Check the scenario and print it, without running it.")
+@html_option
+@output_option
+def simulate(  # noqa: PLR0913  # one argument an option, as click has it
+    scenario: str | None,
+    *,
+    policy: Path | None,
+    compare: Path | None,
+    enforce: bool,
+    seed: int,
+    print_only: bool,
+    html: Path | None,
+    output: str,
+) -> None:
+    """Try a policy on a simulated cluster.
+
+    SCENARIO is a YAML file or the name of a shipped scenario; without it, the shipped ones are listed. The result is
+    shown beside that of kube-scheduler alone, or of the policy of --compare. No cluster is needed.
+    """
+    if scenario is None:
+        _list_scenarios(output)
+        return
+    path = _scenario_path(scenario)
+    with exit_on_bad_policy():
+        loaded = read_scenario(path)
+    if print_only:
+        click.echo(read_yaml_text(path), nl=False)
+        return
+    first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy())
+    second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
+    report = TrialReport(source=scenario, seed=seed, duration=loaded.duration, notes=SCENARIO_NOTES)
+
+    def open_trial(tried: Policy | None) -> Trial:
+        return ScenarioTrial(loaded, tried or first[1], seed=seed, installed=tried is not None)
+
+    _run_and_print(report, [first, second], open_trial, html=html, output=output)
+
+
+@click.command()
+@click.argument("file", type=_FILE)
+@click.option("--policy", type=_FILE, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="The policy.")
+@_compare_option
+@_enforce_option
+@_seed_option
+@html_option
+@output_option
+def replay(  # noqa: PLR0913  # one argument an option, as click has it
+    file: Path, *, policy: Path, compare: Path | None, enforce: bool, seed: int, html: Path | None, output: str
+) -> None:
+    """Show what a policy would have done with a recording.
+
+    FILE comes from `bayplan record` or `bayplan snapshot save`. The shipped extender and descheduler run on a simulated
+    copy of the cluster; the real one is not contacted. It ends with 8 if a recording lacks a query of a policy.
+    """
+    policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]
+    try:
+        recording = read_recording(file)
+    except SnapshotErrors as errors:
+        raise BadSnapshot(str(errors)) from errors
+    report = TrialReport(
+        source=str(file),
+        seed=seed,
+        start=recording.start,
+        duration=recording.end - recording.start,
+        notes=[*recording_notes(recording)],
+    )
+    _run_and_print(report, policies, lambda one: ReplayTrial(recording, one, seed=seed), html=html, output=output)
+    if not recording.from_snapshot and any(one.missing_queries for one in report.outcomes):
+        raise click.exceptions.Exit(Exit.BAD_SIGNALS)
+
+
+def _list_scenarios(output: str) -> None:
+    described = {name: read_scenario(path).description for name, path in shipped_scenarios().items()}
+    lines = (f"{name:<17}{text}" for name, text in described.items())
+    click.echo(json.dumps(described, indent=2) if output == "json" else "\n".join(lines))
+
+
+def _scenario_path(name: str) -> Path:
+    shipped = shipped_scenarios()
+    if name in shipped:
+        return shipped[name]
+    if not os.path.lexists(name):
+        raise click.UsageError(f"there is no file {name}; the shipped scenarios are {', '.join(shipped)}")
+    return Path(name)
+
+
+def _named_policy(path: Path, *, enforce: bool) -> tuple[str, Policy]:
+    with exit_on_bad_policy():
+        policy = read_policy(path).policy
+    return str(path), _enforcing(policy) if enforce else policy
+
+
+def _enforcing(policy: Policy, **plan: str) -> Policy:
+    mode = {"mode": "enforce"}
+    changes = {"eviction": policy.eviction.model_copy(update=mode), "plan": policy.plan.model_copy(update=mode | plan)}
+    return policy.model_copy(update=changes)
+
+
+def _default_policy() -> Policy:
+    return _enforcing(load_preset(PRESET).policy, trigger="scheduling-failure")
+
+
+def _run_and_print(
+    report: TrialReport,
+    policies: Sequence[tuple[str, _Tried]],
+    open_trial: Callable[[_Tried], Trial],
+    *,
+    html: Path | None,
+    output: str,
+) -> None:
+    solves = any(one is not None and one.plan.active and one.plan.solver != "command" for _, one in policies)
+    if solves and importlib.util.find_spec("ortools") is None:
+        raise NotInstalled("plans need OR-Tools: install `bayplan[optimiser]`, or give a policy without plans")
+    set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show
+    stop, pages = stop_on_signals(), []
+    for name, policy in policies:
+        trial = open_trial(policy)
+        with closing(trial.cluster):
+            collector = OutcomeCollector(trial, name=name, policy=policy)
+            if html is not None:
+                pages.append(PageRecorder(trial.cluster, name=name, policy=None if policy else dump(trial.policy)))
+            _run(trial, name, page=pages[-1] if pages else None, stop=stop)
+            report.outcomes.append(collector.finish())
+    if output == "json":
+        click.echo(json.dumps(report_as_dict(report), indent=2))
+    else:
+        print_report(report, console())
+    if html is not None:
+        try:
+            write_page(html, pages, title=Path(report.source).name, notes=[*report.warnings(), *report.notes])
+        except OSError as error:
+            raise click.UsageError(f"{html} cannot be written: {error.strerror or error}") from error
+
+
+def _run(trial: Trial, name: str, *, page: PageRecorder | None, stop: Event) -> None:
+    """Run a trial to its end, with a progress bar if standard error is a terminal."""
+    errors, clock = Console(stderr=True), trial.cluster.clock
+    with Progress(console=errors, transient=True, disable=not errors.is_terminal) as progress:
+        task, began = progress.add_task(escape(name), total=trial.duration), clock.monotonic()
+        for events in trial.steps():
+            if stop.is_set():
+                raise click.exceptions.Exit(Exit.INTERRUPTED)
+            if page is not None:
+                page.capture(events)
+            trial.cluster.server.calls.clear()  # the log would grow with the length of the trial
+            progress.update(task, completed=clock.monotonic() - began)

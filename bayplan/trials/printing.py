@@ -1,0 +1,213 @@
+"""The report of `bayplan simulate` and `bayplan replay`, as text or as JSON."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass, field
+from typing import Any, Final
+
+from rich.box import SIMPLE_HEAD
+from rich.console import Console
+from rich.table import Column, Table
+from rich.text import Text
+
+from descheduler.plans.printing import plan_as_dict
+from policies.model.fields import duration_text
+from policies.model.loading import content_hash
+from policies.model.reference import default_text
+from policies.values.evictions import EvictionRecord
+from policies.values.plans import Plan, PlanPhase
+from simulator.kube.objects import timestamp
+from simulator.trials.comparison import (
+    changed_settings,
+    eviction_text,
+    format_elapsed,
+    landing_node,
+    pod_differences,
+    wait_text,
+)
+from simulator.trials.outcome import TrialOutcome
+from sources.kube.decode_fields import rfc3339
+
+_MAX_ITEMS: Final = 20  # of a section of the text; JSON has all
+_TOTALS: Final = {
+    "evictions": "evictions",
+    "observedEvictions": "evictions only observed",
+    "plans": "plans",
+    "completedPlans": "plans completed",
+    "preemptions": "pods preempted",
+    "waitingPods": "pods that waited for a node",
+    "pendingAtEnd": "pods pending at the end",
+    "waitingPodSeconds": "pod-minutes of waiting",
+    "oversubscribedNodeSeconds": "node-minutes oversubscribed",
+    "missedObjectivePodSeconds": "pod-minutes with a missed objective",
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class TrialReport:
+    """One or two outcomes on the same scenario or recording. `start` is a recording's; `notes` say what is modelled."""
+
+    source: str
+    seed: int
+    duration: float
+    notes: Sequence[str]
+    start: float | None = None
+    outcomes: list[TrialOutcome] = field(default_factory=list)
+
+    @property
+    def compares(self) -> bool:
+        """Whether there are two outcomes."""
+        return len(self.outcomes) > 1
+
+    def settings(self) -> dict[str, tuple[object, object]]:
+        """Return the settings in which the policies differ."""
+        policies = [one.policy for one in self.outcomes if one.policy is not None]
+        return changed_settings(*policies) if len(policies) > 1 else {}
+
+    def warnings(self) -> Iterator[str]:
+        """Yield the warnings of all outcomes, each with its name."""
+        for outcome in self.outcomes:
+            yield from (f"{outcome.name}: {warning}" for warning in _warnings(outcome))
+
+
+def _warnings(outcome: TrialOutcome) -> Iterator[str]:
+    yield from outcome.warnings
+    if outcome.policy is not None and outcome.policy.eviction.mode == "observe":
+        yield "eviction.mode is observe, so no pod moves; --enforce shows what enforcing would do"
+    by_count: dict[int, list[str]] = {}
+    for name, count in outcome.troubles.items():
+        if name != "signals" and name.removeprefix("signal/") not in outcome.missing_queries:
+            by_count.setdefault(count, []).append(name)
+    for count, names in by_count.items():
+        yield f"no data in {count} of {outcome.cycles} cycles: {', '.join(names)}"
+
+
+def _totals(outcome: TrialOutcome) -> dict[str, float]:
+    waits, plans = outcome.waits.values(), outcome.plans.values()
+    return {
+        "evictions": sum(one.counts for one in outcome.evictions),
+        "observedEvictions": sum(not one.counts for one in outcome.evictions),
+        "plans": len(plans),
+        "completedPlans": sum(one.phase is PlanPhase.COMPLETED and not one.observing for one in plans),
+        "preemptions": len(outcome.preempted),
+        "waitingPods": len(waits),
+        "pendingAtEnd": sum(one.pending for one in waits),
+        "waitingPodSeconds": sum(one.seconds for one in waits),
+        **outcome.measures,
+    }
+
+
+def _refusals_by_rail(outcome: TrialOutcome) -> Counter[str]:
+    return Counter(one.rail for one in outcome.refusals.values())
+
+
+def report_as_dict(report: TrialReport) -> dict[str, Any]:
+    """Return the whole report for JSON; times within a run are seconds from its start."""
+    return {
+        "source": report.source,
+        "start": None if report.start is None else rfc3339(report.start),
+        "duration": report.duration,
+        "seed": report.seed,
+        "runs": [*map(_outcome_as_dict, report.outcomes)],
+        "changedSettings": report.settings(),
+        "differences": [*map(asdict, pod_differences(report.outcomes))] if report.compares else [],
+        "modelled": report.notes,
+    }
+
+
+def _outcome_as_dict(outcome: TrialOutcome) -> dict[str, Any]:
+    return {
+        "name": outcome.name,
+        "policyHash": None if outcome.policy is None else content_hash(outcome.policy),
+        "totals": _totals(outcome),
+        "evictions": [_eviction_as_dict(one, outcome) for one in outcome.evictions],
+        "refusalsByRail": _refusals_by_rail(outcome),
+        "refusals": [*map(asdict, outcome.refusals.values())],
+        "plans": [{"at": outcome.elapsed(one.started_at), **plan_as_dict(one)} for one in outcome.plans.values()],
+        "whyNoPlan": outcome.no_plan or None,
+        "waiting": [*map(asdict, outcome.waits.values())],
+        "preempted": [*outcome.preempted.values()],
+        "missingQueries": outcome.missing_queries,
+        "warnings": [*_warnings(outcome)],
+    }
+
+
+def _eviction_as_dict(record: EvictionRecord, outcome: TrialOutcome) -> dict[str, Any]:
+    return {
+        "at": outcome.elapsed(record.at),
+        "pod": f"{record.namespace}/{record.pod}",
+        "workload": None if record.workload is None else str(record.workload),
+        "state": record.state,
+        "rule": record.rule,
+        "node": record.node,
+        "destination": landing_node(record),
+        "reason": record.reason,
+        "evidence": dict(record.evidence),
+    }
+
+
+def print_report(report: TrialReport, out: Console) -> None:
+    """Print the totals side by side, the differences, each policy's decisions, and what is modelled."""
+    since = "" if report.start is None else f" from {timestamp(report.start)}"
+    out.print(Text(f"{report.source}: {duration_text(report.duration)}{since}, seed {report.seed}\n"))
+    out.print(_totals_table(report.outcomes))
+    _section(out, "Warnings", [*report.warnings()])
+    names = [one.name for one in report.outcomes]
+    settings = [_both(path, names, [*map(default_text, values)]) for path, values in report.settings().items()]
+    _section(out, "Settings that differ", settings)
+    if report.compares:
+        pods = [_both(one.pod, names, one.sides) for one in pod_differences(report.outcomes)]
+        _section(out, "Pods that fare differently", pods or ["none"])
+    for outcome in report.outcomes:
+        _print_decisions(outcome, out, brief=report.compares)
+    _section(out, "Modelled", report.notes)
+
+
+def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
+    columns = (Column(Text(one.name), justify="right", overflow="fold") for one in outcomes)
+    table = Table("", *columns, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
+    totals, rails = [*map(_totals, outcomes)], [*map(_refusals_by_rail, outcomes)]
+    for key in totals[0]:
+        cells = (f"{one[key] / 60:.1f}" if key.endswith("Seconds") else str(one[key]) for one in totals)
+        table.add_row(_TOTALS[key], *cells)
+    for rail in sorted({rail for one in rails for rail in one}):
+        table.add_row(f"refused by {rail}", *(str(one[rail]) for one in rails))
+    return table
+
+
+def _both(subject: str, names: Sequence[str], sides: Sequence[str]) -> str:
+    return "\n    ".join([subject, *(f"{name}: {side}" for name, side in zip(names, sides, strict=True))])
+
+
+def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> None:
+    """Print plans and refusals and, unless `brief`, every eviction and waiting pod."""
+    if not brief:
+        evictions = [f"{one.namespace}/{one.pod} {eviction_text(one, outcome)}" for one in outcome.evictions]
+        _section(out, "Evictions", evictions)
+        _section(out, "Waiting pods", [f"{one.pod} {wait_text(one)}" for one in outcome.waits.values()])
+    plans = [_plan_text(one, outcome) for one in outcome.plans.values()]
+    _section(
+        out,
+        f"Plans of {outcome.name}",
+        plans + ([f"last attempt without one: {outcome.no_plan}"] if outcome.no_plan else []),
+    )
+    first: dict[str, str] = {}
+    for one in outcome.refusals.values():
+        first.setdefault(one.rail, f"{format_elapsed(one.first)} {one.rail}: {one.subject}: {one.message}")
+    _section(out, f"Refusals of {outcome.name}, the first of each rail", [*first.values()])
+
+
+def _plan_text(plan: Plan, outcome: TrialOutcome) -> str:
+    actions = ", ".join(f"{action} {count}" for action, count in Counter(one.action for one in plan.entries).items())
+    end = f"{plan.phase}: {plan.reason}" if plan.reason else plan.phase
+    return f"{format_elapsed(outcome.elapsed(plan.started_at))} {actions}; {end}"
+
+
+def _section(out: Console, title: str, items: Sequence[str]) -> None:
+    if not items:
+        return
+    out.print(Text(f"\n{title}", style="bold"))
+    for item in items[:_MAX_ITEMS]:
+        out.print(Text(f"  {item}"), soft_wrap=True)
+    if len(items) > _MAX_ITEMS:
+        out.print(f"  and {len(items) - _MAX_ITEMS} more; --output json has all")

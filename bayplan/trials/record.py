@@ -1,0 +1,179 @@
+"""`bayplan record`: save a cluster and its signals over time for `bayplan replay`."""
+
+import json
+import logging
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.common import (
+    MANDATORY_KINDS,
+    ClusterUnreachable,
+    Exit,
+    duration,
+    kubeconfig_option,
+    namespace_option,
+    output_option,
+    stop_on_signals,
+)
+from bayplan.explain.inputs import LiveInputs
+from bayplan.live import cluster_connection
+from policies.model.fields import duration_text
+from policies.model.policy import Policy
+from sources.kube.client import KubeClient
+from sources.kube.decode_fields import rfc3339
+from sources.kube.informers import ClusterWatch
+from sources.kube.listing import list_cluster
+from sources.recordings.format import MAX_DURATION
+from sources.recordings.recorder import (
+    ClusterRecorder,
+    MetricsServerSampler,
+    NoSignalsError,
+    PrometheusSampler,
+    RecordingTooLargeError,
+    SignalSampler,
+)
+from sources.runtime import SystemClock
+
+_DEFAULT_PAST: Final = 3600.0
+_QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the services' queries
+
+
+@click.command()
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.option("--past", callback=duration, metavar="DURATION", help="How far back. Default: 1h; with --watch, none.")
+@click.option("--watch", callback=duration, metavar="DURATION", help="Record changes for this long, or until Ctrl-C.")
+@click.option("--mask", "masked", is_flag=True, help="Replace every name, so that the file can be shown to others.")
+@click.option(
+    "--policy",
+    "policies",
+    multiple=True,
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    envvar="BAYPLAN_POLICY",
+    show_envvar=True,
+    help="The policy whose queries are recorded; repeat it for several. Default: the one in the cluster.",
+)
+@kubeconfig_option
+@namespace_option
+@output_option
+def record(  # noqa: PLR0913  # one argument an option, as click has it
+    file: Path,
+    *,
+    past: float | None,
+    watch: float | None,
+    masked: bool,
+    policies: Sequence[Path],
+    kubeconfig: Path | None,
+    namespace: str,
+    output: str,
+) -> None:
+    """Record the cluster and its signals to FILE for `bayplan replay`.
+
+    It saves the present state and the past hour of signals; with --watch, changes as they happen. The cluster is only
+    read, and Bayplan need not be installed. The file holds no Secrets, environments, images or event texts.
+    """
+    past = past or (0.0 if watch else _DEFAULT_PAST)
+    if past + (watch or 0.0) > MAX_DURATION:
+        raise click.UsageError(f"--past and --watch may add up to {duration_text(MAX_DURATION)} at most")
+    if not file.resolve().parent.is_dir():
+        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+    logging.getLogger().addHandler(logging.NullHandler())  # the recorder reports failures itself
+    with cluster_connection(kubeconfig) as api, ExitStack() as stack:
+        samplers = [_sampler(api, stack, namespace=namespace, policy=one) for one in policies or (None,)]
+        if past and any(isinstance(one, MetricsServerSampler) for one in samplers):
+            raise click.UsageError("metrics-server keeps no history: record with --watch DURATION and without --past")
+        recorder = ClusterRecorder(
+            path=file,
+            api=api,
+            clock=SystemClock(),
+            namespace=namespace,
+            samplers=samplers,
+            stop=stop_on_signals(),
+            warn=_warn,
+            masked=masked,
+        )
+        stack.callback(recorder.stop.set)
+        _record(recorder, past=past, watch=watch)
+    _print_summary(recorder, output)
+
+
+def _warn(message: str) -> None:
+    click.echo(f"warning: {message}", err=True)
+
+
+def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path | None) -> SignalSampler:
+    inputs = LiveInputs(api, stack.enter_context(ThreadPoolExecutor(1)), namespace=namespace, policy=policy)
+    if inputs.loaded.policy.signals.source == "metrics-server":
+        return MetricsServerSampler(inputs.loaded.policy, api)
+    source = stack.enter_context(closing(inputs.prometheus(min_timeout=_QUERY_TIMEOUT)))
+    return PrometheusSampler(inputs.loaded.policy, source, SystemClock())
+
+
+def _record(recorder: ClusterRecorder, *, past: float, watch: float | None) -> None:
+    cluster = list_cluster(recorder.api)
+    for kind in MANDATORY_KINDS:
+        if kind in cluster.unreadable:
+            raise ClusterUnreachable(f"the {kind} cannot be listed: {cluster.unreadable[kind]}")
+    try:
+        recorder.begin(cluster, past=past)
+        if watch:
+            _watch(recorder, watch)
+    except NoSignalsError as error:
+        click.echo(f"Error: no query was answered, so nothing was written: {error}", err=True)
+        raise click.exceptions.Exit(Exit.NO_SIGNALS) from error
+    except RecordingTooLargeError as error:
+        if not recorder.size:
+            raise click.UsageError(f"too large: {error}") from error
+        _warn(f"stopped early: {error}")
+    except OSError as error:
+        raise click.UsageError(f"{recorder.path} cannot be written: {error.strerror or error}") from error
+
+
+def _watch(recorder: ClusterRecorder, seconds: float) -> None:
+    watch = ClusterWatch(recorder.api)
+    watch.start(recorder.stop)
+    while not watch.synced and not recorder.stop.wait(0.1):
+        pass
+    click.echo(f"recording for {duration_text(seconds)}; Ctrl-C stops it and keeps the file", err=True)
+    recorder.watch(watch.snapshot, seconds=seconds)
+
+
+def _names_in(policy: Policy) -> Iterator[str]:
+    """Yield the namespaces, labels and scheduler names by which a policy selects pods."""
+    scope = policy.scope
+    yield from (*scope.namespaces.include, *scope.namespaces.exclude, *scope.scheduler_names)
+    yield from policy.eviction.protected_namespaces
+    yield from (name for slo in policy.slos for name in slo.namespaces)
+    for selector in (scope.pod_selector, *(slo.selector for slo in policy.slos)):
+        yield from (name for one in selector.compiled().requirements for name in (one.key, *one.values))
+
+
+def _print_summary(recorder: ClusterRecorder, output: str) -> None:
+    cluster = recorder.state.cluster
+    names = (name for sampler in recorder.samplers for name in _names_in(sampler.policy))
+    tokens = {name: token for name in names if (token := recorder.name_in_file(name)) != name}
+    if recorder.without_samples:
+        _warn(f"no samples of {', '.join(recorder.without_samples)}; `bayplan policy check --live` says why")
+    if output == "json":
+        summary = {
+            "file": str(recorder.path),
+            "start": rfc3339(recorder.start),
+            "end": rfc3339(recorder.end),
+            "nodes": len(cluster.nodes),
+            "pods": len(cluster.pods),
+            "changes": recorder.changes,
+            "bytes": recorder.size,
+            "queriesWithoutSamples": recorder.without_samples,
+            "maskedNames": tokens,
+        }
+        click.echo(json.dumps(summary, indent=2))
+        return
+    length = duration_text(round(recorder.end - recorder.start))
+    click.echo(f"{length} of {len(cluster.nodes)} nodes and {len(cluster.pods)} pods recorded to {recorder.path}")
+    if tokens:
+        click.echo("To replay it, replace these names in the policy (not in its queries); the file does not have them:")
+        click.echo("\n".join(f"  {name}: {token}" for name, token in tokens.items()))

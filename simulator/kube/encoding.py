@@ -1,0 +1,277 @@
+"""Encode decoded values as Kubernetes objects again; decoding these gives the same values."""
+
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from policies.values import pods
+from policies.values.cluster import Cluster, Node
+from policies.values.pods import Constraints, Group, HostPort, Owner, Pod, PodTerm, SpreadConstraint, Toleration
+from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
+from policies.values.volumes import Claim, StorageClass, Volume
+from simulator.kube.objects import Raw, kind_named, timestamp
+from sources.kube.decode_fields import in_tree_source
+
+_LWS: Final = "leaderworkerset.sigs.k8s.io"
+# The annotations for a group's name and size, by its kind.
+_GROUP_KEYS: Final = {
+    pods.LEADER_WORKER_SET: (f"{_LWS}/name", f"{_LWS}/size"),
+    pods.JOB_SET: ("jobset.sigs.k8s.io/jobset-name", ""),
+    pods.KUEUE: ("kueue.x-k8s.io/pod-group-name", "kueue.x-k8s.io/pod-group-total-count"),
+    pods.COSCHEDULED: ("pod-group.scheduling.sigs.k8s.io/name", "pod-group.scheduling.sigs.k8s.io/min-available"),
+    pods.VOLCANO: ("scheduling.k8s.io/group-name", ""),
+    pods.KOORDINATOR: ("gang.scheduling.koordinator.sh/name", "gang.scheduling.koordinator.sh/min-available"),
+}
+_CONTAINER_FEATURES: Final[dict[str, Raw]] = {
+    "RestartAllContainersOnContainerExits": {"restartPolicyRules": [{"action": "RestartAllContainers"}]},
+    "VolumeBindMountOptions": {"volumeMounts": [{"bindMountOptions": ["noexec"]}]},
+}
+
+
+def manifest(plural: str, **metadata: object) -> Raw:
+    """Return an object of a kind with nothing but metadata."""
+    kind = kind_named(plural)
+    return {"apiVersion": kind.api_version, "kind": kind.name, "metadata": metadata}
+
+
+def encode_node(node: Node, *, now: float) -> Raw:
+    """Return a node; a terminating one was deleted `now`."""
+    meta: Raw = {"name": node.name, "uid": node.uid, "creationTimestamp": timestamp(node.created_at)}
+    meta |= {"labels": dict(node.labels), "annotations": dict(node.annotations)}
+    if node.terminating:
+        meta["deletionTimestamp"] = timestamp(now)
+    spec: Raw = {"taints": [{"key": taint.key, "value": taint.value, "effect": taint.effect} for taint in node.taints]}
+    if node.cordoned:
+        spec["unschedulable"] = True
+    status: Raw = {
+        "allocatable": _quantities(node.allocatable),
+        "addresses": [{"type": "InternalIP", "address": address} for address in node.addresses],
+        "conditions": [_condition("Ready", holds=node.ready, since=node.ready_since or node.created_at)],
+    }
+    if node.declared_features:
+        status["declaredFeatures"] = [*node.declared_features]
+    return manifest("nodes", **meta) | {"spec": spec, "status": status}
+
+
+def encode_pod(pod: Pod, *, now: float) -> Raw:
+    """Return a pod with its requests in one container; a terminating one was deleted `now`."""
+    meta: Raw = {"namespace": pod.namespace, "name": pod.name, "uid": pod.uid}
+    meta |= {"creationTimestamp": timestamp(pod.created_at), "labels": dict(pod.labels)}
+    mirror = {"kubernetes.io/config.mirror": "mirror"} if pod.static else {}
+    meta["annotations"] = dict(pod.annotations) | mirror | dict(_group_annotations(pod.groups))
+    if pod.owner is not None:
+        meta["ownerReferences"] = [encode_owner(pod.owner)]
+    if pod.terminating:
+        meta["deletionTimestamp"] = timestamp(now + pod.grace_seconds)
+        meta["deletionGracePeriodSeconds"] = int(pod.grace_seconds)
+    return manifest("pods", **meta) | {"spec": _pod_spec(pod), "status": _pod_status(pod)}
+
+
+def encode_owner(owner: Owner) -> Raw:
+    """Return a controller reference."""
+    version = {"Job": "batch/v1", "ReplicationController": "v1", "Node": "v1"}.get(owner.kind, "apps/v1")
+    return {"apiVersion": version, "kind": owner.kind, "name": owner.name, "uid": owner.uid, "controller": True}
+
+
+def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
+    for group in groups:
+        if group.kind not in _GROUP_KEYS:
+            continue
+        (name_key, size_key), name = _GROUP_KEYS[group.kind], group.name
+        if group.kind == pods.LEADER_WORKER_SET:
+            name, _, index = name.rpartition("-")
+            yield f"{_LWS}/group-index", index
+        yield name_key, name
+        if size_key and group.minimum is not None:
+            yield size_key, str(group.minimum)
+
+
+def _pod_spec(pod: Pod) -> Raw:
+    container: Raw = {"name": "main", "image": "example.invalid/main"}
+    container["resources"] = {"requests": _quantities(pod.requests.without({PODS}))}
+    container["ports"] = [_port(port) for port in pod.constraints.host_ports]
+    for feature in pod.constraints.node_features:
+        container |= _CONTAINER_FEATURES.get(feature, {})
+    spec: Raw = {
+        "schedulerName": pod.scheduler_name,
+        "terminationGracePeriodSeconds": int(pod.grace_seconds),
+        "priority": pod.priority,
+        "containers": [container],
+        "volumes": [*_pod_volumes(pod)],
+        **_placement(pod.constraints),
+    }
+    if "UserNamespacesHostNetworkSupport" in pod.constraints.node_features:
+        spec |= {"hostNetwork": True, "hostUsers": False}
+    optional = {
+        "nodeName": pod.node,
+        "priorityClassName": pod.priority_class,
+        "preemptionPolicy": None if pod.preempts else "Never",
+        "resourceClaims": [{"name": name} for name in pod.devices],
+        "schedulingGates": [{"name": "example.invalid/gate"}] if pod.gated else None,
+        "schedulingGroup": next(({"podGroupName": one.name} for one in pod.groups if one.kind == pods.POD_GROUP), None),
+    }
+    return spec | {name: value for name, value in optional.items() if value}
+
+
+def _pod_volumes(pod: Pod) -> Iterator[Raw]:
+    described = {one.name: one for one in pod.node_volumes}
+    for name in pod.local_storage:
+        volume = described.get(name)
+        if volume is None:
+            yield {"name": name, "csi": {}}
+        elif volume.host_path:
+            yield {"name": name, "hostPath": {}}
+        else:
+            medium = "Memory" if volume.memory else ""
+            yield {"name": name, "emptyDir": {"medium": medium, "sizeLimit": str(volume.size_limit or 0)}}
+    yield from ({"name": f"claim-{name}", "persistentVolumeClaim": {"claimName": name}} for name in pod.claims)
+    yield from ({"name": f"disk-{index}", **in_tree_source(disk)} for index, disk in enumerate(pod.disks))
+
+
+def _pod_status(pod: Pod) -> Raw:
+    status: Raw = {"phase": pod.phase.value, "conditions": []}
+    if pod.bound_at is not None or pod.unschedulable_since is not None:
+        since = pod.bound_at if pod.bound_at is not None else pod.unschedulable_since
+        scheduled = _condition("PodScheduled", holds=pod.bound_at is not None, since=since or 0.0)
+        reason, _, message = (pod.unscheduled or "Unschedulable: ").partition(": ")
+        words = {} if pod.bound_at is not None else {"reason": reason, "message": message}
+        status["conditions"].append(scheduled | words)
+    if pod.ready or pod.ready_since is not None:
+        status["conditions"].append(_condition("Ready", holds=pod.ready, since=pod.ready_since or pod.created_at))
+    if pod.started_at is not None:
+        status["startTime"] = timestamp(pod.started_at)
+    if pod.nominated_node:
+        status["nominatedNodeName"] = pod.nominated_node
+    return status
+
+
+def _placement(limits: Constraints) -> Raw:
+    spec: Raw = {"nodeSelector": dict(limits.node_selector), "affinity": {}}
+    if limits.node_terms is not None:
+        terms = [_node_term(term) for term in limits.node_terms]
+        required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
+        spec["affinity"]["nodeAffinity"] = required
+    for name, pod_terms in (("podAffinity", limits.affinity), ("podAntiAffinity", limits.anti_affinity)):
+        if pod_terms:
+            terms = [_pod_term(term) for term in pod_terms]
+            spec["affinity"][name] = {"requiredDuringSchedulingIgnoredDuringExecution": terms}
+    spec["tolerations"] = [_toleration(toleration) for toleration in limits.tolerations]
+    spec["topologySpreadConstraints"] = [_spread(constraint) for constraint in limits.spread]
+    return spec
+
+
+def _node_term(term: NodeSelectorTerm) -> Raw:
+    return {"matchExpressions": _requirements(term.expressions), "matchFields": _requirements(term.fields)}
+
+
+def _pod_term(term: PodTerm) -> Raw:
+    raw: Raw = {"topologyKey": term.topology_key, "namespaces": sorted(term.namespaces)}
+    raw |= {} if term.selector is None else {"labelSelector": encode_selector(term.selector)}
+    return raw | (
+        {} if term.namespace_selector is None else {"namespaceSelector": encode_selector(term.namespace_selector)}
+    )
+
+
+def _toleration(toleration: Toleration) -> Raw:
+    raw = {"key": toleration.key, "operator": toleration.operator, "value": toleration.value}
+    return {name: value for name, value in (raw | {"effect": toleration.effect}).items() if value}
+
+
+def _spread(constraint: SpreadConstraint) -> Raw:
+    raw: Raw = {
+        "topologyKey": constraint.topology_key,
+        "maxSkew": constraint.max_skew,
+        "whenUnsatisfiable": "DoNotSchedule",
+        "minDomains": constraint.min_domains,
+        "nodeAffinityPolicy": "Honor" if constraint.honour_affinity else "Ignore",
+        "nodeTaintsPolicy": "Honor" if constraint.honour_taints else "Ignore",
+    }
+    return raw | ({} if constraint.selector is None else {"labelSelector": encode_selector(constraint.selector)})
+
+
+def _port(port: HostPort) -> Raw:
+    return {"containerPort": port.port, "hostPort": port.port, "protocol": port.protocol, "hostIP": port.address}
+
+
+def encode_selector(selector: LabelSelector) -> Raw:
+    """Return the raw form of a label selector."""
+    return {"matchExpressions": _requirements(selector.requirements)}
+
+
+def _requirements(requirements: Iterable[Requirement]) -> list[Raw]:
+    valueless = {Operator.EXISTS, Operator.DOES_NOT_EXIST}
+    return [
+        {"key": entry.key, "operator": entry.operator.value}
+        | ({} if entry.operator in valueless else {"values": list(entry.values)})
+        for entry in requirements
+    ]
+
+
+def _quantities(amounts: Resources) -> dict[str, str]:
+    return {name: f"{amount}m" if name == CPU else str(amount) for name, amount in amounts.amounts.items()}
+
+
+def _condition(kind: str, *, holds: bool, since: float) -> Raw:
+    return {"type": kind, "status": "True" if holds else "False", "lastTransitionTime": timestamp(since)}
+
+
+def encode_pod_group(group: Group) -> Raw:
+    """Return the PodGroup of Kubernetes or of scheduler-plugins that describes a group."""
+    raw = manifest("podgroups", namespace=group.namespace, name=group.name)
+    if group.kind == pods.COSCHEDULED:
+        return raw | {"apiVersion": "scheduling.x-k8s.io/v1alpha1", "spec": {"minMember": group.minimum}}
+    spec: Raw = {
+        "schedulingPolicy": {"gang": {"minCount": group.minimum or 1}},
+        "disruptionMode": {"single" if group.singly else "all": {}},
+    }
+    if group.minimum is None:
+        spec["schedulingConstraints"] = {"topology": [{}]}
+    return raw | {"spec": spec}
+
+
+def encode_storage(cluster: Cluster) -> Iterator[Raw]:
+    """Yield a cluster's claims, volumes, storage classes and CSI objects."""
+    yield from map(_claim, cluster.claims.values())
+    yield from map(_volume, cluster.volumes.values())
+    yield from map(_storage_class, cluster.storage_classes.values())
+    for node in cluster.csi_nodes.values():
+        names = sorted({*node.drivers, *node.attachable})
+        drivers = [{"name": name, "allocatable": {"count": node.attachable.get(name)}} for name in names]
+        yield manifest("csinodes", name=node.name) | {"spec": {"drivers": drivers}}
+    for driver in cluster.csi_drivers.values():
+        spec: Raw = {"preventPodSchedulingIfMissing": driver.needed, "storageCapacity": driver.finite}
+        yield manifest("csidrivers", name=driver.name) | {"spec": spec}
+    for one in cluster.volume_attachments.values():
+        spec = {"nodeName": one.node, "attacher": one.driver, "source": {"persistentVolumeName": one.volume}}
+        yield manifest("volumeattachments", name=one.name) | {"spec": spec}
+
+
+def _claim(claim: Claim) -> Raw:
+    meta: Raw = {"ownerReferences": [{"kind": "Pod", "uid": uid} for uid in sorted(claim.owners)]}
+    if claim.node:
+        meta["annotations"] = {"volume.kubernetes.io/selected-node": claim.node}
+    if claim.terminating:
+        meta["deletionTimestamp"] = timestamp(0)
+    spec = {
+        "volumeName": claim.volume,
+        "storageClassName": claim.storage_class,
+        "accessModes": sorted(claim.access_modes),
+    }
+    return manifest("persistentvolumeclaims", namespace=claim.namespace, name=claim.name, **meta) | {"spec": spec}
+
+
+def _volume(volume: Volume) -> Raw:
+    spec: Raw = {"local": {}} if volume.local else {}
+    if volume.driver is not None:
+        spec["csi"] = {"driver": volume.driver, "volumeHandle": volume.handle}
+    if volume.node_terms is not None:
+        spec["nodeAffinity"] = {"required": {"nodeSelectorTerms": [*map(_node_term, volume.node_terms)]}}
+    return manifest("persistentvolumes", name=volume.name) | {"spec": spec}
+
+
+def _storage_class(storage: StorageClass) -> Raw:
+    terms = storage.allowed_topologies or ()
+    return manifest("storageclasses", name=storage.name) | {
+        "provisioner": "kubernetes.io/no-provisioner" if storage.static else storage.driver,
+        "volumeBindingMode": "WaitForFirstConsumer" if storage.waits_for_first_consumer else "Immediate",
+        "allowedTopologies": [{"matchLabelExpressions": _requirements(term.expressions)} for term in terms],
+    }

@@ -1,0 +1,1 @@
+"""Replay of a recording on the simulated cluster: its objects, their changes, and its signals."""

@@ -1,0 +1,172 @@
+"""The controller that makes a simulated cluster follow a recording, in place of the workload controllers.
+
+Each recorded pod has one simulated counterpart: itself at first, and a replacement once the replay has evicted it.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+
+from policies.values.cluster import Cluster
+from policies.values.pods import Phase, Pod
+from simulator.kube.encoding import encode_pod
+from simulator.kube.objects import Raw, ServedKind, kind_of
+from simulator.kube.server import ApiServer
+from simulator.kube.store import Key, StoreChange, key_of
+from simulator.kube.writes import PODS, DeleteOptions, Writer
+from simulator.replay.objects import pdb_object, supporting_objects
+from sources.kube.decode_pods import decode_pod
+from sources.recordings.reading import Recording
+
+_Manifests = dict[tuple[ServedKind, Key], Raw]
+
+
+@dataclass(frozen=True, slots=True)
+class DisplacedPod:
+    """A recorded pod whose counterpart has another name or node. `node` is None while it runs nowhere."""
+
+    recorded: Pod
+    name: str
+    node: str | None
+
+
+class ReplayController:
+    """Writes recorded states to the server, and replaces the pods that the replay evicts or preempts.
+
+    `state` is the recorded cluster; `nodes_by_pod` has the last node of every simulated pod, deleted ones included.
+    """
+
+    def __init__(self, server: ApiServer, recording: Recording) -> None:
+        self.state = Cluster(now=0.0)
+        self.nodes_by_pod: dict[str, str] = {}
+        self._server = server
+        self._initial = recording.snapshot.cluster
+        later = (pod for change in recording.changes for pod in change.changed.cluster.pods.values())
+        self._recorded_nodes = {pod.uid: pod.node for pod in later if pod.node}
+        self._supporting: _Manifests = {}
+        self._pdbs: _Manifests = {}
+        self._counterparts: dict[str, Raw] = {}  # by recorded UID
+        self._origins: dict[str, str] = {}  # the recorded UID, by that of the current counterpart
+        self._replacements: Counter[str] = Counter()
+
+    def follow(self, state: Cluster) -> None:
+        """Apply the differences between the last recorded state and this one."""
+        before, self.state = self.state, state
+        if state is before:
+            return
+        self._supporting = self._sync(supporting_objects(state), self._supporting)
+        with self._server.writing() as writer:
+            for uid in before.pods:
+                if uid not in state.pods:
+                    self._remove(uid, writer)
+            for uid, pod in state.pods.items():
+                if uid not in before.pods:
+                    scheduled = pod.node is None or (state.now > self._initial.now and not pod.static)
+                    self._put(uid, _pending(pod, writer.clock.now()) if scheduled else pod, writer)
+                elif pod != before.pods[uid]:
+                    self._update(pod, writer)
+        # PDBs come last because each is recounted whenever one of its pods is written.
+        self._pdbs = self._sync(map(pdb_object, state.pdbs), self._pdbs)
+
+    def react(self, change: StoreChange, writer: Writer) -> None:
+        """Track a counterpart, and replace it if it ends while the recorded pod goes on."""
+        meta = change.now["metadata"]
+        if change.kind is not PODS or (uid := self._origins.get(meta["uid"])) is None:
+            return
+        self._counterparts[uid] = change.now
+        if node := change.now["spec"].get("nodeName"):
+            self.nodes_by_pod["/".join(key_of(change.now))] = node
+        if change.type == "DELETED":
+            del self._counterparts[uid]
+        pod = self.state.pods[uid]
+        if pod.owner is None or pod.terminating:
+            return
+        keeps_name = pod.owner.kind == "StatefulSet"
+        if change.type == "DELETED" or ("deletionTimestamp" in meta and not keeps_name):
+            del self._origins[meta["uid"]]
+            self._replacements[uid] += 1
+            suffix, now = f"-r{self._replacements[uid]}", writer.clock.now()
+            name = pod.name if keeps_name else pod.name + suffix
+            self._put(uid, replace(_pending(pod, now), name=name, uid=uid + suffix, created_at=now), writer)
+
+    def gets_ready(self, raw: Raw) -> bool:
+        """Return whether a started pod becomes Ready: not while the recorded one is bound and not Ready."""
+        pod = self.state.pods.get(self._origins.get(raw["metadata"]["uid"], ""))
+        return pod is None or pod.node is None or pod.ready
+
+    def displaced(self) -> Iterator[DisplacedPod]:
+        """Yield the pods that are not where the recording has them. An evicted pod stops running at once."""
+        for uid, pod in self.state.pods.items():
+            raw = self._counterparts.get(uid)
+            if raw is None or "deletionTimestamp" in raw["metadata"]:
+                if not pod.terminating:
+                    yield DisplacedPod(pod, str(pod), None)
+            elif (raw["metadata"]["name"], raw["spec"].get("nodeName")) != (pod.name, pod.node):
+                yield DisplacedPod(pod, "/".join(key_of(raw)), raw["spec"].get("nodeName"))
+
+    def _sync(self, objects: Iterable[Raw], before: _Manifests) -> _Manifests:
+        wanted = {(kind_of(raw), key_of(raw)): raw for raw in objects}
+        with self._server.writing() as writer:
+            for kind, key in before:
+                if (kind, key) not in wanted:
+                    writer.store.remove(kind, key)
+                    if kind.name == "Node":
+                        self._remove_pods_on(key[1], writer)
+            for (kind, key), raw in wanted.items():
+                if raw != before.get((kind, key)):
+                    writer.put(raw, kind)
+        return wanted
+
+    def _remove_pods_on(self, node: str, writer: Writer) -> None:
+        """Delete the pods that the replay put on a node which the recording then removed."""
+        for uid, raw in self._counterparts.items():
+            if raw["spec"].get("nodeName") == node and uid in self.state.pods and self.state.pods[uid].node != node:
+                writer.store.remove(PODS, key_of(raw))
+
+    def _put(self, uid: str, pod: Pod, writer: Writer) -> None:
+        raw = encode_pod(replace(pod, terminating=False), now=writer.clock.now())
+        if pod.node is None and pod.uid in self._recorded_nodes:
+            # Soft constraints and ties are not recorded; their result is. Filters and the extender can overrule it.
+            term = {"key": "metadata.name", "operator": "In", "values": [self._recorded_nodes[pod.uid]]}
+            preferred = [{"weight": 100, "preference": {"matchFields": [term]}}]
+            affinity = raw["spec"]["affinity"].setdefault("nodeAffinity", {})
+            affinity["preferredDuringSchedulingIgnoredDuringExecution"] = preferred
+        self._origins[pod.uid] = uid
+        self._counterparts[uid] = writer.put(raw, PODS)
+        if pod.terminating:
+            writer.delete(PODS, key_of(raw), DeleteOptions())
+
+    def _update(self, pod: Pod, writer: Writer) -> None:
+        raw = self._counterparts.get(pod.uid)
+        if raw is None or "deletionTimestamp" in raw["metadata"]:
+            return
+        live = decode_pod(raw)
+        if pod.node is not None and (live.uid, live.node) == (pod.uid, pod.node):
+            self._put(pod.uid, pod, writer)
+            return
+        if live.phase is Phase.RUNNING and pod.node is not None and live.ready != pod.ready:
+            live = replace(live, ready=pod.ready, ready_since=writer.clock.now())
+        copied = ("labels", "annotations", "requests", "constraints", "gated", "terminating")
+        self._put(pod.uid, replace(live, **{name: getattr(pod, name) for name in copied}), writer)
+
+    def _remove(self, uid: str, writer: Writer) -> None:
+        raw = self._counterparts.pop(uid, None)
+        if raw is not None:
+            del self._origins[raw["metadata"]["uid"]]
+            writer.store.remove(PODS, key_of(raw))
+
+
+def _pending(pod: Pod, now: float) -> Pod:
+    """Return a pod as it is before kube-scheduler has seen it."""
+    return replace(
+        pod,
+        node=None,
+        nominated_node=None,
+        phase=Phase.PENDING,
+        ready=False,
+        created_at=min(pod.created_at, now),
+        bound_at=None,
+        started_at=None,
+        ready_since=None,
+        unschedulable_since=None,
+    )

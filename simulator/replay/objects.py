@@ -1,0 +1,141 @@
+"""The recorded cluster at each moment of a replay, and its objects other than pods as manifests."""
+
+from collections import defaultdict, deque
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from policies.placement.scope import SYSTEM_PRIORITY
+from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
+from policies.values.pods import Owner, Phase, Pod
+from simulator.kube.encoding import (
+    encode_node,
+    encode_owner,
+    encode_pod_group,
+    encode_selector,
+    encode_storage,
+    manifest,
+)
+from simulator.kube.objects import Raw, kind_named
+from sources.recordings.format import apply_change
+from sources.recordings.reading import Recording
+
+# The simulated API server has no CRDs, so this kind stands in for every owner that is read through its scale.
+SCALABLE_KIND: Final = kind_named("clonesets")
+_LISTED_KINDS: Final = frozenset({"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job"})
+_HASH_LABEL: Final = "pod-template-hash"
+
+
+def recorded_states(recording: Recording) -> Iterator[Cluster]:
+    """Yield the cluster at each step of a replay; while nothing changes, the same object."""
+    snapshot, changes, step = recording.snapshot, deque(recording.changes), recording.header.step
+    state = present = _with_replica_set_names(snapshot.cluster)
+    for at in recording.times[recording.times >= recording.start].tolist():
+        if at + step <= present.now:
+            earlier = _rewound(present, at)
+            state = state if (earlier.nodes, earlier.pods) == (state.nodes, state.pods) else earlier
+        elif snapshot is recording.snapshot:
+            state = present
+        while changes and changes[0].at < at + step:
+            snapshot = apply_change(snapshot, changes.popleft())
+            state = _with_replica_set_names(snapshot.cluster)
+        yield state
+
+
+def _with_replica_set_names(cluster: Cluster) -> Cluster:
+    """Restore `<deployment>-<hash>` as the name of ReplicaSets: masking breaks it, and the extender relies on it."""
+    pods = dict(cluster.pods)
+    for uid, pod in cluster.pods.items():
+        ref, suffix = cluster.workload_of.get(uid), pod.labels.get(_HASH_LABEL)
+        if ref and ref.kind == "Deployment" and suffix and pod.owner and not pod.owner.name.endswith(suffix):
+            pods[uid] = replace(pod, owner=replace(pod.owner, name=f"{ref.name}-{suffix}"))
+    return replace(cluster, pods=pods)
+
+
+def _rewound(cluster: Cluster, at: float) -> Cluster:
+    """Return the cluster at an earlier time, as far as the timestamps of its nodes and pods tell."""
+    nodes = {
+        name: replace(node, ready=False, ready_since=None) if (node.ready_since or 0.0) > at else node
+        for name, node in cluster.nodes.items()
+        if node.created_at <= at
+    }
+    pods = []
+    for pod in cluster.pods.values():
+        if (pod.bound_at or pod.created_at) > at:
+            pods += [_placeholder(pod)] if pod.node in nodes else []
+        elif (pod.ready_since or 0.0) > at:
+            pods.append(replace(pod, ready=False, ready_since=None, terminating=False))
+        else:
+            pods.append(replace(pod, terminating=False) if pod.terminating else pod)
+    return replace(cluster, nodes=nodes, pods={pod.uid: pod for pod in pods})
+
+
+def _placeholder(pod: Pod) -> Pod:
+    """Return an immovable pod that holds a later pod's room: what ran there before is unknown, not nothing."""
+    return Pod(
+        namespace="kube-system",
+        name=f"placeholder-{pod.uid}",
+        uid=f"placeholder-{pod.uid}",
+        node=pod.node,
+        phase=Phase.RUNNING,
+        static=True,
+        priority=SYSTEM_PRIORITY,
+        requests=pod.requests,
+    )
+
+
+def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
+    """Yield everything but pods and PDBs."""
+    for name, labels in cluster.namespace_labels.items():
+        yield manifest("namespaces", name=name, labels=dict(labels))
+    yield from (encode_node(node, now=node.created_at) for node in cluster.nodes.values())
+    yield from encode_storage(cluster)
+    yield from map(encode_pod_group, cluster.groups.values())
+    for index, resource in enumerate(sorted(cluster.dra_resources)):
+        yield manifest("deviceclasses", name=f"class-{index}") | {"spec": {"extendedResourceName": resource}}
+    yield from (_workload(one) for one in cluster.workloads.values() if one.uid or one.ref.kind in _LISTED_KINDS)
+    controlled: dict[tuple[Owner, WorkloadRef], list[Pod]] = defaultdict(list)
+    for uid, pod in cluster.pods.items():
+        ref = cluster.workload_of.get(uid)
+        if ref is not None and pod.owner is not None and pod.owner.kind != ref.kind:
+            controlled[pod.owner, ref].append(pod)
+    for (owner, ref), pods in controlled.items():
+        yield _controller(owner, cluster.workloads.get(ref, Workload(ref=ref)), pods)
+
+
+def _workload(workload: Workload) -> Raw:
+    """Return a workload. A rollout of any sort is written as a status that lags behind."""
+    ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
+    plural = f"{ref.kind.lower()}s" if ref.kind in _LISTED_KINDS else SCALABLE_KIND.plural
+    meta = {"uid": workload.uid, "generation": 1 + rolling, "annotations": dict(workload.annotations)}
+    status = {
+        "observedGeneration": 1,
+        "replicas": wanted + rolling,
+        "updatedReplicas": wanted,
+        "updateRevision": workload.update_revision,
+    }
+    head = manifest(plural, namespace=ref.namespace, name=ref.name, **meta)
+    return head | {"spec": {"replicas": wanted}, "status": status}
+
+
+def _controller(owner: Owner, workload: Workload, pods: Sequence[Pod]) -> Raw:
+    """Return the ReplicaSet or Job between a workload and its pods, which a recording does not list."""
+    ref = WorkloadRef(owner.kind, workload.ref.namespace, owner.name)
+    wanted = sum(not pod.terminating for pod in pods)
+    raw = _workload(Workload(ref=ref, uid=owner.uid, wanted=wanted, rollout=workload.rollout))
+    raw["metadata"]["ownerReferences"] = [encode_owner(Owner(workload.ref.kind, workload.ref.name, workload.uid))]
+    if _HASH_LABEL in pods[0].labels:  # for kube-scheduler's default spreading
+        raw["spec"]["selector"] = {"matchLabels": {_HASH_LABEL: pods[0].labels[_HASH_LABEL]}}
+    return raw
+
+
+def pdb_object(pdb: Pdb) -> Raw:
+    """Return a PDB that allows the recorded number of disruptions, and none if that is unknown."""
+    spec: Raw = {
+        "minAvailable": max(pdb.desired_healthy, pdb.healthy - (pdb.disruptions_allowed or 0)),
+        "selector": None if pdb.selector is None else encode_selector(pdb.selector),
+        "unhealthyPodEvictionPolicy": "AlwaysAllow" if pdb.always_allows_unhealthy else "IfHealthyBudget",
+    }
+    if pdb.disruptions_allowed is None:
+        spec["minAvailable"] = "100%"
+    return manifest("poddisruptionbudgets", namespace=pdb.namespace, name=pdb.name) | {"spec": spec}

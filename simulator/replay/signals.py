@@ -1,0 +1,150 @@
+"""A `ReplaySource` that answers a policy's queries from a recording, corrected for the pods that the replay moved.
+
+A query that was not recorded fails, and a value that can be neither read nor estimated is missing.
+"""
+
+import math
+from collections import defaultdict, deque
+from collections.abc import Iterable, Sequence
+from http import HTTPStatus
+from statistics import median
+
+import numpy as np
+
+from policies.model.policy import Policy
+from policies.values.cluster import WorkloadRef
+from policies.values.pods import Pod
+from policies.values.resources import CPU
+from policies.values.signals import Floats
+from simulator.prometheus import series_of
+from simulator.replay.controller import DisplacedPod, ReplayController
+from sources.prometheus.responses import QueryRefused, Series
+from sources.recordings.reading import RecordedSeries
+from sources.signals.prometheus_reader import NameResolvers
+from sources.signals.queries import is_age
+from sources.signals.reader import Inventory
+
+
+class _CorrectedSeries:
+    """A query's recorded values, and corrected copies of the rows that the replay has changed."""
+
+    def __init__(self, recorded: RecordedSeries) -> None:
+        self._recorded = recorded
+        self._corrected: dict[str, Floats] = {}
+
+    def recorded(self, name: str, column: int) -> float:
+        row = self._recorded.row.get(name)
+        return math.nan if row is None else float(self._recorded.values[row, column])
+
+    def median(self, names: Iterable[str], column: int) -> float:
+        known = [value for name in names if math.isfinite(value := self.recorded(name, column))]
+        return median(known) if known else math.nan
+
+    def correct(self, name: str, column: int, value: float) -> None:
+        if name not in self._corrected:
+            row, values = self._recorded.row.get(name), self._recorded.values
+            self._corrected[name] = np.full(values.shape[1], np.nan) if row is None else values[row].copy()
+        self._corrected[name][column] = value
+
+    def table(self, columns: Sequence[int]) -> tuple[list[str], Floats]:
+        kept = {name: row for name, row in self._recorded.row.items() if name not in self._corrected}
+        rows = [
+            self._recorded.values[:, columns][[*kept.values()]],
+            *(one[columns] for one in self._corrected.values()),
+        ]
+        return [*kept, *self._corrected], np.vstack(rows)
+
+
+class ReplayedSignals:
+    """The signals of one replay. `series` are by query name; `advance` reveals them one column at a time."""
+
+    def __init__(
+        self, policy: Policy, series: dict[str, RecordedSeries], *, times: Floats, step: float, pods: ReplayController
+    ) -> None:
+        self._policy = policy
+        self._times, self._pods, self._column = times, pods, -1
+        self._series = {name: _CorrectedSeries(one) for name, one in series.items()}
+        resolvers = NameResolvers(policy, Inventory())
+        self._measured = {name: resolvers.of(name).what for name in series}
+        self._shifts: dict[str, deque[dict[str, float]]] = {
+            name: deque(maxlen=max(1, round(resource.rate_window / step)))
+            for name, resource in policy.signals.resources.items()
+            if resource.additive and f"{name}.node" in series
+        }
+        self._unmoved: dict[WorkloadRef | None, list[str]] = {}
+
+    def advance(self, column: int) -> None:
+        """Correct a column for the present placement, and make it the newest one."""
+        self._column, displaced, state = column, [*self._pods.displaced()], self._pods.state
+        moved = {one.recorded.uid for one in displaced}
+        self._unmoved = defaultdict(list)
+        for uid, pod in state.pods.items() if moved else ():
+            if uid not in moved and uid in state.workload_of:
+                self._unmoved[state.workload_of[uid]].append(str(pod))
+        for name, measured in self._measured.items():
+            if measured == "pod":
+                self._move_pod_series(name, displaced)
+        for resource in self._shifts:
+            self._move_load(resource, displaced)
+
+    def _replicas(self, pod: Pod) -> list[str]:
+        return self._unmoved[self._pods.state.workload_of.get(pod.uid)]
+
+    def _move_pod_series(self, name: str, displaced: Iterable[DisplacedPod]) -> None:
+        """A pod's usage goes with it. Its SLO indicator on another node is the median of its unmoved replicas."""
+        series, column = self._series[name], self._column
+        for one in displaced:
+            series.correct(str(one.recorded), column, math.nan)
+            if one.node is not None:
+                modelled = name.startswith("slo/") and one.node != one.recorded.node
+                like = self._replicas(one.recorded) if modelled else [str(one.recorded)]
+                series.correct(one.name, column, series.median(like, column))
+
+    def _move_load(self, resource: str, displaced: Iterable[DisplacedPod]) -> None:
+        """Shift usage between nodes; as in a rate, a shift shows in full only after the rate window."""
+        shift: dict[str, float] = defaultdict(float)
+        for one in displaced:
+            for node, sign in ((one.recorded.node, -1), (one.node, 1)):
+                if node is not None and one.node != one.recorded.node:
+                    shift[node] += sign * self._load(resource, one.recorded, node)
+        window, series = self._shifts[resource], self._series[f"{resource}.node"]
+        window.append(shift)
+        for node in sorted({node for one in window for node in one}):
+            change = sum(one.get(node, 0.0) for one in window) / (window.maxlen or 1)
+            value = series.recorded(node, self._column) + change
+            series.correct(node, self._column, float(np.maximum(value, 0.0)))
+
+    def _load(self, resource: str, pod: Pod, node: str) -> float:
+        """Return what a pod adds to a node's raw value: by its sample, its replicas' or its request; else NaN."""
+        known = self._pods.state.nodes.get(node)
+        allocatable = (known.allocatable[resource] if known else 0) or math.nan
+        if (series := self._series.get(f"{resource}.pod")) is not None:
+            for like in ([str(pod)], self._replicas(pod)):
+                if math.isfinite(use := series.median(like, self._column)):
+                    if self._policy.signals.resources[resource].pod_per == "one":
+                        return use
+                    return use * (1000 if resource == CPU else 1) / allocatable
+        return (pod.requests[resource] or math.nan) / allocatable
+
+    def evaluate(self, name: str, times: Floats) -> list[Series]:
+        """Return a query's series, with the newest recorded step at each of the times."""
+        if name not in self._series:
+            raise QueryRefused(HTTPStatus.BAD_REQUEST, "this query was not recorded")
+        columns = np.minimum(np.searchsorted(self._times, times + 1e-3) - 1, self._column)
+        objects, values = self._series[name].table(columns.tolist())
+        values[:, columns < 0] = np.nan
+        if is_age(name):  # the readers ask for timestamps
+            values = self._times[columns] - values
+        signals = self._policy.signals
+        labels = {
+            "node": (signals.node_label[0],),
+            "pod": (signals.namespace_label[0], signals.pod_label[0]),
+            "workload": (signals.namespace_label[0], signals.workload_label[0]),
+        }[self._measured[name]]
+        rows = np.flatnonzero(np.isfinite(values).any(axis=1))
+        named = (dict(zip(labels, objects[row].split("/", 1), strict=False)) for row in rows.tolist())
+        return series_of(named, times, values[rows].T)
+
+    def pod_nodes(self) -> dict[str, str]:
+        """Return the last node of every pod, deleted ones included."""
+        return self._pods.nodes_by_pod

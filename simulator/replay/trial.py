@@ -1,0 +1,137 @@
+"""One policy on a recording: the set-up of the simulated cluster, and what the user must know about the result."""
+
+import math
+from collections.abc import Iterator, Sequence
+from http import HTTPStatus
+from itertools import chain
+
+import numpy as np
+
+from policies.model.loading import dump
+from policies.model.policy import Policy, adaptive_queries, with_rate_windows
+from policies.values.pods import Pod
+from simulator.cluster import SimulatedCluster
+from simulator.controllers.standard import DisruptionController, Kubelets
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure, merged, timestamp
+from simulator.replay.controller import ReplayController
+from simulator.replay.objects import SCALABLE_KIND, recorded_states
+from simulator.replay.signals import ReplayedSignals
+from simulator.services import OWN
+from simulator.trials.outcome import selection_warnings
+from sources.kube.custom_resources import encode_record
+from sources.kube.listing import DESCHEDULER_KINDS
+from sources.recordings.format import query_digests, with_queries
+from sources.recordings.reading import Recording
+
+_AFTER_SAMPLE = 0.125  # seconds by which cycles follow the samples, so that rounding cannot put them before
+
+
+class ReplayTrial:
+    """A `Trial` of a policy on a recording."""
+
+    def __init__(self, recording: Recording, policy: Policy, *, seed: int = 1) -> None:
+        self._recording = recording
+        digests = query_digests(policy)
+        self._series = {name: recording.series[one] for name, one in digests.items() if one in recording.series}
+        self.missing_queries = [name for name in digests if name not in self._series]
+        self.policy = _adapted(policy, recording)
+        self.duration = recording.end - recording.start
+        self.measures: dict[str, float] = {}
+        self.cluster = SimulatedCluster(seed=seed)
+        self.cluster.clock.jump(recording.start + _AFTER_SAMPLE - self.cluster.clock.now())
+        self._controller = ReplayController(self.cluster.server, recording)
+        self._signals = ReplayedSignals(
+            self.policy, self._series, times=recording.times, step=recording.header.step, pods=self._controller
+        )
+        self._install()
+
+    def steps(self) -> Iterator[Sequence[str]]:
+        """Run the recording, one step of its samples at a time."""
+        recording = self._recording
+        first = int(np.searchsorted(recording.times, recording.start))
+        for column, state in enumerate(recorded_states(recording), first):
+            self._signals.advance(column)
+            self._controller.follow(state)
+            # Stop short of the next cycle, which must see the next samples.
+            until = recording.times[column] + recording.header.step
+            self.cluster.run(float(min(until, recording.end + 2 * _AFTER_SAMPLE)) - self.cluster.clock.now())
+            yield ()
+
+    def warnings(self) -> Iterator[str]:
+        """Yield what the policy needs and the recording lacks."""
+        recording = self._recording
+        if self.missing_queries:
+            yield (
+                f"not recorded: {', '.join(self.missing_queries)}. These signals count as missing, so nothing is "
+                "evicted for them; run `bayplan record` with this policy"
+            )
+        if empty := [name for name, one in self._series.items() if not one.row]:
+            yield f"recorded without any sample: {', '.join(empty)}"
+        if failed := [name for name, one in self._series.items() if one.row and one.failed_steps]:
+            yield f"failed at times while recording, and missing then: {', '.join(failed)}"
+        if self._series and self.policy.signals.step < recording.header.step:
+            yield f"signals.step is shorter than the recording's {recording.header.step:g}s, so samples repeat"
+        yield from selection_warnings(self.policy, _all_pods(recording))
+
+    def _install(self) -> None:
+        cluster, server, snapshot = self.cluster, self.cluster.server, self._recording.snapshot
+        kubelets = Kubelets(start_after=2.0, gets_ready=self._controller.gets_ready)
+        server.replace_controllers(self._controller, kubelets, DisruptionController())
+        for kind in DESCHEDULER_KINDS:
+            if kind.name in snapshot.cluster.unreadable:
+                refusal = Failure(HTTPStatus.FORBIDDEN, "Forbidden", "unreadable when it was recorded")
+                server.faults.add(Fail(refusal), path=kind.path, times=math.inf)
+        for record in snapshot.records:
+            if record.at < self._recording.start:
+                created = {"metadata": {"creationTimestamp": timestamp(record.at)}}
+                server.put(merged(encode_record(record, OWN), created))
+        cluster.scraper.replayed = self._signals
+        cluster.install(dump(self.policy))
+        cluster.kube_scheduler.scheduler_names.update(pod.scheduler_name for pod in _all_pods(self._recording))
+
+
+def _all_pods(recording: Recording) -> list[Pod]:
+    snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
+    return [*{uid: pod for one in snapshots for uid, pod in one.cluster.pods.items()}.values()]
+
+
+def _adapted(policy: Policy, recording: Recording) -> Policy:
+    """Return the policy with the recorded rate windows, and with its sources pointed at the simulated cluster."""
+    digests, recorded = query_digests(policy), recording.header.rate_windows
+    windows = {name: recorded[digests[name]] for name in adaptive_queries(policy) if digests[name] in recorded}
+    policy = with_rate_windows(with_queries(policy), windows)
+    served = {"api_version": SCALABLE_KIND.api_version, "resource": SCALABLE_KIND.plural}
+    owners = {one.kind: one.model_copy(update=served) for one in policy.eviction.scalable_owners}
+    protected = {*policy.eviction.protected_namespaces, recording.header.namespace}
+    changes = {"scalable_owners": tuple(owners.values()), "protected_namespaces": tuple(sorted(protected))}
+    return policy.model_copy(update={"eviction": policy.eviction.model_copy(update=changes)})
+
+
+def recording_notes(recording: Recording) -> Iterator[str]:
+    """Yield what a replay of this recording models or cannot know."""
+    yield (
+        "kube-scheduler, kubelets and controllers are simulated. An evicted pod takes its whole grace period; its "
+        "replacement is Ready 2 s after binding."
+    )
+    if recording.from_snapshot:
+        yield "A snapshot has no signals and no changes: only scheduling and plans are replayed."
+    else:
+        yield (
+            "A moved pod takes its recorded usage along, and its SLO indicator becomes the median of its unmoved "
+            "replicas. Pressure, non-additive resources and its neighbours' indicators stay as recorded."
+        )
+    if recording.start + recording.header.step <= recording.snapshot.cluster.now:
+        yield (
+            "Pods that ended before recording began are unknown, though their load is in the nodes' signals. A "
+            "younger pod appears when and where it was bound; until then its room counts as taken."
+        )
+    snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
+    if real := {record.name for one in snapshots for record in one.records if record.at >= recording.start}:
+        yield f"Bayplan really evicted pods during this time ({len(real)}). These moves happen under every policy."
+    if unreadable := sorted(set(chain.from_iterable(one.cluster.unreadable for one in snapshots))):
+        yield f"Unreadable for all or part of the recording: {', '.join(unreadable)}."
+    if recording.header.masked:
+        yield "Names are masked: a policy matches namespaces and labels only by the tokens that `record` printed."
+    if recording.truncated:
+        yield "The last line of the file is incomplete and was skipped."

@@ -1,0 +1,165 @@
+"""The scenario model and its loading, with errors reported as for policies. docs/replay.md describes the fields."""
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Annotated, Final, Literal
+
+from pydantic import Field
+
+from policies.model.document import parse_yaml_document
+from policies.model.fields import (
+    Count,
+    Flag,
+    LabelKey,
+    Name,
+    Namespace,
+    Number,
+    Quantity,
+    Remark,
+    Seconds,
+    Section,
+    duration_text,
+)
+from policies.model.loading import validate_document
+from sources.policy_file import read_yaml_text
+from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
+
+_Amount = Annotated[Number, Field(ge=0, le=1e15)]
+_ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi")
+
+
+class NodePool(Section):
+    """The nodes, all of one size, named `node-1` and so on."""
+
+    count: Count = Field(gt=0, le=MAX_NODES, examples=[1])
+    cpu: Quantity = "16"
+    memory: Quantity = "64Gi"
+
+    @property
+    def names(self) -> list[str]:
+        """The names of the nodes."""
+        return [f"node-{number}" for number in range(1, self.count + 1)]
+
+
+class PodRequests(Section):
+    """What each pod requests."""
+
+    cpu: Quantity = "1"
+    memory: Quantity = "1Gi"
+
+
+class PodUsage(Section):
+    """Demand for cores, MB of last-level cache and bytes per second of memory bandwidth."""
+
+    cpu: Quantity | None = None
+    cache: _Amount = 0.0
+    bandwidth: _Amount = 0.0
+
+
+class ServiceLatency(Section):
+    """The p99 latency on an idle node, and its objective."""
+
+    idle: Seconds = Field(gt=0, examples=["30ms"])
+    at_most: Seconds = Field(gt=0, examples=["250ms"])
+
+
+class WorkloadSpec(Section):
+    """A Deployment whose pods are labelled `app: <name>`."""
+
+    name: Name = Field(examples=["web"])
+    namespace: Namespace = "default"
+    replicas: Count = Field(le=MAX_PODS, examples=[1])
+    requests: PodRequests = Field(default_factory=PodRequests)
+    usage: PodUsage = Field(default_factory=PodUsage)
+    latency: ServiceLatency | None = None
+    priority: Count = Field(default=0, le=1_000_000_000)
+    max_unavailable: Count | None = None
+    spread: Flag = False
+    annotations: dict[LabelKey, str] = Field(default_factory=dict)
+
+
+class ScaleAction(Section):
+    """Sets the replicas of a workload."""
+
+    workload: Name = Field(examples=["web"])
+    replicas: Count = Field(le=MAX_PODS, examples=[1])
+
+
+class SurgeAction(PodUsage):
+    """Adds demand to some pods of a workload, and to their replacements."""
+
+    workload: Name = Field(examples=["web"])
+    pods: Count = Field(default=1, gt=0)
+
+
+class ScenarioEvent(Section):
+    """One action at a time of the scenario. Without `for` it lasts to the end."""
+
+    at: Seconds = Field(examples=["0s"])
+    lasts: Seconds | None = Field(default=None, alias="for")
+    scale: ScaleAction | None = None
+    surge: SurgeAction | None = None
+    lose_node: Name | None = None
+    lose_scrapes: Name | None = None
+    stop_extender: Literal[True] | None = Field(default=None, examples=[True])
+    throttle_api: Literal[True] | None = None
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Require exactly one action, and `for` only where the action can end."""
+        given = [key for key in self.model_dump(by_alias=True, exclude_none=True) if key in _ACTIONS]
+        if len(given) != 1:
+            message = f"seen {' and '.join(given) or 'no action'}; allowed is exactly one of {', '.join(_ACTIONS)}"
+            yield Remark(at=(), message=message, about=tuple((key,) for key in _ACTIONS))
+        elif self.lasts is not None and (self.scale or self.lose_node):
+            yield Remark(at=("for",), message=f"seen with {given[0]}, which is permanent; allowed with other actions")
+
+
+class ScenarioSpec(Section):
+    """A simulated cluster and what happens to it."""
+
+    api_version: Literal["bayplan.dev/v1alpha1"] = Field(examples=["bayplan.dev/v1alpha1"])
+    kind: Literal["Scenario"] = Field(examples=["Scenario"])
+    description: str = ""
+    duration: Seconds = Field(default=900.0, gt=0, le=MAX_DURATION)
+    nodes: NodePool = Field(examples=[{"count": 1}])
+    workloads: tuple[WorkloadSpec, ...] = Field(min_length=1, examples=[[{"name": "web", "replicas": 1}]])
+    events: tuple[ScenarioEvent, ...] = ()
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Refuse duplicate names, too many pods, and events that refer to nothing or come too late."""
+        most: dict[str, int] = {}
+        for index, workload in enumerate(self.workloads):
+            if workload.name in most:
+                yield Remark(at=("workloads", index, "name"), message=f"seen {workload.name!r} again; allowed is once")
+            most[workload.name] = workload.replicas
+        for index, event in enumerate(self.events):
+            yield from self._event_conflicts(event, index)
+            if event.scale is not None:
+                most[event.scale.workload] = max(most.get(event.scale.workload, 0), event.scale.replicas)
+        if sum(most.values()) > MAX_PODS:
+            yield Remark(at=("workloads",), message=f"seen {sum(most.values()):,} pods; allowed are {MAX_PODS:,}")
+
+    def _event_conflicts(self, event: ScenarioEvent, index: int) -> Iterator[Remark]:
+        here, names = ("events", index), [one.name for one in self.workloads]
+        if event.at >= self.duration:
+            message = f"seen {duration_text(event.at)}; allowed is less than duration ({duration_text(self.duration)})"
+            yield Remark(at=(*here, "at"), message=message, about=((*here, "at"), ("duration",)))
+        for key, action in (("scale", event.scale), ("surge", event.surge)):
+            if action is not None and action.workload not in names:
+                at = (*here, key, "workload")
+                about = (at, *(("workloads", number, "name") for number in range(len(names))))
+                yield Remark(at=at, message=f"seen {action.workload!r}; allowed is {', '.join(names)}", about=about)
+        for key, node in (("loseNode", event.lose_node), ("loseScrapes", event.lose_scrapes)):
+            if node is not None and node not in self.nodes.names:
+                message = f"seen {node!r}; allowed is node-1 to node-{self.nodes.count}"
+                yield Remark(at=(*here, key), message=message, about=((*here, key), ("nodes", "count")))
+
+
+def shipped_scenarios() -> dict[str, Path]:
+    """Return the files of the shipped scenarios by name."""
+    return {path.stem: path for path in sorted(Path(__file__).parent.glob("*.yaml"))}
+
+
+def read_scenario(path: Path) -> ScenarioSpec:
+    """Read a scenario, or raise `PolicyErrors` with all its errors."""
+    return validate_document(parse_yaml_document(read_yaml_text(path), file=str(path), kind="Scenario"), ScenarioSpec)

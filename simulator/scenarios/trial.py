@@ -1,0 +1,223 @@
+"""One policy on a scenario: builds the cluster, injects the events, and measures the true load."""
+
+import math
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Final
+
+from policies.model.fields import duration_text
+from policies.model.loading import dump
+from policies.model.policy import DEFAULT_SCHEDULER, Policy
+from policies.model.scope import Selector
+from policies.model.slos import Slo
+from policies.values.pods import Pod
+from policies.values.resources import milli
+from simulator import cluster, loads
+from simulator.controllers.standard import DisruptionController, Kubelets
+from simulator.controllers.workloads import DEPLOYMENTS, Deployments, ReplicaSets, active
+from simulator.kube.encoding import manifest
+from simulator.kube.objects import Raw
+from simulator.loads import DemandModel, Machine, Profile
+from simulator.prometheus import contentions, running
+from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
+from simulator.trials.outcome import selection_warnings
+from sources.recordings.format import with_queries
+
+SCENARIO_NOTES: Final = (
+    "Cluster and load are simulated; extender, descheduler and solver are the shipped ones.",
+    "No PromQL is evaluated: cpu, llc and memory-bandwidth come from the load model, and every SLO measures latency.",
+)
+_SIMULATED: Final = (loads.CPU, loads.CACHE, loads.BANDWIDTH)
+_WARM_UP: Final = 600.0  # so that nodes and pods are old enough to be moved, and signals have a history
+_STEP: Final = 15.0
+
+
+@dataclass(slots=True)
+class _ActiveSurge:
+    action: SurgeAction
+    until: float
+    pods: list[str] = field(default_factory=list)
+    spared: set[str] = field(default_factory=set)
+
+
+class _NumberingReplicaSets(ReplicaSets):
+    """Numbers the pods of each ReplicaSet, so that a pod has the same name in both runs of a comparison."""
+
+    def __init__(self) -> None:
+        self._created: Counter[str] = Counter()
+
+    def naming(self, replica_set: str) -> dict[str, str]:
+        self._created[replica_set] += 1
+        return {"name": f"{replica_set}-{self._created[replica_set]}"}
+
+
+class ScenarioTrial:
+    """A `Trial` of a policy on a scenario; unless `installed`, kube-scheduler runs alone."""
+
+    def __init__(self, scenario: ScenarioSpec, policy: Policy, *, seed: int = 1, installed: bool = True) -> None:
+        self._scenario, self._given = scenario, policy
+        self._workloads = {one.name: one for one in scenario.workloads}
+        self._surges: list[_ActiveSurge] = []
+        self._events: list[str] = []
+        self._lost: set[str] = set()
+        self._extender_outages = 0
+        self.policy, self.duration = _adapted(policy, scenario), scenario.duration
+        self.missing_queries: list[str] = []
+        self.measures = {"oversubscribedNodeSeconds": 0.0}
+        if any(one.latency for one in scenario.workloads):
+            self.measures["missedObjectivePodSeconds"] = 0.0
+        self.cluster = cluster.SimulatedCluster(
+            seed=seed,
+            machine=Machine(cores=milli(scenario.nodes.cpu) / 1000),
+            loads=DemandModel(profiles={one.name: _profile(one) for one in scenario.workloads}),
+        )
+        controllers = Deployments(), _NumberingReplicaSets(), Kubelets(start_after=2.0), DisruptionController()
+        self.cluster.server.replace_controllers(*controllers, self.cluster.kube_scheduler)
+        self.cluster.server.put(*_objects(scenario))
+        self.cluster.run(_WARM_UP)
+        if installed:
+            self.cluster.install(dump(self.policy))
+
+    def steps(self) -> Iterator[Sequence[str]]:
+        """Run the scenario."""
+        for event in self._scenario.events:
+            self.cluster.clock.call_after(event.at, partial(self._inject, event))
+        for index in range(math.ceil(self.duration / _STEP)):
+            seconds = min(_STEP, self.duration - index * _STEP)
+            self.cluster.run(seconds)
+            self._assign_surges()
+            self._measure(seconds)
+            events, self._events = self._events, []
+            yield events
+
+    def warnings(self) -> Iterator[str]:
+        """Yield the parts of the policy that the scenario has nothing for."""
+        left_out = [f"resource {name}" for name in self._given.signals.resources if name not in _SIMULATED]
+        left_out += [f"SLO {slo.name}" for slo in self._given.slos if slo not in self.policy.slos]
+        if left_out:
+            yield f"not simulated, and left out of the policy: {', '.join(left_out)}"
+        workloads = self._scenario.workloads
+        pods = [Pod(namespace=one.namespace, name=one.name, uid="", labels={"app": one.name}) for one in workloads]
+        yield from selection_warnings(self.policy, pods)
+
+    def _inject(self, event: ScenarioEvent) -> None:
+        lasts = math.inf if event.lasts is None else event.lasts
+        if event.scale is not None:
+            key = self._workloads[event.scale.workload].namespace, event.scale.workload
+            with self.cluster.server.writing() as writer:
+                writer.patch(DEPLOYMENTS, key, {"spec": {"replicas": event.scale.replicas}})
+            text = f"{event.scale.workload} is scaled to {event.scale.replicas}"
+        elif event.surge is not None:
+            self._surges.append(_ActiveSurge(event.surge, until=self.cluster.clock.monotonic() + lasts))
+            self._assign_surges()
+            text = f"demand surges in {event.surge.pods} of the pods of {event.surge.workload}"
+        elif event.lose_node is not None:
+            self.cluster.lose_node(event.lose_node)
+            self._lost.add(event.lose_node)
+            text = f"{event.lose_node} is lost"
+        elif event.lose_scrapes is not None:
+            self.cluster.lose_scrapes(event.lose_scrapes, lasts)
+            text = f"{event.lose_scrapes} is not scraped"
+        elif event.throttle_api:
+            self.cluster.throttle(lasts)
+            text = "the API server answers Bayplan with 429"
+        else:
+            self._count_extender_outage(1)
+            self.cluster.clock.call_after(lasts, partial(self._count_extender_outage, -1))
+            text = "the extender is down"
+        self._events.append(text if event.lasts is None else f"{text} for {duration_text(event.lasts)}")
+
+    def _count_extender_outage(self, change: int) -> None:
+        self._extender_outages += change
+        if self.cluster.webhooks is None:
+            return
+        if self._extender_outages:
+            self.cluster.kill_extender()
+        else:
+            self.cluster.restart_extender()
+
+    def _assign_surges(self) -> None:
+        """Keep each surge on its pods. It passes to a replacement, as evicting a busy pod does not end its work."""
+        self._surges = [one for one in self._surges if one.until > self.cluster.clock.monotonic()]
+        pods = running(active(self.cluster.server.peek("pods"))) if self._surges else []
+        extra: dict[str, list[PodUsage]] = {}
+        for surge in self._surges:
+            names = [pod.name for pod in pods if pod.app == surge.action.workload and pod.name not in surge.spared]
+            names.sort(key=lambda name: name not in surge.pods)  # used at once
+            surge.pods = names[: surge.action.pods]
+            surge.spared.update(names[surge.action.pods :])
+            for name in surge.pods:
+                extra.setdefault(name, []).append(surge.action)
+        self.cluster.loads.surges = {name: _total(usages) for name, usages in extra.items()}
+
+    def _measure(self, seconds: float) -> None:
+        """Add a step to the measures, from the load model and so without the noise of scrapes."""
+        pods = [pod for pod in running(self.cluster.server.peek("pods")) if pod.app and pod.node not in self._lost]
+        now = self.cluster.clock.now()
+        nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)
+        oversubscribed = sum(max(one.cpu, one.cache, one.bandwidth) > 1 for one in nodes.values())
+        self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
+        for pod in pods:
+            latency = self._workloads[pod.app].latency
+            if latency is not None and nodes[pod.node].latency(latency.idle) > latency.at_most:
+                self.measures["missedObjectivePodSeconds"] += seconds
+
+
+def _total(usages: Sequence[PodUsage]) -> Profile:
+    return Profile(
+        cores=sum(milli(one.cpu or 0) for one in usages) / 1000,
+        cache=sum(one.cache for one in usages),
+        bandwidth=sum(one.bandwidth for one in usages),
+    )
+
+
+def _profile(workload: WorkloadSpec) -> Profile:
+    return Profile(
+        cores=milli(workload.usage.cpu or workload.requests.cpu) / 1000,
+        cache=workload.usage.cache,
+        bandwidth=workload.usage.bandwidth,
+        latency=None if workload.latency is None else workload.latency.idle,
+    )
+
+
+def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
+    for name in scenario.nodes.names:
+        node = cluster.node(name)
+        node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
+        yield node
+    for one in scenario.workloads:
+        spec: Raw = {"containers": [{"name": "main", "resources": {"requests": one.requests.model_dump()}}]}
+        if one.spread:
+            spec |= cluster.spread_over_nodes(one.name)
+        if one.priority:
+            spec["priorityClassName"] = f"priority-{one.priority}"
+            yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}
+        yield cluster.deployment(
+            one.name, namespace=one.namespace, replicas=one.replicas, cores=0, annotations=one.annotations, spec=spec
+        )
+        if one.max_unavailable is not None:
+            yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
+
+
+def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
+    """Restrict a policy to what is simulated; one without SLOs gets the scenario's objectives."""
+    slos = tuple(slo for slo in policy.slos if slo.per == "pod" and slo.at_most is not None)
+    if not policy.slos and policy.signals.source == "prometheus":
+        slos = tuple(
+            Slo(
+                name=one.name,
+                selector=Selector(match_labels={"app": one.name}),
+                indicator="latency",
+                age="time() - timestamp(latency)",
+                at_most=one.latency.at_most,
+            )
+            for one in scenario.workloads
+            if one.latency is not None
+        )
+    signals = with_queries(policy).signals
+    resources = {name: one for name, one in signals.resources.items() if name in _SIMULATED}
+    scope = policy.scope.model_copy(update={"scheduler_names": (DEFAULT_SCHEDULER,)})
+    signals = signals.model_copy(update={"resources": resources})
+    return policy.model_copy(update={"scope": scope, "signals": signals, "slos": slos})

@@ -1,0 +1,136 @@
+"""How two trials differ: in their settings, and pod by pod with the reason on each side."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from policies.model.document import path_text
+from policies.model.fields import Location
+from policies.model.loading import policy_to_dict
+from policies.model.policy import Policy
+from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.plans import KEEP_ROOM, RELIEF, RULE
+from simulator.trials.outcome import PodWait, TrialOutcome
+
+_SAME_TIME = 5.0  # seconds within which two events count as the same
+
+
+@dataclass(frozen=True, slots=True)
+class PodDifference:
+    """A pod that fared differently; `kind` is `eviction` or `waiting`, and `sides` has a sentence for each trial."""
+
+    at: float
+    pod: str
+    kind: str
+    sides: tuple[str, ...]
+
+
+def format_elapsed(seconds: float) -> str:
+    """Return a time as minutes and seconds."""
+    return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
+
+
+def changed_settings(first: Policy, second: Policy) -> dict[str, tuple[object, object]]:
+    """Return both values of each setting that differs, by YAML path; None where a policy does not have it."""
+    return dict(_changed(policy_to_dict(first), policy_to_dict(second), ()))
+
+
+def _changed(first: Any, second: Any, at: Location) -> Iterator[tuple[str, tuple[object, object]]]:  # noqa: ANN401  # YAML values
+    if isinstance(first, list) and isinstance(second, list) and len(first) == len(second):
+        first, second = dict(enumerate(first)), dict(enumerate(second))
+    if isinstance(first, dict) and isinstance(second, dict):
+        for key in first | second:
+            yield from _changed(first.get(key), second.get(key), (*at, key))
+    elif first != second:
+        yield path_text(at), (first, second)
+
+
+def pod_differences(outcomes: Sequence[TrialOutcome]) -> list[PodDifference]:
+    """Return the pods that two trials evicted or kept waiting differently, earliest first."""
+    return sorted([*_evictions(outcomes), *_waits(outcomes)], key=lambda one: (one.at, one.pod))
+
+
+def landing_node(record: EvictionRecord) -> str | None:
+    """Return where the replacement was bound or, for an observed eviction, where it was expected."""
+    return record.destination if record.state is RecordState.OBSERVED else record.verification.node
+
+
+def eviction_text(record: EvictionRecord, outcome: TrialOutcome) -> str:
+    """Describe an eviction in one sentence."""
+    verb = "would be evicted" if record.state is RecordState.OBSERVED else "evicted"
+    way = f"from {record.node} to {landing_node(record) or 'no node yet'}"
+    return f"{verb} at {format_elapsed(outcome.elapsed(record.at))} {way} ({record.rule}): {record.reason}"
+
+
+def _evictions(outcomes: Sequence[TrialOutcome]) -> Iterator[PodDifference]:
+    by_pod: dict[str, tuple[list[EvictionRecord], list[EvictionRecord]]] = {}
+    for side, outcome in enumerate(outcomes):
+        for record in outcome.evictions:
+            by_pod.setdefault(f"{record.namespace}/{record.pod}", ([], []))[side].append(record)
+    for pod, (first, second) in by_pod.items():
+        while first and second and _same_eviction(first[0], second[0]):
+            del first[0], second[0]
+        if first or second:
+            earliest = min(first + second, key=lambda record: record.at)
+            sides = (_side(one, records, earliest) for one, records in zip(outcomes, (first, second), strict=True))
+            yield PodDifference(outcomes[0].elapsed(earliest.at), pod, "eviction", tuple(sides))
+
+
+def _same_eviction(first: EvictionRecord, second: EvictionRecord) -> bool:
+    same_way = (first.state, landing_node(first)) == (second.state, landing_node(second))
+    return same_way and abs(first.at - second.at) <= _SAME_TIME
+
+
+def _side(outcome: TrialOutcome, records: Sequence[EvictionRecord], earliest: EvictionRecord) -> str:
+    if not records:
+        return f"stays: {_why_not(outcome, earliest)}"
+    text = eviction_text(records[0], outcome)
+    return text if records[0].at - earliest.at <= _SAME_TIME else f"{text}. Not sooner: {_why_not(outcome, earliest)}"
+
+
+def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
+    """Explain why a trial did not make an eviction that the other one made."""
+    if outcome.policy is None:
+        return "no descheduler runs"
+    if record.rule in {RULE, RELIEF, KEEP_ROOM}:
+        return _why_no_plan(outcome, outcome.policy)
+    at, step = outcome.elapsed(record.at), outcome.policy.signals.step
+    for subject in (f"{record.namespace}/{record.pod}", str(record.workload), record.node):
+        spans = [one for one in outcome.refusals.values() if one.subject == subject]
+        if near := [one for one in spans if one.first - step <= at <= one.last + step]:
+            span = max(near, key=lambda one: (one.first <= at <= one.last, one.first))
+            return f"refused by {span.rail}: {span.message}"
+    for other in reversed(outcome.evictions):
+        if (
+            other.node == record.node
+            and other.pod != record.pod
+            and -step <= record.at - other.at <= outcome.policy.debounce
+        ):
+            return f"{other.namespace}/{other.pod} was chosen on {record.node} instead"
+    missing = f"; no data for {', '.join(outcome.missing_queries)}" if outcome.missing_queries else ""
+    return f"no rule proposed it at {format_elapsed(at)}{missing}"
+
+
+def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
+    if not policy.plan.active:
+        return "plans are off (plan.trigger)"
+    if not policy.carries_out_plans:
+        return "plans are only observed (eviction.mode, plan.mode)"
+    return "its plans did not move it then" if outcome.plans else f"no plan: {outcome.no_plan or 'none was triggered'}"
+
+
+def wait_text(wait: PodWait | None) -> str:
+    """Describe a pod's wait for a node in one sentence."""
+    if wait is None:
+        return "did not wait, or did not exist"
+    end = "still pending" if wait.pending else f"bound to {wait.node}" if wait.node else "deleted"
+    return f"{end} after {format_elapsed(wait.seconds)}: {wait.message.partition(' preemption:')[0]}"
+
+
+def _waits(outcomes: Sequence[TrialOutcome]) -> Iterator[PodDifference]:
+    first, second = ({wait.pod: wait for wait in outcome.waits.values()} for outcome in outcomes)
+    for pod, wait in (first | second).items():
+        both = first.get(pod), second.get(pod)
+        seconds = [one.seconds if one else 0.0 for one in both]
+        if abs(seconds[0] - seconds[1]) > _SAME_TIME or sum(one.pending for one in both if one) == 1:
+            yield PodDifference(wait.since, pod, "waiting", tuple(map(wait_text, both)))

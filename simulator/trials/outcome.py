@@ -1,0 +1,176 @@
+"""The `Trial` interface, and the outcome of a trial as observed on its cluster. Times are seconds from its start."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Protocol
+
+from descheduler.decisions import CycleResult, DecisionKind
+from policies.model.policy import Policy
+from policies.placement.scope import PodScope
+from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.plans import Plan
+from policies.values.pods import Pod
+from simulator.cluster import SimulatedCluster
+from simulator.kube.objects import Raw
+from simulator.kube.store import StoreChange, key_of
+from simulator.kube.writes import PODS, Writer
+from simulator.scheduling.preemption import PREEMPTED
+from simulator.services import OWN
+from sources.kube.custom_resources import decode_plan, decode_record
+
+
+class Trial(Protocol):
+    """A simulated cluster that is ready to run for `duration` seconds. `measures` are filled in as it runs."""
+
+    cluster: SimulatedCluster
+    policy: Policy
+    duration: float
+    measures: dict[str, float]
+    missing_queries: list[str]
+
+    def steps(self) -> Iterator[Sequence[str]]:
+        """Run the cluster, yielding after each step the events that were injected in it."""
+        ...
+
+    def warnings(self) -> Iterator[str]:
+        """Yield the parts of the policy that this trial cannot exercise."""
+        ...
+
+
+@dataclass(slots=True, kw_only=True)
+class RefusalSpan:
+    """One rail's refusals of one pod, or of a node or workload as a whole; `message` is the first."""
+
+    subject: str
+    rail: str
+    message: str
+    first: float
+    last: float
+    cycles: int = 0
+
+
+@dataclass(slots=True, kw_only=True)
+class PodWait:
+    """The time for which kube-scheduler found no node for a pod; `node` is where it was bound in the end."""
+
+    pod: str
+    since: float
+    message: str
+    seconds: float = 0.0
+    pending: bool = True
+    node: str | None = None
+
+
+@dataclass(kw_only=True)
+class TrialOutcome:
+    """What happened in a trial. `policy` is None for kube-scheduler alone; `start` is in Unix seconds.
+
+    `troubles` counts the cycles in which an input was unusable. `no_plan` is the planner's last reason for making none.
+    """
+
+    name: str
+    policy: Policy | None
+    start: float
+    records: dict[str, EvictionRecord] = field(default_factory=dict)
+    refusals: dict[tuple[str, str], RefusalSpan] = field(default_factory=dict)
+    plans: dict[str, Plan] = field(default_factory=dict)
+    waits: dict[str, PodWait] = field(default_factory=dict)
+    preempted: dict[str, str] = field(default_factory=dict)
+    cycles: int = 0
+    troubles: Counter[str] = field(default_factory=Counter)
+    no_plan: str = ""
+    measures: dict[str, float] = field(default_factory=dict)
+    missing_queries: Sequence[str] = ()
+    warnings: Sequence[str] = ()
+
+    @property
+    def evictions(self) -> list[EvictionRecord]:
+        """The evictions that were carried out or observed, oldest first."""
+        return [one for one in self.records.values() if one.state is not RecordState.REFUSED]
+
+    def elapsed(self, at: float) -> int:
+        """Return a Unix time as whole seconds from the start."""
+        return max(0, round(at - self.start))
+
+
+class OutcomeCollector:
+    """Fills a `TrialOutcome` from the writes to a trial's API server and the results of the descheduler's cycles."""
+
+    def __init__(self, trial: Trial, *, name: str, policy: Policy | None) -> None:
+        self._trial, cluster = trial, trial.cluster
+        self._outcome = TrialOutcome(name=name, policy=policy, start=cluster.clock.now())
+        for raw in cluster.server.peek("pods"):
+            self._on_pod(raw, deleted=False)
+        cluster.server.join(self)
+        if cluster.descheduler is not None:
+            cluster.descheduler.on_cycle(self._on_cycle)
+
+    def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
+        """Note a change of a pod, an eviction record or a plan."""
+        outcome, uid = self._outcome, change.now["metadata"]["uid"]
+        if change.kind is PODS:
+            self._on_pod(change.now, deleted=change.type == "DELETED")
+        elif change.kind.name == "EvictionRecord" and (change.type == "ADDED" or uid in outcome.records):
+            outcome.records[uid] = decode_record(change.now)
+        elif change.kind.name == "PlacementPlan" and (plan := decode_plan(change.now)).entries:
+            outcome.plans[uid] = plan
+
+    def finish(self) -> TrialOutcome:
+        """Stop collecting and return the outcome. Call it before the cluster is closed, which aborts a plan."""
+        outcome, trial = self._outcome, self._trial
+        trial.cluster.server.leave(self)
+        for wait in outcome.waits.values():
+            if wait.pending:
+                wait.seconds = self._now - wait.since
+        outcome.measures = trial.measures
+        if trial.cluster.descheduler is not None:
+            outcome.missing_queries, outcome.warnings = trial.missing_queries, [*trial.warnings()]
+            outcome.no_plan = trial.cluster.descheduler.process.readiness()[1]["plans"]["whyNone"] or ""
+        return outcome
+
+    @property
+    def _now(self) -> int:
+        return self._outcome.elapsed(self._trial.cluster.clock.now())
+
+    def _on_pod(self, raw: Raw, *, deleted: bool) -> None:
+        outcome, uid, name = self._outcome, raw["metadata"]["uid"], "/".join(key_of(raw))
+        for condition in (raw.get("status") or {}).get("conditions") or ():
+            if condition.get("reason") == PREEMPTED:
+                outcome.preempted[uid] = name
+            elif condition.get("reason") == "Unschedulable":
+                outcome.waits.setdefault(uid, PodWait(pod=name, since=self._now, message=condition.get("message", "")))
+        wait, node = outcome.waits.get(uid), raw["spec"].get("nodeName")
+        if wait is not None and wait.pending and (node or deleted):
+            wait.pending, wait.node, wait.seconds = False, node, self._now - wait.since
+
+    def _on_cycle(self, result: CycleResult) -> None:
+        outcome, at = self._outcome, self._outcome.elapsed(result.at)
+        outcome.cycles += 1
+        outcome.troubles.update(result.troubles.keys())
+        refused = {
+            (str(one.pod or one.workload or one.node or one.trouble), one.rail): one.message
+            for one in result.decisions
+            if one.kind is DecisionKind.REFUSED
+        }
+        for (subject, rail), message in refused.items():
+            new = RefusalSpan(subject=subject, rail=rail, message=message, first=at, last=at)
+            span = outcome.refusals.setdefault((subject, rail), new)
+            span.last, span.cycles = at, span.cycles + 1
+
+
+def selection_warnings(policy: Policy, pods: Sequence[Pod]) -> Iterator[str]:
+    """Warn where a policy's scope or an SLO misses the pods of a trial, which would look like a quiet cluster."""
+    scope = PodScope.of(policy.scope, OWN)
+    others = [pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod)]
+    if others:
+        names = ", ".join(sorted(set(others)))
+        yield f"scope.schedulerNames leaves out {names}, so {len(others)} of {len(pods)} pods are never moved"
+    elif all(scope.exemption(pod) for pod in pods):
+        yield "no pod is in the policy's scope"
+    for slo in policy.slos:
+        selector = slo.selector.compiled()
+        if not any(
+            selector.matches(pod.labels) for pod in pods if not slo.namespaces or pod.namespace in slo.namespaces
+        ):
+            yield f"SLO {slo.name} selects no pod"

@@ -1,0 +1,1 @@
+"""Recordings of a cluster and its signals over time: the file format, the recorder and the reader."""

@@ -1,0 +1,160 @@
+"""The lines of a recording file, its size limits, and how queries and cluster changes are represented in it.
+
+A recording is JSON Lines: a header, a snapshot, then changes and samples. docs/replay.md specifies it.
+"""
+
+import hashlib
+from collections.abc import Mapping
+from dataclasses import dataclass, fields, replace
+from typing import Annotated, Any, Final, Literal
+
+from pydantic import BaseModel, ConfigDict, Field
+
+from policies.model.fields import Namespace
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster
+from sources.signals.prometheus_reader import NameResolvers
+from sources.signals.queries import all_queries
+from sources.signals.reader import Inventory
+from sources.snapshots.snapshot import Snapshot
+
+MAX_NODES: Final = 1_000
+MAX_PODS: Final = 20_000
+MAX_DURATION: Final = 86_400.0
+MAX_SAMPLES: Final = 50_000_000  # series times steps; a replay keeps them in memory
+MAX_BYTES: Final = 2**30
+
+MAX_TIME: Final = 1e10  # Unix seconds, in the year 2286
+UnixTime = Annotated[float, Field(ge=0, le=MAX_TIME)]
+
+
+class RecordingLine(BaseModel):
+    """A JSON object in a recording."""
+
+    model_config = ConfigDict(extra="forbid", frozen=True, strict=True, allow_inf_nan=False)
+
+
+class RecordingHeader(RecordingLine):
+    """The first line. A replay begins at `start`; earlier samples are the history of its first cycle.
+
+    `queries` has the name of each query by digest, `rate_windows` what `$rateWindow` stood for in it. `namespace` is
+    Bayplan's own.
+    """
+
+    kind: Literal["Recording"] = "Recording"
+    version: Literal[1] = 1
+    start: UnixTime
+    step: float = Field(ge=1, le=MAX_DURATION)
+    masked: bool = False
+    namespace: Namespace = "bayplan-system"
+    queries: dict[str, str] = {}
+    rate_windows: dict[str, Annotated[float, Field(gt=0, le=MAX_DURATION)]] = {}
+
+
+class SamplesLine(RecordingLine):
+    """`count` evaluations from `start`, by query digest and object; None is no sample. `failed` queries have none."""
+
+    kind: Literal["Samples"] = "Samples"
+    start: UnixTime
+    count: int = Field(ge=1, le=MAX_SAMPLES)
+    values: dict[str, dict[str, list[float | None]]] = {}
+    failed: list[str] = []
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ClusterChange:
+    """The objects that were added or updated, and those that were removed, as partial snapshots."""
+
+    changed: Snapshot
+    removed: Snapshot
+
+    @property
+    def at(self) -> float:
+        """When the change was seen, in Unix seconds."""
+        return self.changed.cluster.now
+
+
+def exceeded_limit(*, nodes: int = 0, pods: int = 0, samples: int = 0, size: int = 0) -> str | None:
+    """Describe the first size limit of recordings that is exceeded, or return None."""
+    limits = (nodes, MAX_NODES, "nodes"), (pods, MAX_PODS, "pods"), (samples, MAX_SAMPLES, "samples")
+    for seen, most, what in (*limits, (size, MAX_BYTES, "bytes")):
+        if seen > most:
+            return f"seen {seen:,} {what}; a recording may have {most:,}"
+    return None
+
+
+def with_queries(policy: Policy) -> Policy:
+    """Return a metrics-server policy as a Prometheus policy with a nominal query per measurement; others unchanged."""
+    if policy.signals.source == "prometheus":
+        return policy
+    measured = ("node", "pod", "age", "pod_age")
+    resources = {
+        name: one.model_copy(update={field: f"metrics_server_{name}_{field}" for field in measured})
+        for name, one in policy.signals.resources.items()
+    }
+    signals = policy.signals.model_copy(update={"source": "prometheus", "resources": resources})
+    return policy.model_copy(update={"signals": signals})
+
+
+def query_digests(policy: Policy) -> dict[str, str]:
+    """Return a digest of each query by name. It covers the text, apart from its layout, and what is measured."""
+    resolvers = NameResolvers(policy, Inventory())
+    return {
+        name: hashlib.sha256(" ".join([resolvers.of(name).what, *text.split()]).encode()).hexdigest()[:16]
+        for name, text in all_queries(with_queries(policy)).items()
+    }
+
+
+def change_between(before: Snapshot, after: Snapshot) -> ClusterChange | None:
+    """Return what turns one snapshot into the other, or None if their objects are equal."""
+    old, new = _collections(before), _collections(after)
+    if old == new:
+        return None
+    changed = {name: {key: one for key, one in new[name].items() if old[name].get(key) != one} for name in new}
+    removed = {name: {key: one for key, one in old[name].items() if key not in new[name]} for name in new}
+    return ClusterChange(changed=_snapshot(changed, after.cluster.now), removed=_snapshot(removed, after.cluster.now))
+
+
+def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
+    """Return the snapshot after a change."""
+    changed, removed = _collections(change.changed), _collections(change.removed)
+    after = {
+        name: {**{key: one for key, one in objects.items() if key not in removed[name]}, **changed[name]}
+        for name, objects in _collections(before).items()
+    }
+    return _snapshot(after, change.at)
+
+
+def _collections(snapshot: Snapshot) -> dict[str, Mapping[Any, Any]]:
+    """Return every collection of a snapshot as a mapping by key."""
+    cluster = snapshot.cluster
+    return {one.name: getattr(cluster, one.name) for one in fields(cluster) if one.name != "now"} | {
+        "pdbs": {str(pdb): pdb for pdb in cluster.pdbs},
+        "dra_resources": {name: name for name in cluster.dra_resources},
+        "records": {record.name: record for record in snapshot.records},
+    }
+
+
+def _snapshot(collections: Mapping[str, Any], now: float) -> Snapshot:
+    rest = dict(collections)
+    records, pdbs, dra = (tuple(rest.pop(name).values()) for name in ("records", "pdbs", "dra_resources"))
+    return Snapshot(cluster=Cluster(now=now, pdbs=pdbs, dra_resources=frozenset(dra), **rest), records=records)
+
+
+def for_recording(snapshot: Snapshot) -> Snapshot:
+    """Drop ended pods, records that use no budget, and free text, which may quote anything."""
+    cluster = snapshot.cluster
+    pods = {
+        uid: replace(pod, unscheduled="") if pod.unscheduled else pod
+        for uid, pod in cluster.pods.items()
+        if not pod.ended
+    }
+    cluster = replace(
+        cluster,
+        pods=pods,
+        workload_of={uid: ref for uid, ref in cluster.workload_of.items() if uid in pods},
+        pdbs=tuple(replace(pdb, failure="SyncFailed") if pdb.failure else pdb for pdb in cluster.pdbs),
+        unreadable=dict.fromkeys(cluster.unreadable, "unreadable"),
+    )
+    records = (replace(one, reason="", answer="", writer="") for one in snapshot.records if one.counts)
+    return Snapshot(cluster=cluster, records=tuple(records))

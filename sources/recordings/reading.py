@@ -1,0 +1,252 @@
+"""Read and validate a recording, reporting all errors with their lines. A snapshot reads as one without samples."""
+
+import io
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Final, NoReturn, TypeVar
+
+import numpy as np
+import orjson
+from pydantic import ValidationError
+
+from policies.model.document import path_text
+from policies.model.fields import duration_text
+from policies.values.signals import Floats
+from sources.recordings.format import (
+    MAX_BYTES,
+    MAX_DURATION,
+    MAX_TIME,
+    ClusterChange,
+    RecordingHeader,
+    RecordingLine,
+    SamplesLine,
+    exceeded_limit,
+    for_recording,
+)
+from sources.snapshots.reading import SnapshotErrors, SnapshotProblem, parse_snapshot, shown
+from sources.snapshots.snapshot import Snapshot
+from sources.text_files import read_utf8
+
+SNAPSHOT_DURATION: Final = 600.0  # how long a snapshot is replayed: enough for a plan
+_SNAPSHOT_STEP: Final = 15.0
+_MAX_PROBLEMS: Final = 50
+_HEADER: Final = re.compile(rb'\s*[^\n]*"kind"\s*:\s*"Recording"')
+_Line = TypeVar("_Line", bound=RecordingLine)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class RecordedSeries:
+    """The results of one query: a row per object and a column per step, NaN where there is no sample."""
+
+    row: Mapping[str, int]
+    values: Floats
+    failed_steps: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class Recording:
+    """A recording in memory. `series` are by query digest, and `times` are the times of their columns.
+
+    `truncated` means that an incomplete last line was skipped.
+    """
+
+    header: RecordingHeader
+    snapshot: Snapshot
+    times: Floats
+    changes: tuple[ClusterChange, ...] = ()
+    series: Mapping[str, RecordedSeries] = field(default_factory=dict)
+    truncated: bool = False
+    from_snapshot: bool = False
+
+    @property
+    def start(self) -> float:
+        """When a replay begins, in Unix seconds."""
+        return min(max(self.header.start, float(self.times[0])), self.end)
+
+    @property
+    def end(self) -> float:
+        """The time of the last samples."""
+        return float(self.times[-1])
+
+
+def read_recording(path: Path) -> Recording:
+    """Read a recording or a saved snapshot.
+
+    Raises:
+        SnapshotErrors: the file cannot be read, is invalid or exceeds a limit.
+    """
+    file = str(path)
+    try:
+        _check_limits(file, size=path.stat().st_size)
+        content = read_utf8(path, most=MAX_BYTES)
+    except OSError as error:
+        _refuse(file, f"cannot be read: {error.strerror or error}")
+    if _HEADER.match(content):
+        recording = _RecordingParser(file).parse(io.BytesIO(content))
+    else:
+        recording = _from_snapshot(content, file)
+    nodes = set(recording.snapshot.cluster.nodes)
+    pods = set(recording.snapshot.cluster.pods)
+    _check_limits(file, nodes=len(nodes), pods=len(pods))
+    for change in recording.changes:
+        nodes = nodes.difference(change.removed.cluster.nodes).union(change.changed.cluster.nodes)
+        pods = pods.difference(change.removed.cluster.pods).union(change.changed.cluster.pods)
+        _check_limits(file, nodes=len(nodes), pods=len(pods))
+    return recording
+
+
+def _with_checked_times(snapshot: Snapshot, place: str) -> Snapshot:
+    """Refuse times that cannot be written as dates again, such as those in milliseconds."""
+    cluster = snapshot.cluster
+    members = {"nodes": cluster.nodes.values(), "pods": cluster.pods.values(), "records": snapshot.records}
+    problems = [
+        SnapshotProblem(place, path_text((member, index, name)), f"seen {value:g}; allowed is Unix seconds")
+        for member, objects in members.items()
+        for index, one in enumerate(objects)
+        for name in ("at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since")
+        if abs(value := getattr(one, name, None) or 0) > MAX_TIME
+    ]
+    if problems:
+        raise SnapshotErrors(problems)
+    return snapshot
+
+
+def _from_snapshot(content: bytes, file: str) -> Recording:
+    try:
+        snapshot = for_recording(_with_checked_times(parse_snapshot(content, file=file), file))
+    except SnapshotErrors as errors:
+        first = SnapshotProblem(file, "", "does not begin with the header of a recording, and is no valid snapshot")
+        raise SnapshotErrors([first, *errors.flaws]) from errors
+    header = _validated(RecordingHeader, {"start": snapshot.cluster.now, "step": _SNAPSHOT_STEP}, file)
+    times = header.start + np.arange(0, SNAPSHOT_DURATION + 1, header.step, dtype=np.float64)
+    return Recording(header=header, snapshot=snapshot, times=times, from_snapshot=True)
+
+
+class _RecordingParser:
+    def __init__(self, file: str) -> None:
+        self._file = file
+        self._changes: list[ClusterChange] = []
+        self._snapshot: Snapshot | None = None
+        self._spans: list[tuple[float, int]] = []
+        self._rows: dict[str, dict[str, int]] = {}
+        self._blocks: dict[str, list[tuple[float, list[int], Floats]]] = {}
+        self._failed: Counter[str] = Counter()
+
+    def parse(self, content: Iterable[bytes]) -> Recording:
+        lines = ((f"{self._file}:{number}", line) for number, line in enumerate(content, 1) if line.strip())
+        header = self._header(*next(lines))
+        problems: list[SnapshotProblem] = []
+        truncated = False
+        for place, line in lines:
+            raw = None
+            try:
+                raw = _json_object(line, place)
+                self._add(raw, place)
+            except SnapshotErrors as errors:
+                truncated = raw is None and not line.endswith(b"\n")
+                problems += () if truncated else errors.flaws
+            if len(problems) > _MAX_PROBLEMS:
+                problems[_MAX_PROBLEMS:] = [SnapshotProblem(place, "", "too many errors; the rest was not read")]
+                break
+        if problems:
+            raise SnapshotErrors(problems)
+        if self._snapshot is None or not self._spans:
+            _refuse(self._file, "lacks its Snapshot or Samples line; allowed is a whole file of `bayplan record`")
+        times = self._times(header)
+        return Recording(
+            header=header,
+            snapshot=self._snapshot,
+            times=times,
+            changes=tuple(self._changes),
+            series={digest: self._series(digest, times, header.step) for digest in header.queries},
+            truncated=truncated,
+        )
+
+    def _header(self, place: str, line: bytes) -> RecordingHeader:
+        raw = _json_object(line, place)
+        if raw.get("version") != 1:
+            _refuse(place, f"seen {shown(raw.get('version'))}; this version of Bayplan reads 1", path="version")
+        return _validated(RecordingHeader, raw, place)
+
+    def _add(self, raw: dict[str, Any], place: str) -> None:
+        match raw.get("kind"):
+            case "Snapshot" if self._snapshot is None:
+                self._snapshot = _snapshot(raw, place)
+            case "Change":
+                parts = {name: _snapshot(raw.get(name), f"{place}: {name}") for name in ("changed", "removed")}
+                self._changes.append(ClusterChange(**parts))
+            case "Samples":
+                self._add_samples(_validated(SamplesLine, raw, place), place)
+            case other:
+                _refuse(place, f"seen {shown(other)}; allowed is one Snapshot, then Change and Samples", path="kind")
+
+    def _add_samples(self, line: SamplesLine, place: str) -> None:
+        self._spans.append((line.start, line.count))
+        self._failed.update(dict.fromkeys(line.failed, line.count))
+        for digest, objects in line.values.items():
+            for name, values in objects.items():
+                if len(values) != line.count:
+                    message = f"seen {len(values)} values; allowed is {line.count}, the line's count"
+                    _refuse(place, message, path=path_text(("values", digest, name)))
+            known = self._rows.setdefault(digest, {})
+            rows = [known.setdefault(name, len(known)) for name in objects]
+            block = np.array([*objects.values()], np.float64).reshape(len(rows), line.count)
+            self._blocks.setdefault(digest, []).append((line.start, rows, block))
+
+    def _times(self, header: RecordingHeader) -> Floats:
+        first = min(start for start, _ in self._spans)
+        columns = max(round((start - first) / header.step) + count for start, count in self._spans)
+        _check_limits(self._file, samples=columns * max(1, sum(map(len, self._rows.values()))))
+        times = first + header.step * np.arange(columns, dtype=np.float64)
+        duration = round(times[-1] - max(first, header.start))
+        if duration > MAX_DURATION + 2 * header.step:  # both ends are rounded to a step
+            _refuse(self._file, f"seen {duration_text(duration)}; a recording may last {duration_text(MAX_DURATION)}")
+        return times
+
+    def _series(self, digest: str, times: Floats, step: float) -> RecordedSeries:
+        row = self._rows.get(digest, {})
+        values = np.full((len(row), len(times)), np.nan)
+        for start, rows, block in self._blocks.pop(digest, ()):
+            column = round((start - times[0]) / step)
+            values[rows, column : column + block.shape[1]] = block
+        return RecordedSeries(row=row, values=values, failed_steps=self._failed[digest])
+
+
+def _json_object(line: bytes, place: str) -> dict[str, Any]:
+    try:
+        raw = orjson.loads(line)
+    except orjson.JSONDecodeError as error:
+        _refuse(place, f"not JSON at column {error.pos + 1} ({error.msg}); allowed is one object a line")
+    if not isinstance(raw, dict):
+        _refuse(place, f"seen {shown(raw)}; allowed is one object a line")
+    return raw
+
+
+def _snapshot(raw: object, place: str) -> Snapshot:
+    try:
+        return _with_checked_times(parse_snapshot(orjson.dumps(raw), file=place), place)
+    except orjson.JSONEncodeError:
+        _refuse(place, "nested too deeply; allowed is a snapshot")
+
+
+def _validated(model: type[_Line], raw: object, place: str) -> _Line:
+    try:
+        return model.model_validate(raw)
+    except ValidationError as invalid:
+        problems = []
+        for error in invalid.errors(include_url=False):
+            seen = "nothing" if error["type"] == "missing" else shown(error["input"])
+            problems.append(SnapshotProblem(place, path_text(error["loc"]), f"seen {seen}; {error['msg'].lower()}"))
+        raise SnapshotErrors(problems) from invalid
+
+
+def _check_limits(file: str, **amounts: int) -> None:
+    if (message := exceeded_limit(**amounts)) is not None:
+        _refuse(file, message)
+
+
+def _refuse(place: str, message: str, *, path: str = "") -> NoReturn:
+    raise SnapshotErrors([SnapshotProblem(place, path, message)])

@@ -1,0 +1,289 @@
+"""Record a cluster and the results of policies' queries to a file. The cluster is only read.
+
+Each line is complete in itself and written at once, so the file is usable whenever recording stops.
+"""
+
+import math
+import secrets
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from threading import Event
+from typing import Final, Protocol
+
+import numpy as np
+import orjson
+
+from policies.feasibility.node_filters import ignored_resources
+from policies.model.policy import Policy, with_rate_windows
+from policies.values.cluster import RECORDS, Cluster
+from policies.values.signals import Floats
+from sources.kube.api import ApiError, KubeApi, NotFound
+from sources.kube.listing import list_kind, records_of
+from sources.kube.workloads import ScaleReader
+from sources.prometheus.responses import QueryError, Span
+from sources.recordings.format import (
+    RecordingHeader,
+    SamplesLine,
+    change_between,
+    exceeded_limit,
+    for_recording,
+    query_digests,
+)
+from sources.runtime import Clock
+from sources.signals.grids import align_to_step, tabulate
+from sources.signals.metrics_server import MetricsServerReader
+from sources.signals.prometheus_reader import NameResolvers, QuerySource
+from sources.signals.queries import ScrapeIntervals, age_as_timestamp, all_queries, is_age
+from sources.signals.reader import Inventory
+from sources.snapshots.masking import mask, name_masker
+from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
+
+_STEPS_PER_QUERY: Final = 60  # about the range that a descheduler cycle asks for
+Rows = Mapping[str, Floats]
+
+
+class RecordingTooLargeError(Exception):
+    """The recording would exceed a size limit. What has been written so far is within the limits."""
+
+
+class NoSignalsError(Exception):
+    """Every query failed at the start, so nothing was written."""
+
+
+class SignalSampler(Protocol):
+    """Evaluates the queries of one policy."""
+
+    policy: Policy
+
+    def rate_windows(self, at: float) -> Mapping[str, float]:
+        """Measure the rate windows by query name, and use them from now on."""
+        ...
+
+    def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
+        """Return a query's values by object, NaN where there is none; raise `QueryError` if it fails."""
+        ...
+
+
+class PrometheusSampler:
+    """A `SignalSampler` for Prometheus."""
+
+    def __init__(self, policy: Policy, source: QuerySource, clock: Clock) -> None:
+        self.policy, self._source, self._clock = policy, source, clock
+        self._queries = all_queries(policy)
+
+    def rate_windows(self, at: float) -> Mapping[str, float]:
+        """Adapt `$rateWindow` to the scrape intervals, as the services do."""
+        windows = ScrapeIntervals(self.policy, self._source, self._clock).windows(at)
+        self._queries = all_queries(with_rate_windows(self.policy, windows))
+        return windows
+
+    def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
+        """Run one query. Its series are resolved to objects here, so no label reaches the file."""
+        query, start, end = age_as_timestamp(name, self._queries[name]), float(times[0]), float(times[-1])
+        if len(times) == 1:
+            series = self._source.instant(query, end)
+        else:
+            series = self._source.range(query, Span(start=start, end=end, step=round(float(times[1]) - start, 3)))
+        table = tabulate(series, NameResolvers(self.policy, inventory).of(name), times)
+        if table.trouble and not table.present.any():
+            raise QueryError(table.trouble)
+        return dict(zip(table.objects, times - table.values if is_age(name) else table.values, strict=True))
+
+
+class MetricsServerSampler:
+    """A `SignalSampler` for metrics-server, which knows only the present."""
+
+    def __init__(self, policy: Policy, api: KubeApi) -> None:
+        self.policy, self._inventory = policy, Inventory()
+        self._reader = MetricsServerReader(policy, api, lambda: self._inventory)
+
+    def rate_windows(self, at: float) -> Mapping[str, float]:  # noqa: ARG002  # part of the interface
+        """Return nothing: metrics-server computes its own rates."""
+        return {}
+
+    def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
+        """Return values for the last of the times only."""
+        self._inventory, at = inventory, float(times[-1])
+        resource, _, measured = name.partition(".")
+        of_pods = measured.startswith("pod")
+        grid = self._reader.pods(resource, at) if of_pods else self._reader.latest(at).resources[resource].node
+        if not grid.objects and (failures := self._reader.failures()):
+            raise QueryError("; ".join(failures.values()))
+        values = np.full((len(grid.objects), len(times)), np.nan)
+        values[:, -1:] = grid.ages if is_age(name) else grid.values
+        return dict(zip(grid.objects, values, strict=True))
+
+
+@dataclass(kw_only=True)
+class ClusterRecorder:
+    """Writes one recording: call `begin`, then `watch` if changes are wanted.
+
+    `warn` is called once for each query that fails and each kind that cannot be listed.
+    """
+
+    path: Path
+    api: KubeApi
+    clock: Clock
+    namespace: str
+    samplers: Sequence[SignalSampler]
+    stop: Event
+    warn: Callable[[str], None]
+    masked: bool = False
+    size: int = field(default=0, init=False)
+    changes: int = field(default=0, init=False)
+
+    def __post_init__(self) -> None:
+        """Collect the distinct queries of all policies."""
+        self._policies = [one.policy for one in self.samplers]
+        self._queries = {
+            digest: (name, one) for one in self.samplers for name, digest in query_digests(one.policy).items()
+        }
+        self._step = max(1.0, min(one.signals.step for one in self._policies))
+        self._scales = [ScaleReader(self.api, self.clock) for _ in self._policies]
+        self._salt = secrets.token_hex()
+        self.name_in_file: Callable[[str], str] = name_masker(self._salt) if self.masked else str
+        self._series: dict[str, set[str]] = {digest: set() for digest in self._queries}
+        self._warned: set[str] = set()
+        self._columns = 0
+        self.state = Snapshot(cluster=Cluster(now=0.0))
+        self.start = self.end = self._read_at = 0.0
+
+    @property
+    def without_samples(self) -> list[str]:
+        """The names of the queries that have given no sample."""
+        return [self._queries[digest][0] for digest, objects in self._series.items() if not objects]
+
+    def begin(self, cluster: Cluster, *, past: float) -> None:
+        """Write the cluster and `past` seconds of samples, with the history that a first cycle needs before them.
+
+        Samples are fetched newest first, so that an interruption only shortens the past.
+
+        Raises:
+            NoSignalsError, RecordingTooLargeError, OSError: an existing file is replaced only after the first samples.
+        """
+        self.state = self._snapshot(cluster)
+        self.start = self.end = align_to_step(cluster.now, self._step)
+        header = self._header(align_to_step(cluster.now - past, self._step))
+        has_past = all(one.signals.source == "prometheus" for one in self._policies)
+        span = past + max(one.history_span for one in self._policies) if has_past else 0.0
+        times = self.end - self._step * np.arange(math.ceil(span / self._step), -1, -1, dtype=np.float64)
+        self._columns = len(times)
+        for chunk in reversed([*_chunks(times)]):
+            samples = self._samples(chunk)
+            first = () if self.size else (header.model_dump(), self._document(self.state))
+            self._write(*first, samples)
+            self.start = max(header.start, float(chunk[0]))
+            if self.stop.is_set():
+                return
+
+    def watch(self, clusters: Callable[[], Cluster], *, seconds: float) -> None:
+        """Append changes and samples once a step, for `seconds` or until `stop` is set.
+
+        Raises:
+            RecordingTooLargeError, OSError: the file is usable up to the last step.
+        """
+        until = self.end + seconds
+        while self.end < until and not self.stop.wait(self._until_next_step()):
+            before, self.state = self.state, self._snapshot(clusters())
+            if (change := change_between(before, self.state)) is not None:
+                parts = {"changed": self._document(change.changed), "removed": self._document(change.removed)}
+                self._write({"kind": "Change", **parts})
+                self.changes += 1
+            steps = min((self.state.cluster.now - self.end) // self._step, math.ceil((until - self.end) / self._step))
+            for chunk in _chunks(self.end + self._step * np.arange(1, steps + 1, dtype=np.float64)):
+                self._columns += len(chunk)
+                self._write(self._samples(chunk))
+                self.end = float(chunk[-1])
+
+    def _until_next_step(self) -> float:
+        now = self.state.cluster.now + self.clock.monotonic() - self._read_at  # by the API server's clock
+        return min(self._step, max(0.0, self.end + self._step - now))
+
+    def _header(self, start: float) -> RecordingHeader:
+        windows: dict[str, float] = {}
+        for sampler in self.samplers:
+            digests = query_digests(sampler.policy)
+            windows |= {digests[name]: window for name, window in sampler.rate_windows(self.end).items()}
+        names = {digest: "masked" if self.masked else name for digest, (name, _) in self._queries.items()}
+        return RecordingHeader(
+            start=start,
+            step=self._step,
+            masked=self.masked,
+            namespace=self.name_in_file(self.namespace),
+            queries=names,
+            rate_windows=windows,
+        )
+
+    def _snapshot(self, cluster: Cluster) -> Snapshot:
+        """Add scalable owners and the ledger to a cluster, and strip what a recording must not hold."""
+        self._read_at = self.clock.monotonic()
+        for scales, policy in zip(self._scales, self._policies, strict=True):
+            cluster = scales.add_to(cluster, policy)
+        records = self.state.records
+        try:
+            records = tuple(list_kind(self.api, records_of(self.namespace)).values.values())
+        except NotFound:
+            pass  # Bayplan is not installed
+        except ApiError as error:
+            cluster = replace(cluster, unreadable={**cluster.unreadable, RECORDS: str(error)})
+        for kind, cause in cluster.unreadable.items():
+            self._warn_once(f"{kind} cannot be read", cause)
+        snapshot = for_recording(Snapshot(cluster=cluster, records=records))
+        _check_limits(nodes=len(cluster.nodes), pods=len(snapshot.cluster.pods))
+        return snapshot
+
+    def _document(self, snapshot: Snapshot) -> object:
+        if self.masked:
+            ignored = ignored_resources(self.state.cluster, self._policies[0].scheduler)
+            snapshot = mask(snapshot, salt=self._salt, ignored=ignored)
+        members = ADAPTER.dump_python(document(snapshot), mode="json")
+        return {name: value for name, value in members.items() if value not in ([], {})}
+
+    def _samples(self, times: Floats) -> object:
+        cluster = self.state.cluster
+        inventory = Inventory(nodes=cluster.nodes, pods=set(map(str, cluster.pods.values())))
+        values, failed = {}, {}
+        for digest, (name, sampler) in self._queries.items():
+            try:
+                rows = sampler.sample(name, inventory, times)
+            except QueryError as error:
+                failed[digest] = str(error)
+                continue
+            # orjson writes NaN as null. Single precision halves the file and is finer than any measurement.
+            with np.errstate(over="ignore"):
+                known = {one: row.astype(np.float32) for one, row in rows.items() if np.isfinite(row).any()}
+            values[digest] = {self.name_in_file(one): row for one, row in known.items()}
+            self._series[digest].update(known)
+        if failed and not values and not self.size:
+            raise NoSignalsError(next(iter(failed.values())))
+        for digest, cause in failed.items():
+            self._warn_once(f"query {self._queries[digest][0]} failed", cause)
+        _check_limits(samples=self._columns * sum(map(len, self._series.values())))
+        return SamplesLine(start=float(times[0]), count=len(times), failed=[*failed]).model_dump() | {"values": values}
+
+    def _write(self, *lines: object) -> None:
+        content = b"".join(orjson.dumps(line, option=orjson.OPT_SERIALIZE_NUMPY) + b"\n" for line in lines)
+        _check_limits(size=self.size + len(content))
+        if self.size:
+            with self.path.open("ab") as file:
+                file.write(content)
+        else:
+            write_private(content, self.path)
+        self.size += len(content)
+
+    def _warn_once(self, subject: str, cause: str) -> None:
+        if subject not in self._warned:
+            self._warned.add(subject)
+            self.warn(f"{subject}: {cause}")
+
+
+def _chunks(times: Floats) -> Iterator[Floats]:
+    """Split times into ranges for one query each; only the oldest may be short."""
+    for end in reversed(range(len(times), 0, -_STEPS_PER_QUERY)):
+        yield times[max(0, end - _STEPS_PER_QUERY) : end]
+
+
+def _check_limits(**amounts: int) -> None:
+    if (message := exceeded_limit(**amounts)) is not None:
+        raise RecordingTooLargeError(message)

@@ -1,0 +1,120 @@
+"""`bayplan simulate`, `record` and `replay` from the command line."""
+
+import json
+import threading
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.common import Exit
+from sources.recordings import reading
+from tests.bayplan.test_live_snapshot import kubeconfig  # noqa: F401  # a fixture
+from tests.recordings import SLO, cluster, policy_text, record
+from tests.sources.http_fake import HttpFake, Reply, serve
+
+RELEASED = Path(__file__).parents[1] / "released" / "inputs"
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for module in ("commands", "record"):
+        monkeypatch.setattr(f"bayplan.trials.{module}.stop_on_signals", threading.Event)
+    monkeypatch.setattr("bayplan.trials.commands.set_up_logging", lambda *_: None)
+    Path("new.yaml").write_text(policy_text())
+
+
+def bayplan(line, *more, code=0):
+    result = CliRunner().invoke(main, [*line.split(), *map(str, more)], catch_exceptions=False)
+    assert result.exit_code == code, result.output
+    return result
+
+
+def compare(options="", *, code=0, **old):
+    record(Path("r.jsonl"), cluster(), past=15)
+    Path("[old].yaml").write_text(policy_text(**old))
+    return bayplan(f"replay r.jsonl --policy new.yaml --compare [old].yaml {options}", code=code).stdout
+
+
+def test_a_comparison_names_the_setting_the_pod_and_the_rail():
+    text = " ".join(compare("--html page.html", eviction={"minReadyReplicas": 3}).split())
+
+    assert "evictions 1 0" in text
+    assert "refused by ready-floor 0 1" in text
+    assert "eviction.minReadyReplicas new.yaml: 2 [old].yaml: 3" in text
+    assert "default/web-0 new.yaml: evicted at 0:00 from n1 to n2 (buoyancy)" in text
+    assert "[old].yaml: stays: refused by ready-floor" in text
+    assert "A moved pod takes its recorded usage along" in text
+    assert "<html" in Path("page.html").read_text()
+
+
+def test_an_observing_policy_moves_nothing_unless_enforced():
+    observed = json.loads(compare("-o json", eviction={"mode": "observe"}))["runs"][1]
+    enforced = json.loads(compare("-o json --enforce", eviction={"mode": "observe"}))
+
+    assert (observed["totals"]["evictions"], observed["totals"]["observedEvictions"]) == (0, 1)
+    assert "--enforce" in observed["warnings"][0]
+    assert enforced["differences"] == []
+    assert enforced["runs"][0]["evictions"] == enforced["runs"][1]["evictions"] != []
+
+
+def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
+    signals = {"resources": {"cpu": {"node": "other"}}}
+    report = json.loads(compare("-o json", code=Exit.BAD_SIGNALS, signals=signals, slos=[SLO]))
+
+    assert [(one["missingQueries"], len(one["evictions"])) for one in report["runs"]] == [
+        ([], 1),
+        (["cpu.node", "slo/p99"], 0),
+    ]
+    assert "no data for cpu.node" in report["differences"][0]["sides"][1]
+
+
+def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
+    monkeypatch.setattr(reading, "SNAPSHOT_DURATION", 15)
+    text = bayplan("replay --policy new.yaml", RELEASED / "snapshot.json").stdout
+
+    assert "still pending after 0:15" in text
+    assert "A snapshot has no signals" in text
+
+
+def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
+    assert "fragmentation" in json.loads(bayplan("simulate -o json").stdout)
+    Path("mine.yaml").write_text(bayplan("simulate fragmentation --print").stdout.replace("5m", "105s"))
+    report = json.loads(bayplan("simulate mine.yaml --seed 2 -o json --html page.html").stdout)
+
+    assert [(one["totals"]["completedPlans"], one["totals"]["pendingAtEnd"]) for one in report["runs"]] == [
+        (1, 0),
+        (0, 1),
+    ]
+    assert [one["kind"] for one in report["differences"]] == ["waiting", "eviction"]
+    assert "<html" in Path("page.html").read_text()
+
+
+@pytest.mark.parametrize(
+    ("line", "code", "message"),
+    [
+        ("simulate hotnode", Exit.USAGE, "the shipped scenarios are fragmentation, hot-node"),
+        ("simulate new.yaml", Exit.BAD_POLICY, "kind: seen 'Policy' (text); allowed is 'Scenario'"),
+        ("replay new.yaml --policy new.yaml", Exit.BAD_SNAPSHOT, "does not begin with the header of a recording"),
+        ("record r.jsonl --watch 25h", Exit.USAGE, "1d at most"),
+        ("record no/r.jsonl", Exit.USAGE, "there is no folder"),
+    ],
+)
+def test_bad_input_ends_with_its_code(line, code, message):
+    assert message in bayplan(line, code=code).stderr
+
+
+def test_record_keeps_annotations_out_and_prints_the_masked_names_of_the_policy(kubeconfig):  # noqa: F811
+    prometheus, line = HttpFake(), f"record r.jsonl --past 1m --policy new.yaml --kubeconfig {kubeconfig}"
+    with serve(prometheus):
+        Path("new.yaml").write_text(policy_text(signals={"prometheus": {"url": prometheus.url}}, slos=[SLO]))
+        assert "nothing was written" in bayplan(line, code=Exit.NO_SIGNALS).stderr
+        empty = {"status": "success", "data": {"resultType": "matrix", "result": []}}
+        prometheus.script("/api/v1/query_range", Reply(body=empty))
+        assert "no samples of cpu.node" in bayplan(line).stderr
+        assert "DB_PASSWORD" not in Path("r.jsonl").read_text()
+        tokens = json.loads(bayplan(f"{line} --mask -o json").stdout)["maskedNames"]
+
+    assert f'"{tokens["app"]}":"{tokens["web"]}"' in Path("r.jsonl").read_text()

@@ -1,0 +1,192 @@
+"""A replay rebuilds the recorded cluster, follows its changes, and corrects signals for its own moves."""
+
+from contextlib import closing
+from dataclasses import replace
+from types import SimpleNamespace
+
+import numpy as np
+import pytest
+
+from policies.values.cluster import Pdb, WorkloadRef
+from policies.values.evictions import RecordState
+from policies.values.pods import POD_GROUP, POD_GROUP_KINDS, Constraints, Group, NodeVolume, Owner
+from policies.values.resources import LabelSelector
+from policies.values.volumes import Attachment
+from simulator.kube.encoding import encode_pod
+from simulator.kube.server import ApiServer
+from simulator.replay.objects import recorded_states, supporting_objects
+from simulator.replay.trial import ReplayTrial
+from simulator.trials.outcome import OutcomeCollector
+from sources.kube.decode_pods import decode_pod
+from sources.kube.listing import list_cluster
+from tests.builders import NOW, make_pod, make_workload
+from tests.descheduler.builders import make_record
+from tests.recordings import PODS, SLO, VALUES, cluster, policy, record
+from tests.sources.snapshots.test_masking import secretive
+
+NO_EVICTIONS = {"eviction": {"paused": True}}
+
+
+@pytest.fixture
+def file(tmp_path):
+    return tmp_path / "r.jsonl"
+
+
+def replay(recording, **changes):
+    trial = ReplayTrial(recording, policy(**changes))
+    with closing(trial.cluster):
+        collector = OutcomeCollector(trial, name="policy", policy=trial.policy)
+        for _ in trial.steps():
+            pass
+        outcome = collector.finish()
+
+    def signal(name, at=recording.end):
+        series = trial.cluster.scraper.replayed.evaluate(name, np.array([at]))
+        return {[*one.labels.values()][-1]: round(one.values[0], 3) for one in series}
+
+    pods = map(decode_pod, trial.cluster.server.all("pods", "default"))
+    return SimpleNamespace(
+        outcome=outcome,
+        signal=signal,
+        nodes={pod.name: pod.node for pod in pods if not pod.terminating},
+        rails={rail for _, rail in outcome.refusals},
+    )
+
+
+def test_a_moved_pod_takes_its_load_along_and_gets_the_latency_of_its_replicas(file):
+    found = replay(record(file, cluster(), past=45, policies=[policy(slos=[SLO])]), slos=[SLO])
+
+    assert found.nodes == {"web-0-r1": "n2", "web-1": "n2", "web-2": "n3"}
+    assert [found.signal("cpu.node", NOW - ago)["n1"] for ago in (45, 30, 15)] == [1.2, 0.95, 0.7]
+    assert found.signal("cpu.node") == {"n1": 0.7, "n2": 0.6, "n3": 0.8}
+    assert found.signal("cpu.pod") == {"web-0-r1": 2.0, "web-1": 0.2, "web-2": 0.6}
+    assert found.signal("slo/p99")["web-0-r1"] == 0.2
+
+
+def test_a_masked_recording_gives_the_same_eviction_and_steers_its_replacement(file):
+    pods = [replace(pod, labels={"pod-template-hash": "rs"}) for pod in PODS]
+    recording = record(file, cluster(pods), past=15, masked=True)
+    (eviction,) = replay(recording).outcome.evictions
+
+    assert eviction.pod.endswith("-0")
+    assert eviction.controller.name.startswith(f"{eviction.workload.name}-")
+    assert eviction.verification.node == [*recording.snapshot.cluster.nodes][1]
+
+
+@pytest.mark.parametrize(("kind", "name"), [("StatefulSet", "web-0"), ("Widget", "web-0-r1")])
+def test_other_owners_replace_their_pods(file, kind, name):
+    labels = {"controller-revision-hash": "a"}
+    pods = [replace(pod, labels=labels, owner=Owner(kind, "web", "uid-web"), grace_seconds=5) for pod in PODS]
+    owners = {pod.uid: WorkloadRef(kind, "default", "web") for pod in pods}
+    state = replace(cluster(pods, [make_workload(kind=kind, update_revision="a")]), workload_of=owners)
+    scalable = [{"apiVersion": "example.org/v1", "kind": "Widget", "resource": "widgets"}]
+
+    assert replay(record(file, state, past=15), eviction={"scalableOwners": scalable}).nodes[name] == "n2"
+
+
+def budget(allowed):
+    return (Pdb(namespace="default", name="web", selector=LabelSelector(), disruptions_allowed=allowed, healthy=3),)
+
+
+@pytest.mark.parametrize(
+    ("state", "rails"),
+    [
+        (cluster(pdbs=budget(1)), set()),
+        (cluster(pdbs=budget(0)), {"pdb"}),
+        (cluster(pdbs=budget(None)), {"pdb"}),
+        (cluster(workloads=[make_workload(rollout="rolling")]), {"rollout"}),
+        (cluster(unreadable={"poddisruptionbudgets": "403"}), {"unreadable"}),
+    ],
+)
+def test_what_protected_a_pod_protects_it_in_the_replay(file, state, rails):
+    found = replay(record(file, state))
+
+    assert (found.rails, len(found.outcome.evictions)) == (rails, 0 if rails else 1)
+
+
+def test_earlier_evictions_use_up_budgets(file):
+    recording = record(file, cluster())
+    earlier = replace(make_record(), pod_uid="gone", node="n3", workload=None, at=NOW - 400, state=RecordState.ACCEPTED)
+    recording = replace(recording, snapshot=replace(recording.snapshot, records=(earlier,)))
+    found = replay(recording, eviction={"limits": [{"scope": "cluster", "max": 1, "window": "10m"}]})
+
+    assert (found.rails, found.outcome.evictions) == ({"limits"}, [])
+
+
+def test_a_node_without_samples_is_not_taken_for_idle(file):
+    recording = record(file, cluster(), values=VALUES | {"node_cpu": {"n1": 1.2, "n3": 0.8}})
+    found = replay(recording, signals={"minCoverage": "50%"})
+
+    assert (found.rails, found.outcome.evictions) == ({"no-useful-move"}, [])
+
+
+def test_rare_scrapes_lengthen_the_policy_as_in_the_cluster(file):
+    signals = {"resources": {"cpu": {"node": "rate(node_cpu[$rateWindow])", "rateWindow": "1m"}}}
+    values = VALUES | {"node_age": dict.fromkeys(VALUES["node_age"], 100)}
+    recording = record(file, cluster(), policies=[policy(signals=signals)], values=values)
+    header = recording.header.model_copy(update={"rate_windows": dict.fromkeys(recording.series, 240.0)})
+
+    assert not replay(recording, signals=signals).outcome.evictions
+    assert replay(replace(recording, header=header), signals=signals).outcome.evictions
+
+
+def test_new_pods_go_where_they_went_unless_the_extender_objects(file):
+    others = make_pod("other", node="n1", scheduler_name="volcano")
+    later = cluster([*PODS[:2], make_pod("web-3", node="n1"), others])
+    found = replay(record(file, cluster(), later, later), **NO_EVICTIONS)
+
+    assert found.nodes == {"web-0": "n1", "web-1": "n2", "web-3": "n2", "other": "n1"}
+    assert "scope.schedulerNames leaves out volcano" in found.outcome.warnings[0]
+
+
+def test_a_replacement_ends_with_the_recorded_pod(file):
+    ending = cluster([replace(PODS[0], terminating=True), *PODS[1:]])
+    found = replay(record(file, cluster(), ending, cluster(PODS[1:])))
+
+    assert (len(found.outcome.evictions), set(found.nodes)) == (1, {"web-1", "web-2"})
+
+
+def test_a_replacement_on_a_removed_node_is_replaced_again(file):
+    found = replay(record(file, cluster(), cluster([PODS[0], PODS[2]], nodes=("n1", "n3"))))
+
+    assert found.nodes == {"web-0-r2": "n3", "web-2": "n3"}
+
+
+def test_a_load_that_cannot_be_estimated_makes_its_node_missing(file):
+    found = replay(record(file, cluster([make_pod("new", node=None, cpu=0)]), past=15))
+
+    assert set(found.signal("cpu.node")) == {"n1", "n2", "n3"} - {found.nodes["new"]}
+
+
+def test_the_room_of_a_young_pod_was_not_free_before(file):
+    young = make_pod("young", cpu=3000, created_at=NOW - 20, bound_at=NOW - 20, ready_since=NOW - 10)
+    recording = record(file, cluster([young, make_pod("large", node=None, cpu=3000)], nodes=["n1"]), past=30)
+
+    assert [(pod := one.pods.get(young.uid)) and pod.ready for one in recorded_states(recording)] == [None, False, True]
+    assert replay(recording).nodes == {"young": "n1", "large": None}
+
+
+def test_storage_and_groups_decode_to_what_was_recorded():
+    recorded, server = secretive().cluster, ApiServer()
+    recorded = replace(recorded, volumes={name: replace(one, local=True) for name, one in recorded.volumes.items()})
+    server.put(*supporting_objects(recorded))
+    rebuilt = list_cluster(server)
+
+    for kind in ("claims", "volumes", "storage_classes", "csi_drivers", "volume_attachments"):
+        assert getattr(rebuilt, kind) == getattr(recorded, kind) != {}
+    assert (rebuilt.groups.keys(), rebuilt.csi_nodes.keys()) == (recorded.groups.keys(), recorded.csi_nodes.keys())
+
+
+@pytest.mark.parametrize("kind", sorted(POD_GROUP_KINDS))
+def test_a_pod_decodes_to_what_was_recorded(kind):
+    singly = None if kind == POD_GROUP else False
+    pod = make_pod(
+        groups=(Group(kind=kind, namespace="default", name="train-0", singly=singly, whole=kind == "JobSet"),),
+        local_storage=("cache", "logs", "inline"),
+        node_volumes=(NodeVolume(name="cache", memory=True, size_limit=5), NodeVolume(name="logs", host_path=True)),
+        disks=(Attachment("ebs.csi.aws.com", "vol-1"),),
+        constraints=Constraints(node_features=("UserNamespacesHostNetworkSupport", "VolumeBindMountOptions")),
+        preempts=False,
+    )
+
+    assert decode_pod(encode_pod(pod, now=NOW)) == pod

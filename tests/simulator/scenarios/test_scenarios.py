@@ -1,0 +1,118 @@
+"""The shipped scenarios do what they say, and faulty ones are reported like policies."""
+
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from bayplan.policy import load_preset
+from bayplan.trials.commands import _default_policy
+from policies.model.document import PolicyErrors
+from simulator.prometheus import SimulatedPrometheus
+from simulator.replay.trial import ReplayTrial
+from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
+from simulator.scenarios.trial import ScenarioTrial
+from simulator.trials.outcome import OutcomeCollector
+from sources.kube.listing import list_cluster
+from sources.recordings.recorder import PrometheusSampler
+from tests.recordings import record
+
+FAULTY = """\
+apiVersion: bayplan.dev/v1alpha1
+kind: Scenario
+duration: 5m
+nodes: {count: 2, cpus: 8}
+workloads:
+- {name: web, replicas: many}
+- {name: web, replicas: 1}
+events:
+- {at: 6m, loseNode: node-3}
+- {at: 1m, surge: {workload: wbe, cpu: 2}}
+- {at: 1m}
+- {at: 1m, for: 1m, loseNode: node-1}
+"""
+
+
+def shipped(name, policy=None, *, installed=True, **changes):
+    scenario = read_scenario(shipped_scenarios()[name]).model_copy(update=changes)
+    return ScenarioTrial(scenario, policy or _default_policy(), installed=installed)
+
+
+def run(trial):
+    with closing(trial.cluster):
+        collector = OutcomeCollector(trial, name="policy", policy=trial.policy)
+        for _ in trial.steps():
+            pass
+        return collector.finish()
+
+
+@pytest.mark.parametrize(
+    ("name", "duration", "evicted"),
+    [("hot-node", 330, ("search", "buoyancy")), ("noisy-neighbour", 135, ("frontend", "soft-slo"))],
+)
+def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path, name, duration, evicted):
+    (real,) = run(shipped(name, duration=duration)).evictions
+    alone = shipped(name, duration=duration, installed=False)
+    run(alone)
+    source = SimulatedPrometheus(alone.policy, alone.cluster.scraper)
+    samplers = [PrometheusSampler(alone.policy, source, alone.cluster.clock)]
+    recording = record(tmp_path / "r.jsonl", list_cluster(alone.cluster.server), past=90, samplers=samplers)
+    (replayed,) = run(ReplayTrial(recording, alone.policy)).evictions
+
+    assert (real.workload.name, real.rule) == evicted
+    assert (replayed.pod, replayed.rule) == (real.pod, real.rule)
+    assert replayed.at == pytest.approx(real.at, abs=16)
+
+
+def test_outages_evict_nothing_and_keep_no_pod_waiting():
+    outcome = run(shipped("outages"))
+
+    assert (outcome.evictions, outcome.waits) == ([], {})
+    assert outcome.measures["oversubscribedNodeSeconds"] == 60
+    assert outcome.troubles["list/evictionrecords"] > 0
+
+
+def test_a_surge_passes_to_the_replacement_of_its_pod():
+    trial = shipped("noisy-neighbour", installed=False, duration=90)
+    for events in trial.steps():
+        if events:
+            (busy,) = trial.cluster.loads.surges
+            trial.cluster.server.remove("pods", busy.partition("/")[2])
+
+    assert [*trial.cluster.loads.surges] == [busy.removesuffix("1") + "2"]
+
+
+def test_resources_without_a_model_are_named():
+    outcome = run(shipped("hot-node", load_preset("metrics-server").policy, duration=15))
+
+    assert outcome.warnings == ["not simulated, and left out of the policy: resource memory"]
+    assert not outcome.troubles
+
+
+def test_all_errors_come_at_once_with_line_and_path(tmp_path):
+    (file := tmp_path / "s.yaml").write_text(FAULTY, encoding="utf-16", newline="\r\n")
+    with pytest.raises(PolicyErrors) as caught:
+        read_scenario(file)
+
+    assert [(one.line, one.path) for one in caught.value.problems] == [
+        (4, "nodes.cpus"),
+        (6, "workloads[0].replicas"),
+        (7, "workloads[1].name"),
+        (9, "events[0].at"),
+        (9, "events[0].loseNode"),
+        (10, "events[1].surge.workload"),
+        (11, "events[2]"),
+        (12, "events[3].for"),
+    ]
+    assert "did you mean cpu?" in str(caught.value)
+
+
+def test_the_documented_example_is_valid_and_has_every_field(tmp_path):
+    page = (Path(__file__).parents[3] / "docs" / "replay.md").read_text()
+    example, schema = page.split("```yaml")[1].split("```")[0], ScenarioSpec.model_json_schema()
+    (file := tmp_path / "s.yaml").write_text(example)
+    keys = {key for part in (schema, *schema["$defs"].values()) for key in part["properties"]}
+
+    assert read_scenario(file).events
+    assert [key for key in keys if f"{key}:" not in example] == []
+    assert [name for name in shipped_scenarios() if f"`{name}`" not in page] == []
