@@ -1,5 +1,6 @@
 """The command behind `make evaluate`, and the list of studies."""
 
+import gc
 import subprocess
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
@@ -84,4 +85,5 @@ def _commit(count: int, paths: Sequence[Path]) -> None:
 
 
 if __name__ == "__main__":
+    gc.freeze()  # full collections need not walk the imported modules
     main()

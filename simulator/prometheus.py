@@ -114,14 +114,15 @@ class Scraper:
         """Return the times of scrapes, the objects measured, and a row for each scrape with NaN for missing samples."""
         scrapes = [one for one in self.seen() if one.at > after]
         columns: dict[str, int] = {}
-        rows = []
+        blocks = []
         # Consecutive scrapes mostly have the same objects, whose columns are then looked up once.
         for names, vectors in groupby((one.vector(metric) for one in scrapes), key=itemgetter(0)):
             where = np.array([columns.setdefault(name, len(columns)) for name in names], np.intp)
-            rows += [(where, samples) for _, samples in vectors]
-        values = np.full((len(rows), len(columns)), np.nan)
-        for row, (where, samples) in zip(values, rows, strict=True):
-            row[where] = samples
+            blocks.append((where, [samples for _, samples in vectors]))
+        values, first = np.full((len(scrapes), len(columns)), np.nan), 0
+        for where, rows in blocks:
+            values[first : first + len(rows), where] = rows
+            first += len(rows)
         return np.array([one.at for one in scrapes]), [*columns], values
 
     def silence(self, node: str, seconds: float) -> None:
@@ -263,10 +264,11 @@ class SimulatedPrometheus:
         if self.scraper.replayed is not None:
             return self.scraper.replayed.evaluate(name, times)
         what = _QuerySpec.of(name, self.policy)
-        moments, objects, values = self.scraper.table(what.metric, after=times[0] - max(_LOOKBACK_DELTA, what.window))
         if what.age or not what.window:
+            moments, objects, values = self.scraper.table(what.metric, after=times[0] - _LOOKBACK_DELTA)
             found = _newest(moments, values, times, taken=what.age)
         else:
+            moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.window)
             found = _means(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
 
@@ -327,11 +329,14 @@ def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> 
 
 def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> Floats:
     """Return the newest sample at each time or, with `taken` (for age queries), its timestamp."""
-    found = np.full((len(times), values.shape[1]), np.nan)
-    known = np.isfinite(values)
-    for at, inside in _spans(moments, times, _LOOKBACK_DELTA):  # oldest first: the newest stays
-        np.copyto(found[inside], moments[at] if taken else values[at], where=known[at])
-    return found
+    if not len(moments):
+        return np.full((len(times), values.shape[1]), np.nan)
+    # For each scrape and object, the last scrape up to it that has a sample; -1 for none.
+    latest = np.maximum.accumulate(np.where(np.isfinite(values), np.arange(len(moments))[:, None], -1))
+    scrapes = np.searchsorted(moments, times, side="right") - 1
+    rows = latest[scrapes]
+    usable = (scrapes >= 0)[:, None] & (rows >= 0) & (moments[rows] > (times - _LOOKBACK_DELTA)[:, None])
+    return np.where(usable, moments[rows] if taken else values[rows, np.arange(values.shape[1])], np.nan)
 
 
 def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int, slice]]:

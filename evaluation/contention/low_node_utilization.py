@@ -9,12 +9,21 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from controlplane.objects import eviction
 from policies.values.resources import parse_quantity
 from simulator.cluster import SimulatedCluster
 from simulator.loads import CPU
 
 INTERVAL: Final = 120.0  # the schedule of its Helm chart
 _SMOOTHED_SCRAPES: Final = 4  # it smooths metrics-server's values with a time constant of about 50 s
+
+
+def evict_pod(cluster: SimulatedCluster, pod: str) -> None:
+    """Evict `namespace/name` through the API."""
+    namespace, name = pod.split("/")
+    cluster.server.request(
+        "POST", f"/api/v1/namespaces/{namespace}/pods/{name}/eviction", body=eviction(name, namespace)
+    )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,9 +54,7 @@ class LowNodeUtilization:
     def balance(self, cluster: SimulatedCluster, chance: random.Random) -> None:
         """Run one cycle. Upstream's order among equal pods is arbitrary, so here it is random."""
         for victim in self.victims(self._utilization(cluster, chance)):
-            namespace, name = victim.split("/")
-            body = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"namespace": namespace, "name": name}}
-            cluster.server.request("POST", f"/api/v1/namespaces/{namespace}/pods/{name}/eviction", body=body)
+            evict_pod(cluster, victim)
 
     def _utilization(self, cluster: SimulatedCluster, chance: random.Random) -> dict[str, dict[str, float]]:
         nodes: dict[str, dict[str, float]] = {raw["metadata"]["name"]: {} for raw in cluster.server.peek("nodes")}

@@ -62,7 +62,10 @@ def _overload(*sizes: int, optional: bool = False) -> list[Experiment]:
 
 EXPERIMENTS: Final = (
     *_overload(1, 8),
-    _experiment("balancers", "turnover", 16, ["stock", *BALANCERS, "extender alone", "defaults", "both"]),
+    _experiment(
+        "balancers", "turnover", 16, ["stock", *BALANCERS, "extender alone", "defaults", "defaults + pinning", "oracle"]
+    ),
+    _experiment("balancers-paper", "turnover", 16, ["both"]),
     _experiment("sensitivity", "turnover", 8, ["stock", "defaults", *SWEEP]),
     _experiment(
         "relief", "steady", 8, ["stock", "defaults", "defaults + relief", "long window", "long window + relief"]

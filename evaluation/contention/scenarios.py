@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from evaluation.contention import low_node_utilization
+from evaluation.contention import low_node_utilization, oracle
 from evaluation.contention.model import MACHINE, InterferenceModel, LoadedService
 from evaluation.contention.variants import PolicyVariant
 from evaluation.experiments import Figures
@@ -21,7 +21,7 @@ from simulator.controllers.workloads import REPLICA_SETS
 from simulator.kube.objects import Raw
 from simulator.kube.store import Key, key_of
 from simulator.kube.writes import PODS, DeleteOptions
-from simulator.prometheus import contentions, running
+from simulator.prometheus import RunningPod, contentions, running
 from sources.kube.custom_resources import decode_record
 
 TICK: Final = 5.0
@@ -78,6 +78,7 @@ class ScenarioPlayback:
         self._pending_since: dict[Key, float] = {}
         self._arrived: set[Key] = set()
         self._discarded: set[Key] = set()
+        self._pinned: set[str] = set()
         self._plans: dict[Key, PlanPhase] = {}
         self._samples: dict[str, list[float]] = defaultdict(list)
         self.cluster = SimulatedCluster(seed=seed, machine=MACHINE, loads=self._model)
@@ -94,7 +95,8 @@ class ScenarioPlayback:
                 cluster.install(policy)
             self._set_timers()
             fine = min(tick, _PLAN_TICK) if self._variant.plans else tick
-            for at in range(round(self._scenario.seconds / fine)):
+            # The last tick is left out: a cycle at its end would belong to the next window of the limits.
+            for at in range(round((self._scenario.seconds - TICK) / fine)):
                 if at * fine % tick == 0 or self._plan_is_open():
                     self._step()
                 cluster.clock.advance(fine)
@@ -114,6 +116,9 @@ class ScenarioPlayback:
         if self._variant.balancer is not None:
             for moment in self._every(low_node_utilization.INTERVAL, first=0):
                 after(moment, partial(self._variant.balancer.balance, self.cluster, self._ties))
+        if self._variant.oracle:
+            for moment in self._every(oracle.INTERVAL, first=TICK):
+                after(moment, self._move_by_oracle)
 
     def _every(self, gap: float, *, first: float) -> list[float]:
         return [first + at * gap for at in range(int((self._scenario.seconds - TICK - first) // gap) + 1)]
@@ -144,12 +149,32 @@ class ScenarioPlayback:
             for pod in self._pending():
                 if key_of(pod) not in self._arrived:
                     self._discard(pod)
+        if self._variant.pinned:
+            for record in map(decode_record, self.cluster.server.peek("evictionrecords")):
+                if record.destination and record.counts and record.name not in self._pinned:
+                    self._pinned.add(record.name)
+                    self._pin(record.pod.rpartition("/")[2].rpartition("-")[0], record.destination)
         self.cluster.step()
         if self._scenario.discards and not self._plan_is_open():
             now = self.cluster.clock.monotonic()
             for pod in filter(_was_tried, self._pending()):
                 if now - self._pending_since.setdefault(key_of(pod), now) >= self._variant.patience:
                     self._discard(pod)
+
+    def _move_by_oracle(self) -> None:
+        if move := oracle.best_move(self._running(), self._model, self.cluster.clock.now()):
+            pod, destination = move
+            low_node_utilization.evict_pod(self.cluster, pod.name)
+            self._pin(pod.app, destination)
+
+    def _pin(self, app: str, destination: str) -> None:
+        """Bind the newest pending pod of a workload, bypassing the scheduler."""
+        if pending := [key_of(pod) for pod in self._pending() if pod["metadata"]["labels"]["app"] == app]:
+            namespace, name = max(pending)
+            self.cluster.server.bind(name, destination, namespace)
+
+    def _running(self) -> list[RunningPod]:
+        return [pod for pod in running(self.cluster.server.peek("pods")) if pod.app in self._model.workloads]
 
     def _pending(self) -> list[Raw]:
         return [pod for pod in self.cluster.server.peek("pods") if "nodeName" not in pod["spec"]]
@@ -166,7 +191,7 @@ class ScenarioPlayback:
 
     def _sample(self) -> None:
         cluster, samples, nodes = self.cluster, self._samples, self._scenario.nodes
-        pods = [pod for pod in running(cluster.server.peek("pods")) if pod.app in self._model.workloads]
+        pods = self._running()
         demands = cluster.scraper.demands(pods, cluster.clock.now())
         excess = [one.latency - 1 for one in demands if one.latency is not None]
         shares = [100 * self._model.workloads[pod.app].service.cores / MACHINE.cores / nodes for pod in pods]

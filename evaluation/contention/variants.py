@@ -1,7 +1,7 @@
 """The policies that are compared, by the names that the tables use."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, reduce
 from typing import Final
 
@@ -32,13 +32,16 @@ _COMMON: Final[Raw] = {
 class PolicyVariant:
     """A preset with merge patches (`slos` patches the one SLO), or another descheduler, or neither.
 
-    `patience` is how many seconds a pod may be pending where pods are discarded.
+    `patience` is how many seconds a pod may be pending where pods are discarded. With `pinned` the experiment binds
+    each replacement to the destination that the descheduler checked, which Bayplan does not do.
     """
 
     preset: str | None = None
     patches: tuple[Raw, ...] = ()
     balancer: LowNodeUtilization | None = None
     patience: float = 0.0
+    pinned: bool = False
+    oracle: bool = False
 
     @property
     def plans(self) -> bool:
@@ -120,6 +123,8 @@ VARIANTS: Final[Mapping[str, PolicyVariant]] = {
     "both + waiting": _paper(patience=20),
     "both + waiting + plans": _paper(_PLANS, patience=20),
     "defaults": _defaults(),
+    "defaults + pinning": replace(_defaults(), pinned=True),
+    "oracle": PolicyVariant(oracle=True),
     "extender alone": _defaults(_setting("eviction.paused", True)),
     "defaults + relief": _defaults(_RELIEF),
     "long window": _defaults(_LONG_WINDOW),
