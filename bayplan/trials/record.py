@@ -74,7 +74,7 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
     """Record the cluster and its signals to FILE for `bayplan replay`.
 
     It saves the present state and the past hour of signals; with --watch, changes as they happen. The cluster is only
-    read, and Bayplan need not be installed. The file holds no Secrets, environments, images or event texts.
+    read, and with --policy Bayplan need not be installed. The file holds no Secrets, environments or event texts.
     """
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:

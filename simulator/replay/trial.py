@@ -39,7 +39,7 @@ class ReplayTrial:
         self.duration = recording.end - recording.start
         self.measures: dict[str, float] = {}
         self.cluster = SimulatedCluster(seed=seed)
-        self.cluster.clock.jump(recording.start + _AFTER_SAMPLE - self.cluster.clock.now())
+        self.cluster.clock.jump(recording.start - self.cluster.clock.now())
         self._controller = ReplayController(self.cluster.server, recording)
         self._signals = ReplayedSignals(
             self.policy, self._series, times=recording.times, step=recording.header.step, pods=self._controller
@@ -50,6 +50,7 @@ class ReplayTrial:
         """Run the recording, one step of its samples at a time."""
         recording = self._recording
         first = int(np.searchsorted(recording.times, recording.start))
+        self.cluster.clock.advance(_AFTER_SAMPLE)
         for column, state in enumerate(recorded_states(recording), first):
             self._signals.advance(column)
             self._controller.follow(state)

@@ -21,7 +21,7 @@ from policies.values.signals import Floats
 from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.listing import list_kind, records_of
 from sources.kube.workloads import ScaleReader
-from sources.prometheus.responses import QueryError, Span
+from sources.prometheus.responses import QueryError, SourceTimedOut, SourceUnreachable, Span
 from sources.recordings.format import (
     RecordingHeader,
     SamplesLine,
@@ -243,12 +243,19 @@ class ClusterRecorder:
     def _samples(self, times: Floats) -> object:
         cluster = self.state.cluster
         inventory = Inventory(nodes=cluster.nodes, pods=set(map(str, cluster.pods.values())))
-        values, failed = {}, {}
+        values: dict[str, object] = {}
+        failed: dict[str, str] = {}
+        down: dict[SignalSampler, str] = {}
         for digest, (name, sampler) in self._queries.items():
+            if sampler in down:
+                failed[digest] = down[sampler]
+                continue
             try:
                 rows = sampler.sample(name, inventory, times)
             except QueryError as error:
                 failed[digest] = str(error)
+                if not values and isinstance(error, SourceUnreachable | SourceTimedOut):
+                    down[sampler] = str(error)  # do not wait for one timeout after another
                 continue
             # orjson writes NaN as null. Single precision halves the file and is finer than any measurement.
             with np.errstate(over="ignore"):

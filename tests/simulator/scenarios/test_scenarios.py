@@ -48,7 +48,7 @@ def run(trial):
 
 @pytest.mark.parametrize(
     ("name", "duration", "evicted"),
-    [("hot-node", 330, ("search", "buoyancy")), ("noisy-neighbour", 135, ("frontend", "soft-slo"))],
+    [("hot-node", 300, ("search", "buoyancy")), ("noisy-neighbour", 135, ("frontend", "soft-slo"))],
 )
 def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path, name, duration, evicted):
     (real,) = run(shipped(name, duration=duration)).evictions
@@ -56,7 +56,7 @@ def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path,
     run(alone)
     source = SimulatedPrometheus(alone.policy, alone.cluster.scraper)
     samplers = [PrometheusSampler(alone.policy, source, alone.cluster.clock)]
-    recording = record(tmp_path / "r.jsonl", list_cluster(alone.cluster.server), past=90, samplers=samplers)
+    recording = record(tmp_path / "r.jsonl", list_cluster(alone.cluster.server), past=60, samplers=samplers)
     (replayed,) = run(ReplayTrial(recording, alone.policy)).evictions
 
     assert (real.workload.name, real.rule) == evicted
@@ -65,7 +65,7 @@ def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path,
 
 
 def test_outages_evict_nothing_and_keep_no_pod_waiting():
-    outcome = run(shipped("outages"))
+    outcome = run(shipped("outages", duration=375))
 
     assert (outcome.evictions, outcome.waits) == ([], {})
     assert outcome.measures["oversubscribedNodeSeconds"] == 60

@@ -3,6 +3,7 @@
 import gzip
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import numpy as np
 import pytest
@@ -10,6 +11,7 @@ import pytest
 from bayplan.policy import load_preset
 from simulator.kube.objects import timestamp
 from simulator.kube.server import ApiServer
+from sources.prometheus.responses import SourceTimedOut
 from sources.recordings import format as recording_format
 from sources.recordings.format import apply_change, query_digests
 from sources.recordings.reading import read_recording
@@ -96,6 +98,16 @@ def test_without_any_signal_an_earlier_file_is_kept(file):
         record(file, cluster(), values={})
 
     assert file.read_text() == "earlier"
+
+
+def test_an_outage_of_prometheus_costs_one_timeout_a_step_and_leaves_a_gap(file):
+    made = recorder(file)
+    made.begin(cluster(), past=0)
+    made.samplers[0].sample = sample = Mock(side_effect=SourceTimedOut("no answer"))
+    made.watch(lambda: cluster(now=made.clock.now()), seconds=30)
+
+    assert sample.call_count == 2
+    np.testing.assert_equal(row(read_recording(file), "cpu.node", "n1")[-3:], [1.2, np.nan, np.nan])
 
 
 def test_metrics_server_is_sampled_while_watching(file):
