@@ -7,6 +7,8 @@ the Service's endpoints have caught up. Then it stops accepting, and answers ope
 import contextlib
 import logging
 import os
+import re
+import select
 import selectors
 import socket
 import ssl
@@ -14,7 +16,8 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import partial
+from email.utils import formatdate
+from functools import lru_cache, partial
 from ipaddress import ip_address
 from pathlib import Path
 from types import FrameType
@@ -25,6 +28,7 @@ from gunicorn.arbiter import Arbiter
 from gunicorn.glogging import Logger
 from gunicorn.workers.gthread import TConn, ThreadWorker
 
+from extender.app import FastPathMiddleware
 from sources.text_files import reject_bom
 
 _LOG = logging.getLogger("extender.serving")
@@ -36,6 +40,20 @@ _DRAIN: Final = 3.0
 # From SIGTERM on, draining included; the ending of the background tasks comes after it, and all of it within 20 s.
 _FINISH: Final = 16
 _MEMORY: Final = Path("/dev/shm")  # noqa: S108  # gunicorn's heartbeat file; the root file system may be read-only
+# How long a thread waits for a connection's next call: more than a scheduling cycle in a large cluster.
+_LINGER_MS: Final = 250
+# At least a whole TLS record (16 KiB), so that no decrypted byte stays behind where poll() does not see it.
+_READ_SIZE: Final = 2**16
+# Exactly the head that Go's client writes for kube-scheduler. Any other is left to gunicorn's parser.
+_SCHEDULER_HEAD: Final = re.compile(
+    rb"POST (?P<path>[/\w]{1,64}) HTTP/1\.1\r\n"
+    rb"Host: [\w.:\[\]-]{1,260}\r\n"
+    rb"User-Agent: Go-http-client/1\.1\r\n"
+    rb"Content-Length: (?P<length>\d{1,9})\r\n"
+    rb"Content-Type: application/json\r\n"
+    rb"Accept-Encoding: gzip\r\n\r\n"
+)
+_REPLY_HEAD: Final = b"HTTP/1.1 200 OK\r\nDate: %b\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
 
 
 class ServedApplication(Protocol):
@@ -140,6 +158,7 @@ class _Worker(ThreadWorker):
     def __init__(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # whatever gunicorn makes workers with
         super().__init__(*args, **kwargs)
         self._busy: dict[TConn, float] = {}
+        self._lingering = threading.Semaphore(self.cfg.threads // 2)  # the other threads stay free for other clients
 
     def enqueue_req(self, conn: TConn) -> None:
         """Assign a thread only once a connection has data; gunicorn would block one for five seconds."""
@@ -152,12 +171,50 @@ class _Worker(ThreadWorker):
         self.poller.register(conn.sock, selectors.EVENT_READ, partial(self.on_pending_socket_readable, conn))
 
     def handle(self, conn: TConn) -> bool:
-        """Note since when a connection keeps its thread."""
+        """Answer a request and the calls that follow it closely, noting since when each keeps the thread."""
         self._busy[conn] = time.monotonic()
         try:
-            return super().handle(conn)
+            keep = super().handle(conn)
+            return self._linger(conn) if keep is True else keep
         finally:
             self._busy.pop(conn, None)
+
+    def _linger(self, conn: TConn) -> bool:
+        """Stay with a connection if a thread can be spared; return whether to keep the connection open."""
+        webhooks = getattr(self.wsgi, "wsgi_app", None)
+        if not isinstance(webhooks, FastPathMiddleware) or not self._lingering.acquire(blocking=False):
+            return True
+        try:
+            return self._serve_calls(conn, webhooks)
+        except OSError as problem:
+            _LOG.debug("lost the connection to %s: %s", conn.client, problem)
+            return False
+        finally:
+            self._lingering.release()
+
+    def _serve_calls(self, conn: TConn, webhooks: FastPathMiddleware) -> bool:
+        """Answer calls in this thread until the connection is idle; return whether to keep it open.
+
+        gunicorn passes a connection to its main thread and back for each request, and kube-scheduler waits meanwhile.
+        """
+        unreader = cast("Any", conn.parser).unreader
+        readable = select.poll()
+        readable.register(conn.sock, select.POLLIN)
+        while (buffered := unreader.buf.getvalue()) or (self.alive and readable.poll(_LINGER_MS)):
+            self._busy[conn] = time.monotonic()
+            data = unreader.read() if buffered else conn.sock.recv(_READ_SIZE)
+            head = _SCHEDULER_HEAD.match(data)
+            verb = webhooks.verbs.get(head["path"].decode()) if head else None
+            if head and verb and self.alive and (length := int(head["length"])) <= webhooks.longest:
+                body, surplus = _read_body(conn.sock, data[head.end() :], length)
+                reply = webhooks.serve(verb, body)
+                conn.sock.sendall(_REPLY_HEAD % (_http_date(int(time.time())), len(reply)) + reply)
+                unreader.unread(surplus)
+            else:
+                unreader.unread(data)
+                if not super().handle(conn):
+                    return False
+        return True
 
     def murder_pending(self) -> None:
         """Close connections that hold a thread for too long; the main thread calls this every second."""
@@ -179,6 +236,24 @@ class _Worker(ThreadWorker):
         timer = threading.Timer(_DRAIN, lambda: super(_Worker, self).handle_exit(sig, frame))
         timer.daemon = True
         timer.start()
+
+
+def _read_body(sock: socket.socket, start: bytes, length: int) -> tuple[bytes, bytes]:
+    """Return a body of known length that begins with `start`, and the bytes received beyond it."""
+    parts, missing = [start], length - len(start)
+    while missing > 0:
+        part = sock.recv(max(missing, _READ_SIZE))
+        if not part:
+            raise ConnectionAbortedError(f"closed with {missing} of {length} bytes of the body missing")
+        parts.append(part)
+        missing -= len(part)
+    data = b"".join(parts)
+    return data[:length], data[length:]
+
+
+@lru_cache(maxsize=1)
+def _http_date(second: int) -> bytes:
+    return formatdate(second, usegmt=True).encode()
 
 
 class ExtenderServer(BaseApplication):

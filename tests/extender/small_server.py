@@ -9,22 +9,32 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
+from flask import Flask
+
+from extender.app import FastPathMiddleware
 from extender.server import ExtenderServer, ListenerConfig
+
+LONGEST = 300_000
 
 
 class Traced:
-    """Writes a file for each step of its life, with the process id; answers the path it was asked for."""
+    """Writes a file for each step of its life, with the process id; echoes a filter call, or else the path."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
+        self.app = Flask(__name__)
+        self.app.wsgi_app = FastPathMiddleware(
+            self._other, {"/v1/filter": "filter"}, lambda verb, body: f"{verb} ".encode() + body, LONGEST
+        )
         self._trace("made")
 
-    def app(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
-        """Answer once the whole request is read; `/slow` takes two seconds."""
-        environ["wsgi.input"].read()
+    def _other(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
+        """Answer once the whole request is read, `/unread` before that; `/slow` takes two seconds."""
+        if environ["PATH_INFO"] != "/unread":
+            environ["wsgi.input"].read()
         if environ["PATH_INFO"] == "/slow":
             time.sleep(2.0)
-        start_response("200 OK", [("Content-Type", "text/plain")])
+        start_response("200 OK", [("Content-Type", "text/plain"), ("Content-Length", str(len(environ["PATH_INFO"])))])
         return [environ["PATH_INFO"].encode()]
 
     def start(self) -> None:
