@@ -103,7 +103,7 @@ class ExtenderHandler:
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
         """Score the names of a prioritize call."""
-        return decide_prioritize(pod, names, self._bare_view(pod))
+        return decide_prioritize(pod, names, self._view(pod))
 
     def lines(self, pod: Pod, names: Collection[str]) -> list[str] | None:
         """Return `prioritize`'s result as cached JSON entries; None if any score has to be computed."""
@@ -133,7 +133,7 @@ class ExtenderHandler:
         """Build the current view for a pod; it is valid only while `lock` is held."""
         state, section = self._state, self._state.rulings.current.policy.plan
         sight = state.plans.sight(pod, most_held=section.max_held, now=state.clock.monotonic())
-        return replace(self._bare_view(pod), plan=sight, kept_room=state.kept_room(pod) if section.keep_room else ())
+        return self._view(pod, plan=sight, kept_room=state.kept_room(pod) if section.keep_room else ())
 
     @property
     def lock(self) -> AbstractContextManager[Any]:
@@ -142,8 +142,8 @@ class ExtenderHandler:
 
     turn = lock  # the released name
 
-    def _bare_view(self, pod: Pod) -> PlacementView:
-        """Return the view without the plan, which scoring does not need."""
+    def _view(self, pod: Pod, *, plan: PodPlanView | None = None, kept_room: Sequence[str] = ()) -> PlacementView:
+        """Build a view; scoring needs neither the plan nor kept room."""
         state, ruling = self._state, self._state.rulings.current
         hold = state.holding.of(_key(pod))
         return PlacementView(
@@ -153,6 +153,8 @@ class ExtenderHandler:
             steered=self._steered(pod, ruling),
             hold_over=self._hold_left(pod, ruling) <= 0,
             emptied=hold is not None and hold.asleep,
+            plan=plan,
+            kept_room=kept_room,
         )
 
     def _plan_first(self, pod: Pod) -> bool:

@@ -148,7 +148,7 @@ def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> t
     """Refuse nodes with `B_n < filterBelow`, lowest `B_n` first, within `maxRefusedNodes` of the names asked for."""
     # Iterate over the few congested nodes, not thousands of names; copy them, as other threads change the mapping.
     below = view.ratings.below
-    low = [name for name in tuple(below) if name in field.left]
+    low = [*filter(field.left.__contains__, tuple(below))]
     most = _refusal_limit(field, view)
     if len(low) <= most:
         return Reason.BUOYANCY, low
@@ -231,8 +231,9 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView) -> Filt
     # A plan may have put the pod elsewhere since it was nominated.
     safe = not view.planned and _set_aside(pod.nominated_node, left)
     refused: dict[Reason, Sequence[str]] = {}
+    candidates = CandidateNodes(len(names), left, safe)  # `left` shrinks from check to check
     for check in _PLANNED_POD_CHECKS if view.planned else CHECKS:
-        reason, shut = check(pod, CandidateNodes(len(names), left, safe), view)
+        reason, shut = check(pod, candidates, view)
         if shut:
             refused[reason] = shut
             for name in shut:
