@@ -86,9 +86,10 @@ def without_extender(scheduler_names: Sequence[str] = ("default-scheduler",)) ->
 
 
 def scheduler_configuration(given: Mapping[str, Any], *, kubeconfig_file: str) -> str:
-    """Return a configuration as a file for this run: with its kubeconfig, without leader election, with ample QPS."""
+    """Return a configuration as a file for this run: its kubeconfig, no leader election, ample QPS by default."""
     here = copy.deepcopy(dict(given))
-    here["clientConnection"] = {"kubeconfig": kubeconfig_file, "qps": 1000, "burst": 2000}
+    here["clientConnection"] = {"qps": 1000, "burst": 2000, **here.get("clientConnection", {})}
+    here["clientConnection"]["kubeconfig"] = kubeconfig_file
     here["leaderElection"] = {"leaderElect": False}
     return yaml.safe_dump(here, sort_keys=False)
 

@@ -1,6 +1,9 @@
 # kube-scheduler with Bayplan's extender beside it; each value has its reason.
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
+clientConnection:
+  qps: 500  # a bind is one request: the default allows 50 pods a second. The price: bursts reach the API server faster
+  burst: 1000  # twice qps, as by default
 leaderElection:
   leaderElect: true
   resourceName: bayplan-scheduler  # not the stock scheduler's Lease

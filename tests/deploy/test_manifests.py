@@ -174,6 +174,7 @@ def test_scheduler_asks_the_extender_as_the_protocol_wants(path: Path) -> None:
     (profile,) = configuration["profiles"]
 
     assert configuration["percentageOfNodesToScore"] == 100
+    assert (configuration["clientConnection"]["qps"], configuration["clientConnection"]["burst"]) == (500, 1000)
     assert profile["pluginConfig"][0]["args"]["minCandidateNodesPercentage"] == 100
     assert (extender["nodeCacheCapable"], extender["ignorable"], extender["weight"]) == (True, True, 4)
     assert extender["httpTimeout"] == "500ms"
@@ -196,6 +197,8 @@ def test_each_value_of_the_extender_has_its_reason(path: Path) -> None:
         "nodeCacheCapable",
         "ignorable",
         "percentageOfNodesToScore",
+        "qps",
+        "burst",
     )
 
     lines = [line for name in names for line in text.splitlines() if re.match(rf"[- ]*{name}: ", line)]

@@ -3,6 +3,8 @@ apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 clientConnection:
   kubeconfig: /etc/kubernetes/scheduler.conf  # kubeadm's; with --config the flag --kubeconfig is ignored
+  qps: 500  # a bind is one request: the default allows 50 pods a second. The price: bursts reach the API server faster
+  burst: 1000  # twice qps, as by default
 leaderElection:
   leaderElect: true
 percentageOfNodesToScore: 100  # the extender sees every node that fits; with a sample the best one may be left out
