@@ -23,7 +23,7 @@ Measure = Callable[[BenchEnvironment, frozenset[str]], Iterator[BenchResult]]
 # Rows that share a set-up are measured in one go.
 GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("filter", "preempt", "memory", "planned"), extender.measure),
-    (("bind",), bind.measure),
+    (("bind", "tuning"), bind.measure),
     (("cycle",), cycle.measure),
     (("explain",), explain.measure),
     (("page",), page.measure),

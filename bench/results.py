@@ -12,6 +12,7 @@ import numpy as np
 
 _PACKAGES: Final = ("flask", "gunicorn", "numpy", "orjson")
 
+_MET: Final = {True: "yes", False: "**no**", None: ""}
 _TEMPLATE: Final = Path(__file__).with_name("page.md")
 
 
@@ -46,7 +47,7 @@ class BenchResult:
     what: str
     target: str
     seen: str
-    met: bool
+    met: bool | None  # None: there is no target
     ratio: str = ""
     remarks: str = ""
 
@@ -76,8 +77,7 @@ def table(results: Iterable[BenchResult]) -> str:
     head = ["row", "what", "target", "seen", "ratio", "met", "remarks"]
     lines = [head, ["---"] * len(head)]
     lines += [
-        [f"`{one.row}`", one.what, one.target, one.seen, one.ratio, "yes" if one.met else "**no**", one.remarks]
-        for one in results
+        [f"`{one.row}`", one.what, one.target, one.seen, one.ratio, _MET[one.met], one.remarks] for one in results
     ]
     return "".join(f"| {' | '.join(line)} |\n" for line in lines)
 

@@ -28,6 +28,7 @@ _FILTERS: Final = (25.0, 1_500)  # rounds a second and in all: a minute
 _PREEMPTIONS: Final = (25.0, 500)
 SETTLED_AFTER: Final = 20.0  # a poll, and the folding away of what was listed
 _VERBS: Final = ("filter", "prioritize")
+_MOST_OF_GO: Final = 0.7
 _MIB: Final = 2**20
 _SECONDS: Final = "bayplan_extender_request_seconds"
 _REFUSED: Final = "bayplan_extender_refused_nodes_total"
@@ -80,15 +81,16 @@ def _filter_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[
         ours, theirs = seen["bayplan", verb].client, seen["go", verb]
         histogram = served.histogram(_SECONDS, verb=verb)
         yield _latency(verb, ours, histogram, row="filter")
-        median, echo = histogram.median(), theirs.server.at(50)
+        median, echo = ours.at(50), theirs.client.at(50)
+        servers = f"{histogram.median() * 1e3:.1f} ÷ {theirs.server.at(50) * 1e3:.1f} ms"
         yield BenchResult(
             row="filter",
-            what=f"{verb}, p50 beside a Go echo's, server side",
-            target="below",
-            seen=f"{median * 1e3:.1f} ms to {echo * 1e3:.1f} ms",
+            what=f"{verb}, p50 at the client: Bayplan ÷ Go echo",
+            target=f"≤ {_MOST_OF_GO:g}",
+            seen=f"{median * 1e3:.1f} ÷ {echo * 1e3:.1f} ms",
             ratio=f"{median / echo:.2f}",
-            met=median < echo,
-            remarks=f"at the client {ours.at(50) / theirs.client.at(50):.2f} (Go: {theirs.client})",
+            met=median / echo <= _MOST_OF_GO,
+            remarks=f"server side {servers}; the echo: {theirs.client}",
         )
 
 
