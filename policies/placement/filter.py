@@ -201,6 +201,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_kept_room,
 )
 _PLANNED_POD_CHECKS: Final = CHECKS[:1]
+_SPARE_POD_CHECKS: Final = (check_reservations, check_plan_anti_affinity)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -232,7 +233,7 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView) -> Filt
     safe = not view.planned and _set_aside(pod.nominated_node, left)
     refused: dict[Reason, Sequence[str]] = {}
     candidates = CandidateNodes(len(names), left, safe)  # `left` shrinks from check to check
-    for check in _PLANNED_POD_CHECKS if view.planned else CHECKS:
+    for check in _checks(view, left):
         reason, shut = check(pod, candidates, view)
         if shut:
             refused[reason] = shut
@@ -240,6 +241,14 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView) -> Filt
                 del left[name]
     passed = [name for name in names if name in left or name == pod.nominated_node] if safe else [*left]
     return FilterDecision(passed=passed, refused=refused)
+
+
+def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
+    """Return a pod's checks. A spare pod that does not go to a planned node must respect the other reservations."""
+    if view.plan is None or not view.planned:
+        return CHECKS
+    elsewhere = view.plan.spare and view.plan.destination(offered) is None
+    return _SPARE_POD_CHECKS if elsewhere else _PLANNED_POD_CHECKS
 
 
 def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:
