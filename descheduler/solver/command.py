@@ -11,6 +11,7 @@ import subprocess
 import time
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress
+from dataclasses import replace
 from typing import IO, Final
 
 from descheduler.solver import protocol, solution
@@ -62,7 +63,8 @@ class CommandSolver:
 
     def _ask(self, problem: Problem, options: Options, stop: Stop) -> tuple[protocol.Answer, "ExternalError | None"]:
         """Return the last complete answer and, if the program was killed, the reason."""
-        request = protocol.encode(protocol.Request(problem=problem, options=options))
+        # `start` is not part of the protocol, and a program may reject unknown fields.
+        request = protocol.encode(protocol.Request(problem=problem, options=replace(options, start=None)))
         with ExitStack() as files:
             # With files instead of pipes neither side can block, and the output size can be checked. They are in memory
             # because a volume may be read-only or full, or get this pod evicted for exceeding its size limit.

@@ -40,7 +40,7 @@ class NeighbourhoodSearch:
     def grow(self, until: float, targets: list[int]) -> None:
         """Place more pods until the deadline or until every tier reaches its target."""
         search = self._search
-        while search.clock.used() < until and not search.clock.over():
+        while search.clock.used() < until and search.clock.allows_model():
             short = [tier for tier, goal in enumerate(targets) if search.score.unplaced[tier] > goal]
             if not short or self._exhausted:
                 return
@@ -54,7 +54,8 @@ class NeighbourhoodSearch:
     def polish(self, until: float, failures: int) -> None:
         """Reduce disruptions until the deadline, until none is left, or until `failures` rounds in a row fail."""
         search, failed = self._search, 0
-        while search.clock.used() < until and not search.clock.over() and search.score.weight and failed < failures:
+        clock = search.clock
+        while clock.used() < until and clock.allows_model() and search.score.weight and failed < failures:
             failed = 0 if self._polish() else failed + 1
 
     def _grow(self, tier: int) -> bool:

@@ -81,10 +81,12 @@ class Rejected(_Strict):
 def encode(document: BaseModel) -> bytes:
     """Return a document as JSON.
 
-    An empty `gangs` field is omitted, because external solvers that predate it may reject unknown fields.
+    Empty `gangs` and `start` are omitted, because external solvers that predate them may reject unknown fields.
     """
     problem = getattr(document, "problem", None)
-    without = {"problem": {"gangs"}} if problem is not None and not problem.gangs else None
+    without = {"problem": {"gangs"}} if problem is not None and not problem.gangs else {}
+    if isinstance(document, Request | Rejected) and document.options.start is None:
+        without["options"] = {"start"}
     return document.model_dump_json(exclude=without).encode()
 
 

@@ -51,6 +51,10 @@ class SolveClock:
         """Whether the solve is to end."""
         return self.left() <= 0.0
 
+    def allows_model(self) -> bool:
+        """Whether enough time is left to build a CP-SAT model and solve it."""
+        return self.left() > 2 * _MIN_SOLVE_SECONDS
+
     def charge(self, effort: float) -> None:
         """Charge deterministic time. A minimum applies, so that every search terminates."""
         self._spent += max(effort, 0.002)

@@ -36,6 +36,7 @@ class Options:
     `order` is the comparison of plans (docs/design/optimiser.md). `evict_for_count` drops the rule that a pod is
     evicted only for a strictly more important tier. `price` is how many more disruptions one more placed pod may
     cost, None: any. `deterministic` replaces the wall clock by CP-SAT's own measure, so that a run can be repeated.
+    `start` is an earlier plan to begin with; it need not be valid any more, and a solver may ignore it.
     """
 
     time_limit: float = 10.0
@@ -45,6 +46,7 @@ class Options:
     seed: int = 1
     workers: int = 2
     deterministic: float | None = None
+    start: Assignment | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

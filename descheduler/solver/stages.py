@@ -22,7 +22,7 @@ from descheduler.solver.constraints.all import build_trackers
 from descheduler.solver.cpsat.model import Model
 from descheduler.solver.cpsat.variables import PreparedProblem, full_subproblem
 from descheduler.solver.exact import LowerBounds, Prover, TargetLadder
-from descheduler.solver.heuristic.placing import HeuristicContext, fill, preempt, undo_unneeded_moves
+from descheduler.solver.heuristic.placing import HeuristicContext, fill, preempt, resume, undo_unneeded_moves
 from descheduler.solver.heuristic.rework import rework
 from descheduler.solver.heuristic.state import WorkingPlan
 from descheduler.solver.limits import DisruptionLimits, least_within_limits
@@ -177,12 +177,14 @@ class _Stages:
     def go(self) -> None:
         """Go through all stages until the plan is proven or the time is used."""
         run = self._run
+        if run.options.start is not None:
+            self._resume(run.options.start)
         if run.limits.binding:
             self._within_limits()
         else:
-            self._greedy(run.tables.origin, run.options)
+            self._greedy(self._search.where, run.options)
         run.proven = run.evident
-        if not run.proven and not self._clock.over():
+        if not run.proven and self._clock.allows_model():
             with run.timed("model"):
                 self._model()
         if not run.proven and self._closable():
@@ -193,6 +195,12 @@ class _Stages:
                 self._around()
             with run.timed("model"):
                 self._prove()
+
+    def _resume(self, start: Assignment) -> None:
+        with self._run.timed("heuristic"):
+            state = self._run.standing()
+            resume(state, start, self._run.rules)
+            self._search.offer(state.where)
 
     def _greedy(self, start: Ints, options: Options, *, until: float = math.inf) -> None:
         run, state, asked = self._run, self._run.standing(), itertools.count()

@@ -21,7 +21,17 @@ _Fault = tuple[str, object, str]
 
 def all_faults(problem: Problem, options: Options) -> tuple[str, ...]:
     """Return every error in the problem and the options."""
-    return (*faults(problem), *option_faults(options))
+    return (*faults(problem), *option_faults(options), *_start_faults(problem, options))
+
+
+def _start_faults(problem: Problem, options: Options) -> Iterator[str]:
+    if options.start is None:
+        return
+    if len(options.start) != len(problem.items):
+        yield f"options.start: seen {len(options.start)} places; allowed is one for each of {len(problem.items)} pods"
+    for at, node in enumerate(options.start):
+        if node is not None and not 0 <= node < len(problem.sites):
+            yield f"options.start[{at}]: seen {node}; allowed is {_below(problem.sites)}"
 
 
 def faults(problem: Problem) -> tuple[str, ...]:

@@ -137,7 +137,7 @@ class ReleasedSolver:
             solver=self.name,
             proven=run.counts[cp_model.OPTIMAL.name] == 2 * problem.tiers > 0,
             path=tuple(run.path),
-            timings={"build": run.build, "solve": time.monotonic() - run.began - run.build},
+            timings={"build": run.build, "solve": time.monotonic() - run.began - run.build, "search": run.spent},
             counts=dict(run.counts),
         )
         return solution.conclude(problem, assignment or doing_nothing(problem), options, findings)
@@ -188,6 +188,7 @@ class _Run:
         self.build = time.monotonic() - self.began
         self.counts: Counter[str] = Counter()
         self.path: list[ProgressPoint] = []
+        self.spent = 0.0  # in CP-SAT, in the unit of the options
         self.purse = TimeBudget((1 - _FOR_PLACING - _FOR_MOVES) * total_solve_time(options))
 
     def through_the_tiers(self) -> Assignment | None:
@@ -207,6 +208,7 @@ class _Run:
         share = (_FOR_MOVES if minimise else _FOR_PLACING) * total_solve_time(self.options) / self.problem.tiers
         found = solve_phase(cp, self.purse.offer(share), self.options, self.stop, symmetry=True)
         self.purse.pay(share, found.used)
+        self.spent += found.used
         self.counts[found.status.name] += 1
         if not found.solved:
             return None

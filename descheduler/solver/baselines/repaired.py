@@ -200,7 +200,7 @@ class RepairedSolver:
             solver=self.name,
             proven=run.proven,
             path=tuple(run.path),
-            timings={"build": run.build, "solve": time.monotonic() - run.began - run.build},
+            timings={"build": run.build, "solve": time.monotonic() - run.began - run.build, "search": run.spent},
             counts=dict(run.counts),
         )
         return solution.conclude(problem, plan, options, findings)

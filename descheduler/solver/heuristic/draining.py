@@ -17,6 +17,7 @@ from descheduler.solver.heuristic.state import WorkingPlan
 
 _NODES, _OF_MANY = 16, 8  # nodes tried, smallest shortfall first: in a small cluster, and in a large one
 _MANY = 200
+_CACHED_STEPS, _CACHED_PODS = 2048, 500  # at most 10 MB of keys
 _CHEAP = 1  # a cost that cannot be beaten
 _PARTNERS = 128  # nodes whose pods may change places, most free ones first
 _STEPS = 8  # most steps per node
@@ -43,6 +44,8 @@ def _never() -> bool:
 def drain(state: WorkingPlan, pod: int, candidates: Movers, *, price: int, over: Callable[[], bool] = _never) -> bool:
     """Place a pod on the node that is cheapest to drain, adding at most `price` in weighted disruptions."""
     best: tuple[int, list[tuple[int, int]]] | None = None
+    if len(state.drain_steps) > _CACHED_STEPS:
+        state.drain_steps.clear()
     for node in _nearest(state, pod).tolist():
         if over():
             break
@@ -80,7 +83,7 @@ def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most:
     """Make room on a node and place the pod there; return what that costs, None (and nothing changed) if it fails."""
     mark, spent = state.mark(), 0
     for _ in range(_STEPS):
-        step = None if state.over() else _best(state, pod, node, candidates, most=most - spent)
+        step = None if state.over() else _cached_best(state, pod, node, candidates, most=most - spent)
         if step is None:
             break
         leaver, comer, place, cost = step
@@ -97,6 +100,19 @@ def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most:
             break
     state.undo(mark)
     return None
+
+
+def _cached_best(
+    state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most: int
+) -> tuple[int, int, int, int] | None:
+    """Return `_best`, cached in small problems: each round of rising cost repeats the steps of the one before."""
+    if len(state.where) > _CACHED_PODS:
+        return _best(state, pod, node, candidates, most=most)
+    most = min(most, 2 * int(state.tables.weight.max()))  # no step costs more
+    key = pod, node, most, state.where.tobytes(), candidates.allowed.tobytes()
+    if key not in state.drain_steps:
+        state.drain_steps[key] = _best(state, pod, node, candidates, most=most)
+    return state.drain_steps[key]
 
 
 def _best(
@@ -148,9 +164,10 @@ def _may_go(state: WorkingPlan, pods: Ints, nodes: Ints) -> Bools:
 
 def _partners(state: WorkingPlan, node: int) -> Bools:
     """Return the nodes, without this one, that have most room left."""
-    free = (state.free * state.tables.scale).sum(axis=1)
-    chosen = np.zeros(len(free), dtype=np.bool_)
-    chosen[np.argsort(-free, kind="stable")[:_PARTNERS]] = True
+    chosen = np.ones(len(state.free), dtype=np.bool_)
+    if len(chosen) > _PARTNERS:
+        free = (state.free * state.tables.scale).sum(axis=1)
+        chosen[np.argsort(-free, kind="stable")[_PARTNERS:]] = False
     chosen[node] = False
     return chosen
 

@@ -1,7 +1,7 @@
 """Greedy placement: filling in pending pods tier by tier, preempting lower tiers, and undoing unneeded moves."""
 
 import itertools
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -11,7 +11,7 @@ from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses
 from descheduler.solver.heuristic.draining import drain
 from descheduler.solver.heuristic.ejections import Movers, eject_chain, eject_one, eject_two, movers
 from descheduler.solver.heuristic.state import WorkingPlan
-from descheduler.solver.solution import Options
+from descheduler.solver.solution import Assignment, Options
 
 _PREEMPTION_NODES: Final = 32  # nodes searched for victims, smallest shortfall first
 
@@ -106,6 +106,8 @@ class HeuristicContext:
 
 def make_room(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers, *, price: int) -> bool:
     """Place a pod by trying, in order: one ejection, a chain, two ejections, draining a node."""
+    if (state.tables.requests[pod] > np.maximum(state.free, 0).sum(axis=0)).any():
+        return False  # moves only gather free room, and the whole cluster has too little
     if eject_one(state, classes, pod, candidates):
         return True
     return price > 1 and (
@@ -194,6 +196,43 @@ class _Filler:
         return make_room(self._state, self._classes, pod, candidates, price=price)
 
 
+def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> None:
+    """Take over what still fits of an earlier plan's moves and placements; `state` must be the empty plan.
+
+    Steps that share nodes are kept or dropped together. Evictions are not taken over: their reason may be gone.
+    """
+    tables = state.tables
+    targets = {pod: node for pod, node in enumerate(start) if node is not None and node != tables.origin[pod]}
+    for pods in _linked_steps(tables.origin, targets):
+        if state.over():
+            return
+        mark, weight, placed = state.mark(), disrupted_weight(state), (state.where >= 0).sum()
+        for pod in pods:
+            state.move(pod, NOWHERE)
+        for pod in pods:
+            if state.open_to(pod)[targets[pod]]:
+                state.move(pod, targets[pod])
+        displaced = [pod for pod in pods if tables.running[pod] and state.where[pod] < 0]
+        valid = all(_place(state, pod) for pod in displaced) and state.holds(mark)
+        gained = int((state.where >= 0).sum() - placed)
+        if valid and gained:
+            undo_unneeded_moves(state, over=state.over, among=pods)
+        if not valid or disrupted_weight(state) - weight > rules.price * gained:
+            state.undo(mark)
+
+
+def _linked_steps(origin: Ints, targets: Mapping[int, int]) -> list[list[int]]:
+    """Group the pods whose sources and targets are connected by moves."""
+    groups: list[tuple[set[int], list[int]]] = []
+    for pod, target in targets.items():
+        nodes, pods = {int(origin[pod]), target} - {NOWHERE}, [pod]
+        for group in [one for one in groups if one[0] & nodes]:
+            groups.remove(group)
+            nodes, pods = nodes | group[0], group[1] + pods
+        groups.append((nodes, pods))
+    return [pods for _, pods in groups]
+
+
 def preempt(state: WorkingPlan, options: Options, *, hopeless: Bools, over: Callable[[], bool]) -> None:
     """Place what can be placed by evicting less important pods."""
     price = len(state.where) if options.price is None else options.price
@@ -212,7 +251,7 @@ def waiting(state: WorkingPlan, hopeless: Bools) -> list[int]:
     return [int(pod) for pod in index[np.lexsort((index, -share, tables.tier[index]))]]
 
 
-def undo_unneeded_moves(state: WorkingPlan, *, over: Callable[[], bool]) -> None:
+def undo_unneeded_moves(state: WorkingPlan, *, over: Callable[[], bool], among: Container[int] | None = None) -> None:
     """Return moved pods to their original nodes until no more can, keeping every placed pod placed.
 
     Searches for more placements leave many unneeded moves. This removes most in milliseconds and leaves the rest to the
@@ -224,7 +263,8 @@ def undo_unneeded_moves(state: WorkingPlan, *, over: Callable[[], bool]) -> None
         for pod in _moved_pods(state).tolist():
             if over():
                 return
-            returned = _return(state, pod) or returned
+            if among is None or pod in among:
+                returned = _return(state, pod) or returned
 
 
 def _moved_pods(state: WorkingPlan) -> Ints:

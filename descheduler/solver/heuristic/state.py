@@ -1,6 +1,6 @@
 """The heuristic's mutable plan, with free room, constraint trackers and an undo log."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 
 import numpy as np
 
@@ -33,6 +33,7 @@ class WorkingPlan:
         self._left = tables.left.tolist()
         self._disruptions = 0
         self._journal: list[tuple[int, int]] = []
+        self.drain_steps: dict[Hashable, tuple[int, int, int, int] | None] = {}  # a cache, see `draining`
         for pod, tied in ties.items():
             for tie in tied:
                 tie.change(pod, NOWHERE, self._home[pod])
