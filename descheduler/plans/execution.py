@@ -7,21 +7,31 @@ execution ends, the plan is closed and the slot freed.
 import logging
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Final
+from typing import Final, TypeAlias
 
 from descheduler.evictor import pod_path
 from descheduler.ledger import LedgerUnreadable
 from descheduler.plans.context import PlanDependencies, ReadCluster
-from descheduler.plans.guard import AbortWatcher, PlanEvictions, PlanGuard, retry_transient
-from descheduler.plans.outcome import FAILED, ExecutionResult, PlanEnd, PlanStatusWriter, StopReason, aborted, overtaken
+from descheduler.plans.guard import AbortWatcher, PlanEvictions, PlanGuard, RepairStop, retry_transient
+from descheduler.plans.outcome import (
+    FAILED,
+    ExecutionResult,
+    PlanEnd,
+    PlanStatusWriter,
+    StopReason,
+    aborted,
+    overtaken,
+    report_repair,
+)
 from descheduler.plans.store import SlotTaken
+from descheduler.solver.solution import Stop
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
-from policies.plans import progress, validation
+from policies.plans import end_state, progress, validation
 from policies.plans.gains import left_by_itself
 from policies.plans.lifecycle import VALIDATED
 from policies.plans.progress import Progress, deadline
@@ -33,6 +43,7 @@ from policies.values.plans import Plan, PlanEntry, PlanPhase
 from policies.values.pods import Pod
 from sources.kube import api
 from sources.kube.api import KubeApi
+from sources.kube.decode_fields import MalformedObject
 
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
 
@@ -59,6 +70,9 @@ _PHASE_UNWRITTEN: Final = StopReason(
 _BOUND: Final = "every wanted pod is bound"
 
 _CALL_SECONDS: Final = 2.0
+_REPAIRABLE: Final = frozenset({validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE})
+
+Repair: TypeAlias = Callable[[Plan, EvictionContext, Stop], Plan | None]
 
 
 @dataclass(slots=True)
@@ -256,32 +270,74 @@ def await_acknowledgement(guard: PlanGuard) -> StopReason | None:
 
 
 class PlanExecutor:
-    """Executes one plan. The caller has created its object and entered the eviction gate."""
+    """Executes one plan. The caller has created its object and entered the eviction gate.
+
+    With `repair`, a plan that fails validation because pods or nodes changed gets up to `plan.repairs` new revisions.
+    """
 
     def __init__(
-        self, guard: PlanGuard, loaded: LoadedPolicy, *, resting: Mapping[WorkloadOnNode, float] | None = None
+        self,
+        guard: PlanGuard,
+        loaded: LoadedPolicy,
+        *,
+        resting: Mapping[WorkloadOnNode, float] | None = None,
+        repair: Repair | None = None,
     ) -> None:
         self._tools = guard.tools
         self._loaded = loaded
         self._resting = resting
+        self._repair = repair
+        self._begin_revision(guard)
+
+    def _begin_revision(self, guard: PlanGuard) -> None:
         self._guard = guard
+        self._outdated_by: EvictionContext | None = None
         self._journal = PlanStatusWriter(guard.tools, guard.plan)
-        self._watch = PlanProgressMonitor(guard, loaded, guard.tools.sight.snapshot)
+        self._watch = PlanProgressMonitor(guard, self._loaded, guard.tools.sight.snapshot)
         self._nominator = Nominator(guard.tools.api, guard.plan)
         self._end = FAILED
 
     def run(self) -> ExecutionResult:
         """Carry the plan out and return how it ended; a plan that breaks down in between is closed as well."""
         try:
-            with self._tools.sight.following(self._guard.plan) as self._watch.surroundings:
-                self._end = self._stages()
-                if self.carried.for_nothing:  # marked as not validated, so that no cool-down follows
-                    self._journal.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
-                if self._end.phase is not PlanPhase.COMPLETED:
-                    self._nominator.take_back(self._watch.look()[0])
+            self._run_revision()
+            while self._revise():
+                self._run_revision()
         finally:
             self._journal.close(self._end)
         return self.carried
+
+    def _run_revision(self) -> None:
+        with self._tools.sight.following(self._guard.plan) as self._watch.surroundings:
+            self._end = self._stages()
+            if self.carried.for_nothing:  # marked as not validated, so that no cool-down follows
+                self._journal.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
+            if self._end.phase is not PlanPhase.COMPLETED:
+                self._nominator.take_back(self._watch.look()[0])
+
+    def _revise(self) -> bool:
+        """Store a repaired revision of an outdated plan; False if the plan ends instead.
+
+        Nothing was evicted yet, and the revision inherits no trust: it is acknowledged and validated like the first.
+        """
+        guard, tools = self._guard, self._tools
+        if self._repair is None or self._outdated_by is None or guard.plan.revision > self._loaded.policy.plan.repairs:
+            return False
+        stop = RepairStop(AbortWatcher(guard))
+        plan = self._repair(guard.plan, self._outdated_by, stop)
+        stay = stop.reason or retry_transient(tools, lambda: guard.going() or guard.meant())
+        if stay is not None:
+            self._end = aborted(stay)
+        if stay is not None or plan is None:
+            return False
+        try:
+            stored = tools.store.fill(plan)
+        except (api.ApiError, MalformedObject) as error:
+            self._end = aborted(StopReason(word="plan", reason=f"the repaired plan could not be written: {error}"))
+            return False
+        report_repair(tools, guard.plan, stored, cause=self._end.reason)
+        self._begin_revision(replace(guard, plan=stored))
+        return True
 
     @property
     def carried(self) -> ExecutionResult:
@@ -331,11 +387,12 @@ class PlanExecutor:
         except (api.ApiError, LedgerUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster
-        refusal = validation.validate_plan(
-            self._guard.plan, self._situation(cluster, ledger.records), resting=self._resting
-        )
+        situation = self._situation(cluster, ledger.records)
+        refusal = validation.validate_plan(self._guard.plan, situation, resting=self._resting)
         if refusal is None:
             return None
+        if refusal.rail in _REPAIRABLE:
+            self._outdated_by = situation
         unread = refusal.rail in {validation.UNREADABLE, READABLE}
         reason = f"not valid any more: {refusal}"
         return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)

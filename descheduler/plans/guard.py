@@ -144,6 +144,19 @@ class AbortWatcher:
         return None if stay is None or stay.passing else stay
 
 
+@dataclass(slots=True)
+class RepairStop:
+    """The stop signal of a repair: set for good once the plan must stop."""
+
+    watcher: AbortWatcher
+    reason: StopReason | None = None
+
+    def is_set(self) -> bool:
+        """Return whether the solve is to end now."""
+        self.reason = self.reason or self.watcher.guard.going() or self.watcher.stay()
+        return self.reason is not None
+
+
 @dataclass(frozen=True, slots=True)
 class BlockingSolveStop:
     """The stop signal of a blocking solve: set when the request is cancelled or the plan must stop."""

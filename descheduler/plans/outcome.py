@@ -166,6 +166,22 @@ def start_events(plan: Plan, namespace: str) -> Iterator[Notice]:
         yield _about_pod(entry, plan, "WouldPlan" if plan.observing else "Planned", _describe_entry(entry, plan))
 
 
+def report_repair(tools: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:
+    """Count and log a repair, and write events for the plan and for the pods whose entries changed."""
+    words = f"revision {after.revision} replaces one that is {cause}"
+    _LOG.info("plan %s: %s", after.name, words)
+    log_entries(after)
+    tools.metrics.repairs.inc()
+    old, planned = {(entry.uid, entry.target) for entry in before.entries}, {entry.uid for entry in after.entries}
+    news = [(entry, _describe_entry(entry, after)) for entry in after.entries if (entry.uid, entry.target) not in old]
+    news += [
+        (entry, f"{entry} is no longer in plan {after.name}") for entry in before.entries if entry.uid not in planned
+    ]
+    notices = [_about_plan(after, tools.namespace, "PlanRepaired", words)]
+    notices += [_about_pod(entry, after, "PlanRepaired", text) for entry, text in news]
+    tools.events.tell(replace(notice, key=after.version) for notice in notices)
+
+
 def end_events(plan: Plan, namespace: str, evicted: Iterable[PlanEntry] = ()) -> Iterator[Notice]:
     """Yield the events for a plan that has ended."""
     warns = plan.phase is not PlanPhase.COMPLETED

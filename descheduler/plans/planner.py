@@ -48,6 +48,8 @@ _PLANNER_LOG: Final = logging.getLogger("descheduler.planning.planner")
 # late solver and the plan's installation: a pod admitted before that could go to any node.
 _LANDS_WITHIN: Final = 0.25
 _IN_FORCE_WITHIN: Final = 0.5
+# In a full, changing cluster most solves find nothing, and explaining each costs more than the solves themselves.
+_EXPLAIN_BACKOFF: Final = 60.0
 
 _NOTHING: Final = frozenset({str(Proof.NOTHING_BETTER), str(Proof.NOTHING_FOUND)})
 
@@ -79,7 +81,7 @@ class PlanRun:
         return self.inquiry.loaded
 
     def plain(self) -> PlanningResult:
-        """Solve while scheduling continues; validation drops the plan if cluster changes have invalidated it."""
+        """Solve while scheduling continues; the plan is repaired if cluster changes have invalidated it."""
         template = self._template(revision=1, phase=PlanPhase.INSTALLING)
         computed = self.inquiry.first_plan(template)
         if isinstance(computed, PlanningResult):
@@ -210,7 +212,10 @@ class PlanRun:
         tools.events.tell(outcome.start_events(plan, tools.namespace))
         resting = memory.succession.resting(self.loaded, tools.sight.now())
         memory.succession.doubt()  # should this break down, the plan may stay open
-        carrier = PlanExecutor(self._guard(plan), self.loaded, resting=resting)
+        # A plan for room needs a quiet cluster, so it is not repaired.
+        first = computed.question
+        repair = None if first is None or first.for_room else partial(self.inquiry.repair, first)
+        carrier = PlanExecutor(self._guard(plan), self.loaded, resting=resting, repair=repair)
         try:
             carrier.run()
         finally:
@@ -266,6 +271,7 @@ class Planner:
     tools: PlanDependencies
     computer: PlanSolver
     memory: PlannerState = field(init=False)
+    _explains_from: float = field(default=-math.inf, init=False)
 
     def __post_init__(self) -> None:
         """Start with empty state."""
@@ -280,8 +286,17 @@ class Planner:
         """Add why pods stay pending if no plan was found; a new request interrupts the search."""
         if result.computed is None or result.outcome not in _NOTHING:
             return result
+        # The last solve of a state is always explained: no other may follow.
+        state, proven = result.computed.state, result.computed.proven
+        if self.tools.clock.monotonic() < self._explains_from and self.memory.solved.after(state, proven=proven).due(
+            state
+        ):
+            return result
         desk.done()  # so that the next request need not wait for this
-        verdict = explain(result.computed, self.computer, StopOnRequest(desk))
+        stop = StopOnRequest(desk)
+        verdict = explain(result.computed, self.computer, stop)
+        if not proven and not stop.is_set():
+            self._explains_from = self.tools.clock.monotonic() + _EXPLAIN_BACKOFF
         return result if verdict is None else replace(result, detail=str(verdict), verdict=verdict)
 
     def _attempt(self, asked: PlanRequest, loaded: LoadedPolicy, desk: PlanRequestQueue) -> PlanningResult:

@@ -74,9 +74,9 @@ class Replicas:
                     if name.startswith(_PREFIX):
                         found[name] = self._sighting(raw, self._seen.get(name), began)
                 self._seen, self._looked_at = found, began
-                shown = {one.plan for one in found.values() if one.plan}
+                shown = {_uid(one.plan) for one in found.values() if one.plan}
                 self._obeyed = {name: plan for name, plan in self._obeyed.items() if plan in shown}
-                self._obeyed |= {one.name: one.plan for one in found.values() if one.plan}
+                self._obeyed |= {one.name: _uid(one.plan) for one in found.values() if one.plan}
         return None
 
     def live(self) -> tuple[ObservedLease, ...]:
@@ -135,7 +135,8 @@ class Replicas:
         if unseen is not None:
             return f"{_short(unseen.name)} was not seen to renew its Lease {'lately' if unseen.changed else 'yet'}"
         with self._lock:
-            lost = {name for name, plan in self._obeyed.items() if plan == version} - {one.name for one in live}
+            obeyed = {name for name, plan in self._obeyed.items() if plan == _uid(version)}
+        lost = obeyed - {one.name for one in live}
         return f"{_short(min(lost))} obeyed the plan and is not seen any more" if lost else None
 
     def _sighting(self, raw: dict[str, Any], before: ObservedLease | None, now: float) -> ObservedLease:
@@ -157,6 +158,11 @@ class Replicas:
             return before
         after = now if self._looked_at is None else self._looked_at
         return replace(seen, watched_since=before.watched_since, changed_after=after)
+
+
+def _uid(version: str) -> str:
+    """Return the plan of a version: a replica that is lost between two revisions still counts as lost."""
+    return version.partition("/")[0]
 
 
 def _short(name: str) -> str:

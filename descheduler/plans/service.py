@@ -87,8 +87,8 @@ class PlanLoop:
     def _rest(self, result: PlanningResult) -> None:
         """Set the delay before the next attempt, doubling it after each failed plan.
 
-        An attempt that could not start is retried after a second. A plan invalidated before its first eviction waits
-        only the normal interval: it cost nothing, and a busy cluster would otherwise never get a plan.
+        An attempt that could not start is retried after a second. So is a plan invalidated before its first eviction:
+        it cost nothing, and a busy cluster would otherwise never get a plan. If it held pods, they get an interval.
         """
         if result.outcome in _NOT_MADE:
             self._rests_until = self.clock.monotonic() + _WAIT
@@ -98,7 +98,8 @@ class PlanLoop:
             return
         pace = self.policy().policy.plan.interval
         if self._overtaken(result):
-            self._rests_until = self.clock.monotonic() + pace
+            held = result.plan is None or result.plan.blocking or result.plan.hold == "all"
+            self._rests_until = self.clock.monotonic() + (pace if held else min(pace, _WAIT))
             return
         self._failures += 1
         self._rests_until = self.clock.monotonic() + min(_MAX_BACKOFF, pace * 2 ** min(self._failures - 1, 10))

@@ -17,10 +17,10 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.outcome import ExecutionResult
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
-from descheduler.plans.requests import PlanRequest, PlanRequestQueue
+from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
 from descheduler.plans.room import build_for_room
 from descheduler.solver.opening import options_of
-from descheduler.solver.solution import Proof, Solution, Solver, Stop
+from descheduler.solver.solution import Assignment, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode, under_plan
 from policies.model.loading import LoadedPolicy
@@ -41,6 +41,8 @@ ROOM_KEPT: Final = "room-kept"
 NOT_QUIET: Final = "not-quiet"
 NO_SUITABLE_NODE: Final = "no-suitable-node"
 MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building the problem used up the limit
+# Enough for the heuristic at 1,000 nodes; the longer a repair takes, the likelier it is overtaken too.
+REPAIR_SECONDS: Final = 0.25
 
 _NAMED: Final = 3  # pods that a sentence names one by one; the others are counted
 
@@ -61,7 +63,7 @@ class SolveInput:
     """The input of a solve: the cluster context, relief victims, pairs in cool-down and a time limit (s).
 
     A state that is in `solved` often enough is not solved again. `for_room` asks for the room of `plan.keepRoom`
-    instead of places for pending pods; with `only_if_quiet`, only in a quiet cluster.
+    instead of places for pending pods; with `only_if_quiet`, only in a quiet cluster. `start` is a plan to repair.
     """
 
     situation: EvictionContext
@@ -73,6 +75,7 @@ class SolveInput:
     resting: Mapping[WorkloadOnNode, float] = field(default_factory=dict)
     for_room: bool = False
     only_if_quiet: bool = True
+    start: Plan | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -116,6 +119,9 @@ class PlanSolver:
         built, state = posed
         options = options_of(built.situation.policy.plan, seed=self.seed)
         left = max(MIN_SOLVE_SECONDS, question.time_limit - (self.clock.monotonic() - began))
+        if question.start is not None:
+            # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
+            options, left = replace(options, start=_assignment_of(question.start, built)), question.time_limit
         solution = self.solver().solve(built.problem, replace(options, time_limit=left), stop)
         took = self.clock.monotonic() - began
         found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
@@ -125,6 +131,14 @@ class PlanSolver:
         if isinstance(answer, Refusal):
             return replace(found, why_none=answer.rail, refusal=answer)
         return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
+
+
+def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
+    """Return a plan's moves and placements as an assignment of a newer problem, as far as they still apply."""
+    sites = {name: at for at, name in enumerate(built.nodes)}
+    entries = {(entry.uid, entry.source): sites[entry.target] for entry in plan.entries if entry.target in sites}
+    today = zip(built.pods, doing_nothing(built.problem), strict=True)
+    return tuple(entries.get((pod.uid, pod.node), site) for pod, site in today)
 
 
 def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | ComputedPlan:
@@ -293,6 +307,20 @@ class RequestSolver:
                 return computed
             self.memory.learn(computed)
 
+    def repair(self, first: SolveInput, plan: Plan, situation: EvictionContext, stop: Stop) -> Plan | None:
+        """Solve again on the state that invalidated a plan, starting from it; return its next revision, if any."""
+        question = replace(
+            first,
+            situation=situation,
+            time_limit=min(first.time_limit, REPAIR_SECONDS),
+            solved=SolvedStates(),
+            measured=first.measured if self._fresh else NOTHING_MEASURED,
+            start=plan,
+        )
+        computed = self.computer.compute(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
+        self.memory.learn(computed, again=True)
+        return computed.plan
+
     def idle(self, template: Plan) -> PlanningResult | None:
         """Return a result if there is nothing to solve, so that a blocking run need not hold pods."""
         idle = None
@@ -337,7 +365,10 @@ class RequestSolver:
             records=ledger.records,
             own_namespace=tools.namespace,
         )
-        tools.metrics.pending.set(sum(pod.node is None and not pod.ended for pod in cluster.pods.values()))
+        pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
+        tools.metrics.pending.set(pending)
+        if not pending and self.asked.trigger == PERIODIC:  # the usual case, and building the problem is expensive
+            return PlanningResult(outcome=NOTHING_PENDING, computed=ComputedPlan(why_none=NOTHING_PENDING))
         return SolveInput(
             situation=situation,
             time_limit=limit,

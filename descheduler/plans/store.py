@@ -53,13 +53,16 @@ class PlanStore:
         )
 
     def fill(self, plan: Plan) -> Plan:
-        """Write what was decided into a plan that was created empty; its revision is the new one already.
+        """Write a plan's next revision: the entries of one that was created empty, or a repair.
 
         Raises:
             ApiError: it may be written or not; the slot still names the old revision.
         """
         raw = custom_resources.encode_plan(plan, self._namespace)
-        return self._noted(self._update(plan, {"spec": raw["spec"], "status": raw["status"]}))
+        # A merge patch keeps what it does not name, such as the tiers of an earlier revision's vector.
+        earlier = self._written.vector if self._written is not None and self._written.uid == plan.uid else {}
+        spec = {"ignoredResources": None, **raw["spec"], "vector": {**dict.fromkeys(earlier), **plan.vector}}
+        return self._noted(self._update(plan, {"spec": spec, "status": raw["status"]}))
 
     def progress(self, plan: Plan) -> bool:
         """Write the status if the phase changed, or if anything did and the last try was a second ago.

@@ -197,7 +197,13 @@ class Plan(Section):
     blocking: Flag = Field(
         default=False,
         description="Whether pods in scope wait while a plan is computed, for `blockFor` at most. Default: false; a "
-        "plan that the world has overtaken meanwhile is dropped, which costs nothing but the solver's time.",
+        "plan that the cluster has overtaken meanwhile is repaired.",
+    )
+    repairs: Count = Field(
+        default=2,
+        le=10,
+        description="How often a plan is solved again, at most 10, when its validation finds that pods or nodes have "
+        "changed. 0: it is dropped, as in the paper. Default 2: each repair keeps the reservations about 1.5 s longer.",
     )
     block_for: Seconds = Field(
         default=BLOCKS_FOR,

@@ -1,6 +1,6 @@
 """Validate a plan against fresh state: as a whole before its first eviction, then before each step.
 
-An outdated plan is dropped rather than repaired, because it is one joint decision.
+A plan is one joint decision, so it is refused as a whole. A repair is a new revision that is validated again.
 """
 
 from collections import Counter

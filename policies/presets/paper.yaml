@@ -140,6 +140,7 @@ plan:  # joint decisions as in "A Kubernetes Scheduler Plugin for Cluster-Wide P
   mode: observe  # show plans, carry out none; read them, then: enforce
   relief: false  # the paper knows no congestion
   blocking: false  # its non-blocking mode
+  repairs: 0  # an outdated plan is dropped
   blockFor: 11s  # with blocking: for the whole solve
   interval: 8s  # as there
   stableFor: 8s  # as there, for stable-queue

@@ -130,7 +130,7 @@ class PlanProgress:
 class Plan:
     """A `PlacementPlan`. `revision` 0 is the empty one that a blocking run holds pods with; 1 has the entries.
 
-    `block_for` is how long (s) that may last.
+    Each repair adds one. `block_for` is how long (s) the hold may last.
 
     Bare pending pods are pinned by UID (their entry has no controller), all others by quota. `abort` is what a person
     wrote to stop it. `started_at` is the server's creationTimestamp. `vector` is what the solver reached, for people.

@@ -295,7 +295,7 @@ def pauses(site: Site, *, times: int) -> list[float]:
 
 @pytest.mark.parametrize("late", [False, True], ids=["before the validation", "after it"])
 def test_plans_that_the_cluster_overtakes_before_any_eviction_keep_their_pace(*, late: bool) -> None:
-    site, numbers = paper(), count()
+    site, numbers = paper(policy=plan_policy(repairs=0)), count()
 
     def come() -> None:
         site.workload(f"new-{next(numbers)}", "n1", cpu=300)

@@ -10,6 +10,7 @@ from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.solving import ComputedPlan, PlanSolver
 from descheduler.plans.why_not import explain
 from descheduler.solver.opening import in_process
+from descheduler.solver.solution import Proof
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Pdb
@@ -18,7 +19,7 @@ from simulator.clock import ManualClock
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.plans.problems.paper import make_policy
-from tests.descheduler.plans.site import Site, plan_policy
+from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import started
 
 SOLVER = in_process("bayplan")
@@ -148,3 +149,19 @@ def test_absence_of_a_plan_is_told_in_status_event_and_log(caplog: pytest.LogCap
     assert process.attempt().outcome == "nothing-pending"
     assert "noPlan" not in site.server.all("deschedulerreports")[0]["status"]
     assert process.planner.memory.why_none == ""
+
+
+def test_unproven_solves_are_explained_once_a_minute_and_at_the_last_solve_of_a_state() -> None:
+    site = paper()
+    site.solver.goes, site.solver.proof = {}, Proof.NOTHING_FOUND
+    process = started(site)
+
+    def solves() -> int:
+        site.solver.asked.clear()
+        process.attempt()
+        return len(site.solver.asked)
+
+    assert [solves() for _ in range(4)] == [2, 1, 2, 0]
+    site.workload("new", "n1")
+    site.wait(60)
+    assert solves() == 2

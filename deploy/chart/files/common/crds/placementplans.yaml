@@ -41,7 +41,7 @@ spec:
             description: What was decided; only `abort` is ever changed by a person.
             required: [revision]
             properties:
-              revision: {type: integer, description: "0: empty, holds pods back while the plan is computed. 1: with entries."}
+              revision: {type: integer, description: "0: empty, holds pods back while the plan is computed. 1: with entries. Each repair adds 1."}
               trigger: {type: string, description: "What asked for it: periodic, stable-queue, scheduling-failure, relief, keep-room or once."}
               mode: {type: string, enum: [observe, enforce], description: An observed plan is shown and not carried out.}
               hold: {type: string, description: "What other pods may do meanwhile: reservations or all."}

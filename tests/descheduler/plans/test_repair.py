@@ -1,0 +1,131 @@
+"""A plan that the cluster overtakes gets a new revision, which must pass everything that the first one had to."""
+
+from dataclasses import replace
+
+import pytest
+
+from descheduler.plans.requests import PlanRequest
+from policies.values.plans import Plan
+from simulator.kube.faults import Fail
+from simulator.kube.objects import too_many_requests
+from tests.descheduler.plans.site import paper, plan_policy
+from tests.descheduler.plans.under_way import abort, attempts, released, started
+
+
+def overtaken(*, times=1, during_repair=lambda _site: None, replicas=("one",), **plan):
+    """Return the paper's example with spare nodes; in each of the first solves a pod takes the victim's target."""
+    site = paper(grace=1, policy=plan_policy(**plan), replicas=replicas)
+    site.node("n3", "n4", "n5", cpu=600)
+
+    def meanwhile(_stop):
+        turn = len(site.solver.asked)
+        target = ("n1", "n3", "n4", "n5")[turn - 1]
+        site.solver.goes = {"pod3-0": target, "pod4-0": "n2"}
+        if turn <= times:
+            site.workload(f"intruder{turn}", target, cpu=500)
+        if turn == 2:
+            during_repair(site)
+
+    site.solver.meanwhile = meanwhile
+    return site
+
+
+@pytest.mark.parametrize("blocking", [False, True])
+def test_an_overtaken_plan_is_repaired_and_completed(blocking):
+    site = overtaken(blocking=blocking)
+    process = started(site)
+
+    result = process.attempt()
+
+    assert (result.outcome, site.evictions()) == ("Completed", ["pod3-0"])
+    assert (site.places()["pod3"], site.places()["pod4"]) == ("n3", "n2")
+    assert [plan.revision for plan in site.plans()] == [2]
+    assert process.count("plan_repairs_total") == 1
+    of_pod, of_plan = sorted(site.events("PlanRepaired"))
+    assert of_pod.startswith("default/pod3-0 moves from n2 to n3")
+    assert of_plan.startswith("revision 2 replaces one that is not valid any more: plan-room: n1")
+    released(site)
+
+
+def test_the_repair_is_short_and_starts_from_the_plan_on_the_new_state():
+    site = overtaken()
+
+    started(site).attempt()
+
+    problem, options = site.solver.asked[1], site.solver.options[1]
+    start = {item.key: problem.sites[at].name for item, at in zip(problem.items, options.start, strict=True)}
+    assert (start["uid-pod3-0"], start["uid-pod4-0"], start["uid-intruder1-0"]) == ("n1", "n2", "n1")
+    assert options.time_limit == 0.25
+
+
+@pytest.mark.parametrize("repairs", [0, 1, 2])
+def test_each_revision_is_validated_and_the_policy_limits_their_number(repairs):
+    site = overtaken(times=3, repairs=repairs)
+
+    result = started(site).attempt()
+
+    assert (result.outcome, result.for_nothing, site.evictions()) == ("Aborted", True, [])
+    assert site.plan().revision == len(site.solver.asked) == 1 + repairs
+    released(site)
+
+
+def refuse_write(site):
+    site.server.faults.add(Fail(too_many_requests()), method="PATCH", path="*/placementplans/*")
+
+
+def lose_replica(site):
+    site.extenders["two"].dead = True
+    site.wait(8)
+
+
+@pytest.mark.parametrize(
+    ("trouble", "reason"),
+    [
+        (abort, "abort requested: maintenance"),
+        (lambda site: setattr(site, "policy_hash", "new"), "another policy has come into force"),
+        (lambda site: site.processes[0].stop.set(), "the descheduler is ending"),
+        (lambda site: site.server.remove("planslots", "active", "bayplan-system"), "the slot was deleted"),
+        (lambda site: site.replica("late", deaf=True), "not acknowledged within 5 s"),
+        (lambda site: setattr(site.solver, "goes", {}), "not valid any more: plan-room"),
+        (refuse_write, "the repaired plan could not be written"),
+        (lose_replica, "replica two obeyed the plan and is not seen any more"),
+    ],
+)
+def test_trouble_during_the_repair_ends_the_plan_without_an_eviction(trouble, reason):
+    site = overtaken(during_repair=trouble, replicas=("one", "two"))
+
+    result = started(site).attempt()
+
+    assert (result.outcome, site.evictions()) == ("Aborted", [])
+    assert reason in site.plan().reason
+    released(site)
+
+
+def test_a_repair_that_raises_leaves_nothing_in_force():
+    site = overtaken(during_repair=lambda _site: 1 / 0)
+
+    with pytest.raises(ZeroDivisionError):
+        started(site).attempt()
+
+    released(site)
+
+
+@pytest.mark.parametrize(("plan", "soon"), [({}, True), ({"hold": "all"}, False), ({"blocking": True}, False)])
+def test_a_dropped_plan_is_followed_after_a_second_unless_it_held_pods(plan, soon):
+    site = overtaken(repairs=0, **plan)
+    process = started(site)
+    loop = attempts(site, process)
+    process.desk.ask(PlanRequest(trigger="scheduling-failure"))
+    loop.step(process.stop, timeout=0)
+    site.wait(1)
+
+    assert (loop.step(process.stop, timeout=0) is not None) == soon
+
+
+def test_a_revision_keeps_nothing_of_the_one_before():
+    store = paper().process().tools.store
+    first = store.create(Plan(name="p", vector={"U[1]": 1, "D": 2}, ignored_resources=frozenset({"a.io/b"})))
+
+    second = store.fill(replace(first, revision=2, vector={"D": 1}, ignored_resources=frozenset()))
+
+    assert (second.vector, second.ignored_resources) == ({"D": 1}, frozenset())
