@@ -70,6 +70,7 @@ COMMANDS: Final = {
     "replay": LazyCommand("bayplan.trials.commands", "replay", "Show what a policy would have done with a recording."),
     "policy": LazyCommand("bayplan.policy", "policy", "Check policies, show presets and the schema."),
     "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Find what keeps Bayplan from working."),
+    "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and measure plans on them."),
 }
 
 

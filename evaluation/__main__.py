@@ -12,8 +12,12 @@ import click
 from evaluation import pages, runner
 from evaluation.contention import runs as contention
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
+from evaluation.placement import report as placement
 
-STUDIES: Final[Sequence[pages.Study]] = (pages.Study(experiments=contention.EXPERIMENTS, blocks=lambda _: {}),)
+STUDIES: Final[Sequence[pages.Study]] = (
+    placement.STUDY,
+    pages.Study(experiments=contention.EXPERIMENTS, blocks=lambda _: {}),
+)
 
 
 @click.command()

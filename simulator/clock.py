@@ -122,6 +122,20 @@ class CooperativeThreads:
         self._clock.call_after(seconds, turn.alarm())
         turn.sleep()
 
+    def poll(self, ready: Callable[[], bool], *, every: float, at_most: float) -> None:
+        """Suspend one of these threads until `ready()`, which the clock checks without switching to the thread."""
+        turn = self._turns[threading.get_ident()]
+        ring, ends = turn.alarm(), self._clock.monotonic() + at_most
+
+        def check() -> None:
+            if ready() or self._clock.monotonic() >= ends:
+                ring()
+            else:
+                self._clock.call_after(every, check)
+
+        self._clock.call_after(every, check)
+        turn.sleep()
+
     def close(self) -> None:
         """Set the stop event and run every thread to completion."""
         self.stop.set()

@@ -17,7 +17,7 @@ from simulator.loads import DemandModel, Machine
 from simulator.prometheus import Scraper
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
-from simulator.services import SimulatedDescheduler, SimulatedExtender, policy_file
+from simulator.services import SimulatedDescheduler, SimulatedExtender, SolvePace, policy_file
 
 _HOST: Final = "kubernetes.io/hostname"
 _TICK: Final = 0.25
@@ -88,14 +88,17 @@ class SimulatedCluster:
     seed: int = 1
     machine: Machine = field(default_factory=Machine)
     loads: DemandModel = field(default_factory=DemandModel)
+    start_after: float = 2.0  # seconds from a pod's binding until it is Ready
+    preemption: bool = True
+    solve_pace: SolvePace = field(default_factory=SolvePace)
 
     def __post_init__(self) -> None:
         """Assemble the components; the clock does not move until `run`."""
         self.clock = ManualClock()
-        controllers = standard_controllers(kubelets=Kubelets(start_after=2.0))
+        controllers = standard_controllers(kubelets=Kubelets(start_after=self.start_after))
         self.server = ApiServer(self.clock, controllers=controllers)
         self.scraper = Scraper(server=self.server, loads=self.loads, machine=self.machine, seed=self.seed)
-        self.kube_scheduler = KubeScheduler(self.server, seed=self.seed)
+        self.kube_scheduler = KubeScheduler(self.server, preemption=self.preemption, seed=self.seed)
         self.webhooks: WsgiExtender | None = None
         self.extender: SimulatedExtender | None = None
         self.descheduler: SimulatedDescheduler | None = None
@@ -104,10 +107,12 @@ class SimulatedCluster:
         """Start both services with the YAML text `policy`, and restart kube-scheduler with the extender."""
         known = self._policy = policy_file(policy)
         self.extender = SimulatedExtender(self.server, self.scraper, known)
-        self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed)
+        self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.server.leave(self.kube_scheduler)
-        self.kube_scheduler = KubeScheduler(self.server, extenders=(self.webhooks,), seed=self.seed)
+        self.kube_scheduler = KubeScheduler(
+            self.server, extenders=(self.webhooks,), preemption=self.preemption, seed=self.seed
+        )
 
     def run(self, seconds: float) -> None:
         """Run the cluster for `seconds` of virtual time."""

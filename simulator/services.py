@@ -27,10 +27,20 @@ _RENEW_INTERVAL: Final = 2.0
 _PREPARE_INTERVAL: Final = 1.0
 _TRIGGER_INTERVAL: Final = 0.25
 _PLAN_INTERVAL: Final = 0.5
+_IDLE_PLAN_INTERVAL: Final = 10.0  # without a request the loop only looks for plans left open
 _IDLE_POLL_INTERVAL: Final = 1.0
 _URGENT: Final = tuple(kind for kind in KINDS if kind.plural not in {"leases", "events", "deschedulerreports"})
 _EFFORT: Final = 0.5  # of a solve, in CP-SAT's own deterministic seconds
 _SOLVE_TIME_LIMIT: Final = 120.0  # real-time limit of a solve in seconds, enough for a slow machine
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SolvePace:
+    """A solve's virtual duration and its `effort` in deterministic seconds; `resident` uses a worker process."""
+
+    seconds: float = 1.0
+    effort: float = _EFFORT
+    resident: bool = True
 
 
 def policy_file(text: str) -> PolicyFile:
@@ -104,7 +114,10 @@ class SimulatedExtender:
 class SimulatedDescheduler:
     """One descheduler process, whose cycle and plan loops run as cooperative threads on virtual time."""
 
-    def __init__(self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, seed: int = 1) -> None:
+    def __init__(
+        self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, seed: int = 1, pace: SolvePace | None = None
+    ) -> None:
+        self._pace = pace or SolvePace()
         self._clock, self._scraper, self._news = server.clock, scraper, WatchPollTrigger(server)
         self._turns = CooperativeThreads(server.clock)
         self.process = Process(
@@ -121,6 +134,7 @@ class SimulatedDescheduler:
             )
         )
         self._parts = self.process.assemble()
+        self.plans = self._parts.plans
         self._due: dict[str, float] = {}
         self._begun = False
 
@@ -149,11 +163,15 @@ class SimulatedDescheduler:
 
     def _make_plans(self) -> None:
         stop = self._turns.stop
-        while not stop.wait(_PLAN_INTERVAL):
-            self._parts.plans.attempts.look(stop, timeout=0.0)
+        stop.wait(_PLAN_INTERVAL)
+        while not stop.is_set():
+            self.plans.attempts.look(stop, timeout=0.0)
+            self._turns.poll(lambda: self.plans.desk.waits, every=_PLAN_INTERVAL, at_most=_IDLE_PLAN_INTERVAL)
 
     def _paced(self, plan: Plan) -> GuardedSolver:
-        return GuardedSolver(PacedSolver(open_solver(plan, resident=True), wait=self._turns.stop.wait))
+        pace = self._pace
+        solver = open_solver(plan, resident=pace.resident)
+        return GuardedSolver(PacedSolver(solver, wait=self._turns.stop.wait, seconds=pace.seconds, effort=pace.effort))
 
     def _every(self, seconds: float, name: str, do: Callable[[], object]) -> None:
         now = self._clock.monotonic()
@@ -167,7 +185,7 @@ class SimulatedDescheduler:
 
 @dataclass(slots=True)
 class PacedSolver:
-    """A solver that searches deterministically and always takes `seconds` of virtual time.
+    """A solver that searches deterministically and takes `seconds` of virtual time, or its time limit if less.
 
     A plan and its timing are therefore the same on every machine.
     """
@@ -175,6 +193,7 @@ class PacedSolver:
     solver: GuardedSolver
     wait: Callable[[float], bool]
     seconds: float = 1.0
+    effort: float = _EFFORT
 
     @property
     def name(self) -> str:
@@ -182,10 +201,11 @@ class PacedSolver:
         return self.solver.name
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Solve, then wait `seconds` of virtual time."""
-        repeatable = replace(options, deterministic=_EFFORT, time_limit=_SOLVE_TIME_LIMIT)
+        """Solve, then wait; a solver that reports its `search` time waits only for the share of the effort it used."""
+        share = min(1.0, options.time_limit / self.seconds) if self.seconds else 1.0
+        repeatable = replace(options, deterministic=self.effort * share, time_limit=_SOLVE_TIME_LIMIT)
         solution = self.solver.solve(problem, repeatable, stop)
-        self.wait(self.seconds)
+        self.wait(self.seconds * min(share, solution.timings.get("search", self.effort) / self.effort))
         return solution
 
     def close(self) -> None:

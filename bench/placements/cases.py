@@ -9,9 +9,10 @@ import re
 from functools import cache
 from typing import Final
 
-from bench.placements import datasets, generated, traces
+from bench.placements import datasets, fleet, generated
 from bench.placements.datasets import load_bytedance, load_openb
 from descheduler.solver.problem import Problem
+from simulator.traces import generator
 
 SEEDS: Final = (11, 12, 13, 14, 15)
 """The seeds of the tables; nothing was tuned on them."""
@@ -41,8 +42,8 @@ def problem(name: str, seed: int) -> Problem:
     if found := _APART.fullmatch(name):
         return generated.apart(generated.SnapshotShape(nodes=int(found[1]), tiers=int(found[2])), seed)
     if found := _TRACE.fullmatch(name):
-        shape = traces.Shape(nodes=int(found[1]), tiers=int(found[2]))
-        return traces.snapshot(shape, traces.SEEDS[seed % len(traces.SEEDS)])
+        shape = generator.Shape(nodes=int(found[1]), tiers=int(found[2]))
+        return fleet.snapshot(shape, generator.SEEDS[seed % len(generator.SEEDS)])
     if found := _BYTEDANCE.fullmatch(name):
         return datasets.bytedance_problem(_machines(int(found[1])), demand=int(found[2]) / 100, seed=seed)
     if found := _OPENB.fullmatch(name):

@@ -1,11 +1,7 @@
-"""Random workloads, and a fast model of a cluster that turns them into placement problems.
+"""A fast model of a cluster that turns random workloads and moments of traces into placement problems."""
 
-A node has 1,000 millicores and 1 GiB. For the distributions see the section on traces in docs/design/optimiser.md.
-"""
-
-import math
 from bisect import insort
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from operator import le
 from typing import Final
@@ -14,121 +10,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from descheduler.solver.problem import Item, Problem, Site
-
-_BISECTIONS = 200
-_WIDEST = 300.0  # limit on |exponent| * log(high / low), against float overflow
+from simulator.traces.generator import NODE, FleetWorkload, Shape, trace
 
 RESOURCES: Final = ("cpu", "memory")
-NODE: Final = (1000, 2**30)
-REPLICAS: Final = (1, 2, 3)
-_RATIO: Final = 0.8
-
-
-@dataclass(frozen=True, slots=True)
-class Pareto:
-    """A truncated Pareto distribution, with density proportional to `x^(-exponent-1)` between `low` and `high`."""
-
-    low: float
-    high: float
-    exponent: float
-
-    def __post_init__(self) -> None:
-        if not 0 < self.low < self.high:
-            raise ValueError(f"bounds {self.low:g} and {self.high:g}; allowed is 0 < low < high")
-
-    def at(self, share: NDArray[np.float64] | float) -> NDArray[np.float64]:
-        """Return the value below which this share of all draws lies."""
-        a, width = self.exponent, math.log(self.high / self.low)
-        shares = np.asarray(share, np.float64)
-        if math.isclose(a, 0.0, abs_tol=1e-12):
-            return np.asarray(self.low * np.exp(width * shares))
-        # The inverse of the distribution in a form that stays exact near an exponent of 0.
-        with np.errstate(divide="ignore"):  # the quantile at 1 may be infinite before clipping
-            drawn = self.low * np.exp(-np.log1p(shares * np.expm1(-a * width)) / a)
-        return np.asarray(np.clip(drawn, self.low, self.high))
-
-    def draw(self, chance: np.random.Generator, count: int) -> NDArray[np.float64]:
-        """Draw values."""
-        return self.at(chance.random(count))
-
-    @property
-    def mean(self) -> float:
-        """Return the mean."""
-        return self._moment(1.0) / self._moment(0.0)
-
-    @property
-    def second_moment(self) -> float:
-        """Return the mean of the square."""
-        return self._moment(2.0) / self._moment(0.0)
-
-    def length_biased(self) -> "Pareto":
-        """Return the length-biased distribution: that of the lifetimes in progress at a random time."""
-        return Pareto(self.low, self.high, self.exponent - 1)
-
-    def _moment(self, power: float) -> float:
-        """Return the integral of `x^power · x^(-exponent-1)`, in units of `low` against overflow."""
-        at, ratio = power - self.exponent, self.high / self.low
-        integral = math.log(ratio) if math.isclose(at, 0.0, abs_tol=1e-12) else (ratio**at - 1) / at
-        return float(self.low**power * integral)
-
-
-def pareto_with_mean(low: float, high: float, mean: float) -> Pareto:
-    """Return the distribution on these bounds that has this mean.
-
-    Raises:
-        ValueError: no exponent in reach gives it.
-    """
-    most = _WIDEST / math.log(high / low)
-    least = -most  # the mean falls with the exponent
-    if not Pareto(low, high, most).mean <= mean <= Pareto(low, high, least).mean:
-        raise ValueError(f"a mean of {mean:g} on {low:g} to {high:g}; allowed is well within the bounds")
-    for _ in range(_BISECTIONS):
-        middle = (least + most) / 2
-        least, most = (middle, most) if Pareto(low, high, middle).mean > mean else (least, middle)
-    return Pareto(low, high, (least + most) / 2)
-
-
-REQUEST: Final = Pareto(0.05, 0.5, 1.057142)  # of a node; mean 0.125
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class FleetWorkload:
-    """A set of identical replicas in one tier."""
-
-    name: str
-    requests: tuple[int, int]
-    tier: int
-    replicas: int
-
-
-def geometric(count: int, *, ratio: float = _RATIO) -> list[float]:
-    """Return the probabilities of a truncated geometric distribution."""
-    weights = [ratio**at for at in range(count)]
-    return [weight / sum(weights) for weight in weights]
-
-
-class WorkloadGenerator:
-    """Draws workloads one after the other; the most important tier is the rarest."""
-
-    def __init__(self, chance: np.random.Generator, *, tiers: int) -> None:
-        self._chance = chance
-        self._tiers = geometric(tiers)[::-1]
-        self._replicas = geometric(len(REPLICAS))
-        self._count = 0
-
-    def draw(self) -> FleetWorkload:
-        """Draw the next workload."""
-        cpu, memory = REQUEST.draw(self._chance, 2).tolist()
-        self._count += 1
-        return FleetWorkload(
-            name=f"w{self._count}",
-            requests=(round(cpu * NODE[0]), round(memory * NODE[1])),
-            tier=self._pick(self._tiers),
-            replicas=REPLICAS[self._pick(self._replicas)],
-        )
-
-    def _pick(self, probabilities: Sequence[float]) -> int:
-        return int(self._chance.choice(len(probabilities), p=probabilities))
 
 
 @dataclass(slots=True, eq=False)
@@ -254,3 +138,29 @@ def item_of(pod: FleetPod) -> Item:
 def named(problem: Problem, **changes: object) -> Problem:
     """Return the problem with fields changed."""
     return replace(problem, **changes)  # type: ignore[arg-type]  # the caller names fields of Problem
+
+
+def snapshot(shape: Shape, seed: int) -> Problem:
+    """Replay a trace under the default scheduler; return the first moment of its second half with enough pending pods.
+
+    Where so many never wait at once, it is the moment with most.
+    """
+    fleet, there = Fleet.of(shape.nodes, NODE), dict[int, list[FleetPod]]()
+    stays = trace(shape, seed)
+    events = sorted(
+        [(stay.comes, 1, at) for at, stay in enumerate(stays)] + [(stay.goes, 0, at) for at, stay in enumerate(stays)]
+    )
+    fullest: tuple[int, Problem] | None = None
+    for moment, comes, at in events:
+        if moment >= shape.lasts:
+            break
+        if comes:
+            there[at] = fleet.add(stays[at].workload)
+        else:
+            fleet.remove(there.pop(at))
+        waiting = len(fleet.pending)
+        if moment >= shape.lasts / 2 and waiting > (fullest[0] if fullest else 0):
+            fullest = waiting, problem_of(fleet, tiers=shape.tiers)
+            if waiting >= max(2, shape.nodes // 10):
+                break
+    return fullest[1] if fullest else problem_of(fleet, tiers=shape.tiers)

@@ -7,7 +7,7 @@ from typing import Final
 
 import numpy as np
 
-from bench.placements.fleet import NODE, Fleet, FleetPod, WorkloadGenerator, problem_of
+from bench.placements.fleet import Fleet, FleetPod, problem_of
 from descheduler.solver.problem import (
     Budget,
     HostPortConflict,
@@ -18,6 +18,7 @@ from descheduler.solver.problem import (
     Site,
     Spread,
 )
+from simulator.traces.generator import NODE, WorkloadGenerator
 
 _MIDDLE: Final = 0.95
 _SWING: Final = 0.04

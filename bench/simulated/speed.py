@@ -14,14 +14,13 @@ from typing import Final
 import yaml
 
 from bayplan.policy import preset_text
-from bench.placements import traces
-from bench.placements.fleet import NODE, FleetWorkload
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.kube.writes import PODS
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.story.scenario import FRONTEND, PRESET
 from simulator.story.scenario import policy as story_policy
+from simulator.traces.generator import NODE, SEEDS, FleetWorkload, Shape, trace
 
 _REPLICAS: Final = 10
 _WARM_UP: Final = 600.0  # pods get old enough to be evicted
@@ -67,9 +66,9 @@ def steady(nodes: int) -> SimulatedCluster:
     return cluster
 
 
-def traced(shape: traces.Shape) -> SimulatedCluster:
+def traced(shape: Shape) -> SimulatedCluster:
     """Return a cluster in which the workloads of a trace will come and go; plans are off, so no solver runs."""
-    stays = traces.trace(shape, traces.SEEDS[0])
+    stays = trace(shape, SEEDS[0])
     profiles = {stay.workload.name: Profile(cores=_USED * stay.workload.requests[0] / NODE[0]) for stay in stays}
     cluster = SimulatedCluster(machine=Machine(cores=1.0), loads=DemandModel(profiles=profiles))
     server = cluster.server
@@ -94,7 +93,7 @@ def _deployment(workload: FleetWorkload) -> Raw:
 
 SCENARIOS: Final = (
     Scenario(name="10 min, 100 nodes, 1,000 pods", build=partial(steady, 100), lasts=600, seconds=5),
-    Scenario(name="2 h, trace on 32 nodes", build=partial(traced, traces.Shape()), lasts=7200, seconds=45),
+    Scenario(name="2 h, trace on 32 nodes", build=partial(traced, Shape()), lasts=7200, seconds=45),
     Scenario(name="10 min, 1,000 nodes, 10,000 pods", build=partial(steady, 1000), lasts=600, seconds=120, memory=1024),
 )
 

@@ -141,10 +141,10 @@ class Store:
             first -= 1
         return [change for change in self.changes[first:] if change.kind is kind]
 
-    def compact(self) -> None:
-        """Forget the history up to now."""
-        self.compacted = self.version
-        self.changes.clear()
+    def compact(self, version: int | None = None) -> None:
+        """Forget the history up to a version, by default all of it."""
+        self.compacted = self.version if version is None else max(version, self.compacted)
+        self.changes[:] = [change for change in self.changes if change.version > self.compacted]
 
     def _arrange(self, kind: ServedKind, key: Key, before: Raw | None, now: Raw | None) -> None:
         """Update the key order and the owner indexes for a write."""

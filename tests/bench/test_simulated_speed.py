@@ -3,8 +3,8 @@
 from dataclasses import replace
 from functools import partial
 
-from bench.placements.traces import Shape
 from bench.simulated import speed
+from simulator.traces.generator import Shape
 
 
 def test_the_hot_node_of_the_steady_cluster_loses_a_pod():

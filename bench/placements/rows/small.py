@@ -3,10 +3,11 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from bench.placements import cases, traces
+from bench.placements import cases
 from bench.placements.lab import DEFAULT, NOTHING, PREEMPTING, RELEASED, REPAIRED, Instance, Lab, Setup, SolverTrial
 from bench.results import BenchResult
 from descheduler.solver import solution
+from simulator.traces.generator import SEEDS
 
 ONE_SECOND: Final = Setup(seconds=1.0)
 FIVE_SECONDS: Final = Setup(seconds=5.0)
@@ -148,7 +149,7 @@ def _proven(lab: Lab, instances: Sequence[Instance]) -> BenchResult:
 
 
 def _published(lab: Lab) -> BenchResult:
-    instances = [*lab.instances("trace-32x4", range(lab.compared(len(traces.SEEDS))))]
+    instances = [*lab.instances("trace-32x4", range(lab.compared(len(SEEDS))))]
     ours, theirs = _answers(lab, instances, FIVE_SECONDS), _answers(lab, instances, RELEASED)
     gained, disruptions = _sums(ours)
     behind = sum(not _no_fewer(one, other) for one, other in zip(ours, theirs, strict=True))

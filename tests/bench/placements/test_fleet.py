@@ -7,7 +7,9 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bench.placements.fleet import Fleet, FleetWorkload, Pareto, pareto_with_mean, problem_of
+from bench.placements import cases
+from bench.placements.fleet import Fleet, problem_of, snapshot
+from simulator.traces.generator import SEEDS, FleetWorkload, Pareto, Shape, pareto_with_mean
 
 
 def workload(name: str, cpu: int, *, tier: int = 0, replicas: int = 1) -> FleetWorkload:
@@ -106,3 +108,12 @@ def test_bounds_and_means_out_of_reach_are_refused() -> None:
         Pareto(2.0, 1.0, 1.0)
     with pytest.raises(ValueError, match=r"a mean of 9 on 1 to 2; allowed is well within the bounds"):
         pareto_with_mean(1.0, 2.0, 9.0)
+
+
+def test_a_moment_of_a_trace_has_pods_that_wait() -> None:
+    problem = cases.problem("trace-16x1", 1)
+
+    assert problem.tiers == 1
+    assert len(problem.sites) == 16
+    assert any(item.node is None for item in problem.items)
+    assert problem == snapshot(Shape(nodes=16, tiers=1), SEEDS[1])

@@ -1,0 +1,120 @@
+"""`bayplan trace`: generate workload traces, and play them on the simulated cluster."""
+
+import importlib.util
+import json
+import logging
+from dataclasses import asdict, replace
+from pathlib import Path
+from typing import Final, TextIO
+
+import click
+from pydantic.alias_generators import to_camel
+from rich.box import SIMPLE_HEAD
+from rich.table import Table
+
+from bayplan.common import BadSnapshot, NotInstalled, console, duration, exit_on_bad_policy
+from policies.model.policy import DEFAULT_SCHEDULER, Policy
+from simulator.traces.files import (
+    MAX_NODES,
+    MAX_PODS,
+    MAX_SECONDS,
+    TraceFileError,
+    encode_trace,
+    generate_trace,
+    read_trace,
+)
+from simulator.traces.generator import REPLICAS, SEEDS, Shape
+from simulator.traces.playback import TRACE_PACE, TracePlayback
+from sources.policy_file import read_policy
+from sources.text_files import read_utf8
+
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_MAX_ARRIVALS: Final = MAX_PODS // (max(REPLICAS) + 1)
+_ROWS: Final = (
+    ("usage", "usage", ".2%"),
+    ("usage_bound", "min(1, demand)", ".2%"),
+    ("pods", "pods", ","),
+    ("never_ran", "pods that never ran", ","),
+    ("latency", "mean latency (s)", ".2f"),
+    ("natural_ends", "natural ends", ","),
+    ("preemptions", "preemptions", ","),
+    ("evictions", "evictions", ","),
+    ("placed_by_plans", "pods placed by plans", ","),
+    ("plans", "plans", ","),
+    ("plans_repaired", "plans repaired", ","),
+    ("plans_completed", "plans completed", ","),
+)
+
+
+@click.group()
+def trace() -> None:
+    """Generate workload traces and measure what plans gain on them; needs no cluster."""
+
+
+@trace.command(context_settings={"show_default": True})
+@click.argument("file", type=click.File("w", encoding="utf-8", lazy=True))
+@click.option("--nodes", type=click.IntRange(1, MAX_NODES), default=32, help="Nodes of 1 CPU and 1 GiB.")
+@click.option("--priorities", type=click.IntRange(1, 100), default=4, help="Number of priority classes.")
+@click.option("--gap", metavar="DURATION", default="8s", callback=duration, help="Mean time between arrivals.")
+@click.option("--duration", "lasts", metavar="DURATION", default="2h", callback=duration, help="Length of the trace.")
+@click.option("--seed", type=click.IntRange(0), default=SEEDS[0], help="The same seed gives the same trace.")
+def generate(*, file: TextIO, nodes: int, priorities: int, gap: float, lasts: float, seed: int) -> None:
+    """Write a trace that requests 90 % of the cluster on average to FILE, or with - to standard output."""
+    if not 0 < lasts <= min(MAX_SECONDS, gap * _MAX_ARRIVALS):
+        allowed = f"at most {MAX_SECONDS / 3600:.0f}h and {_MAX_ARRIVALS:,} times --gap"
+        raise click.UsageError(f"seen a --duration of {lasts:g}s and a --gap of {gap:g}s; allowed is {allowed}")
+    try:
+        content = generate_trace(Shape(nodes=nodes, tiers=priorities, gap=gap, lasts=lasts), seed)
+    except (RuntimeError, ValueError) as error:
+        raise click.UsageError(
+            f"no lifetimes between 2s and 24h fill {nodes} nodes to 90 % with an arrival every {gap:g}s; "
+            "try another --gap or --seed, or a longer --duration"
+        ) from error
+    file.write(encode_trace(content))
+
+
+@trace.command(context_settings={"show_default": True})
+@click.argument("file", type=_FILE)
+@click.option("--policy", type=_FILE, help="Also play the trace with Bayplan under this policy.")
+@click.option("--preemption/--no-preemption", default=True, help="kube-scheduler's DefaultPreemption.")
+@click.option("--output", "-o", type=click.Choice(["table", "json"]), default="table", help="For people or programs.")
+def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> None:
+    """Play the trace in FILE and print usage, latency and deletions.
+
+    Two hours on 32 nodes take seconds with kube-scheduler alone, and about a minute with Bayplan.
+    """
+    try:
+        content = read_trace(file)
+    except TraceFileError as error:
+        raise BadSnapshot(str(error)) from error
+    logging.getLogger().addHandler(logging.NullHandler())
+    playbacks = {"default": TracePlayback(content, preemption=preemption)}
+    if policy is not None:
+        pace = replace(TRACE_PACE, seconds=_checked(policy).plan.time_limit)
+        playbacks["bayplan"] = TracePlayback(content, read_utf8(policy).decode(), preemption=preemption, pace=pace)
+    results = {name: asdict(playback.run()) for name, playback in playbacks.items()}
+    if output == "json":
+        named = {name: {to_camel(key): value for key, value in one.items()} for name, one in results.items()}
+        click.echo(json.dumps(named, indent=2))
+        return
+    heads = ("kube-scheduler alone", "with Bayplan")[: len(results)]
+    table = Table("", *heads, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
+    for key, label, spec in _ROWS:
+        table.add_row(label, *("n/a" if one[key] is None else format(one[key], spec) for one in results.values()))
+    console().print(table)
+
+
+def _checked(path: Path) -> Policy:
+    """Read a policy, and warn if it cannot make plans for a trace."""
+    with exit_on_bad_policy():
+        policy = read_policy(path).policy
+    if policy.plan.active and importlib.util.find_spec("ortools") is None:
+        raise NotInstalled("the solver of plans needs OR-Tools: install Bayplan with its extra, `bayplan[optimiser]`")
+    needs = {
+        "a plan.trigger": policy.plan.trigger != "off",
+        "enforce in eviction.mode and plan.mode": policy.carries_out_plans,
+        f"{DEFAULT_SCHEDULER} in scope.schedulerNames": DEFAULT_SCHEDULER in policy.scope.scheduler_names,
+    }
+    if missing := [text for text, met in needs.items() if not met]:
+        click.echo(f"warning: {path}: no plan will place a pod without {'; '.join(missing)}", err=True)
+    return policy

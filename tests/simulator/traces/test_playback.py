@@ -1,0 +1,48 @@
+"""Small traces whose figures can be worked out by hand."""
+
+from pathlib import Path
+
+import pytest
+
+from simulator.traces.files import TraceWorkload, WorkloadTrace
+from simulator.traces.playback import TracePlayback
+
+POLICY = (Path(__file__).parents[3] / "evaluation/placement/policy.yaml").read_text()
+
+
+def fragmented(**batch):
+    """Return two nodes with 400m each; 700m more are wanted from second 10 to 50 of 60."""
+    web = TraceWorkload(name="web", arrival=0, departure=90, replicas=2, milli_cpu=400, memory_bytes=0)
+    fields = {"name": "batch", "arrival": 10, "departure": 50, "milli_cpu": 700, "memory_bytes": 0} | batch
+    return WorkloadTrace(kind="Trace", seconds=60, nodes=2, workloads=(web, TraceWorkload(**fields)))
+
+
+def test_a_pod_that_never_runs_counts_until_its_deletion_but_not_for_the_paper():
+    found = TracePlayback(fragmented()).run()
+
+    assert found.usage == pytest.approx(0.4 * 59.75 / 60)  # bound at the first tick
+    assert found.usage_bound == pytest.approx(0.4 + 0.35 * 40 / 60)
+    assert found.latency == pytest.approx((40 + 2 * 0.25) / 3)
+    assert (found.never_ran, found.sampled_latency, found.natural_ends) == (1, None, 0)
+
+
+def test_demand_is_capped_and_waiting_ends_with_the_trace():
+    found = TracePlayback(fragmented(replicas=2, departure=500)).run()
+
+    assert found.usage_bound == pytest.approx((0.4 * 10 + 50) / 60)
+    assert found.latency == pytest.approx((2 * 50 + 2 * 0.25) / 4)
+
+
+def test_a_plan_evicts_one_pod_to_place_one():
+    found = TracePlayback(fragmented(), POLICY).run()
+
+    assert (found.natural_ends, found.preemptions, found.evictions, found.sampled_deletions) == (1, 0, 1, 2)
+    assert (found.solves, found.plans_completed, found.placed_by_plans, found.never_ran) == (1, 1, 1, 0)
+    assert found.wait_per_replica == pytest.approx(found.latency * 4 / 3)
+
+
+@pytest.mark.parametrize("preemption", [False, True])
+def test_preemptions_are_counted_apart(preemption):
+    found = TracePlayback(fragmented(priority=1), preemption=preemption).run()
+
+    assert (found.preemptions, found.evictions, found.never_ran) == (int(preemption), 0, int(not preemption))
