@@ -10,13 +10,13 @@ from typing import Final
 import click
 
 from evaluation import pages, runner
-from evaluation.contention import runs as contention
+from evaluation.contention import plots, runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
 from evaluation.placement import report as placement
 
 STUDIES: Final[Sequence[pages.Study]] = (
     placement.STUDY,
-    pages.Study(experiments=contention.EXPERIMENTS, blocks=lambda _: {}),
+    pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
 )
 
 

@@ -1,12 +1,19 @@
 """The experiments of parts B and C: which variants run in which scenario, each with 20 seeds."""
 
 import logging
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import asdict
 from typing import Final
 
 from evaluation.contention import scenarios
+from evaluation.contention.upstream import UPSTREAM
 from evaluation.contention.variants import BALANCERS, SOFT_LIMITS, SWEEP, VARIANTS, WINDOWS, soft_limit
 from evaluation.experiments import Experiment, ExperimentRun, Figures
+from evaluation.placement.runs import PlacementVariant, policy_of
+from simulator.traces.files import generate_trace
+from simulator.traces.generator import Shape
+from simulator.traces.playback import TracePlayback
 
 SEEDS: Final = range(1, 21)
 SIZES: Final = (1, 8, 32, 100)
@@ -24,9 +31,23 @@ GROUPS: Final = {
 def measure(run: ExperimentRun) -> Figures:
     """Play one run."""
     scenario = _SCENARIOS[str(run.settings["scenario"])](int(run.settings["nodes"]))
-    logging.disable(logging.WARNING)  # every run of the paper's preset warns of its missing guards
-    try:
+    with _without_warnings():
         return scenarios.ScenarioPlayback(scenario, VARIANTS[str(run.settings["variant"])], run.seed).run()
+
+
+def measure_hold(run: ExperimentRun) -> Figures:
+    """Play the first ten minutes of a trace of part A with one value of `plan.hold`."""
+    trace = generate_trace(Shape(nodes=16, tiers=1, gap=4), run.seed).model_copy(update={"seconds": 600.0})
+    policy = policy_of("periodic", PlacementVariant(plan={"hold": run.settings["variant"]}))
+    with _without_warnings():
+        return asdict(TracePlayback(trace, policy).run())
+
+
+@contextmanager
+def _without_warnings() -> Iterator[None]:
+    logging.disable(logging.WARNING)  # every run of a policy without guards would warn of that
+    try:
+        yield
     finally:
         logging.disable(logging.NOTSET)
 
@@ -70,5 +91,15 @@ EXPERIMENTS: Final = (
     _experiment(
         "relief", "steady", 8, ["stock", "defaults", "defaults + relief", "long window", "long window + relief"]
     ),
+    Experiment(
+        name="hold",
+        runs=[
+            ExperimentRun(settings={"variant": hold}, seed=seed, cost=4)
+            for seed in SEEDS
+            for hold in ("reservations", "all")
+        ],
+        measure=measure_hold,
+    ),
+    UPSTREAM,
     *_overload(32, 100, optional=True),
 )

@@ -22,6 +22,7 @@ from simulator.kube.objects import Raw
 from simulator.kube.store import Key, key_of
 from simulator.kube.writes import PODS, DeleteOptions
 from simulator.prometheus import RunningPod, contentions, running
+from simulator.services import SolvePace
 from sources.kube.custom_resources import decode_record
 
 TICK: Final = 5.0
@@ -32,6 +33,7 @@ _SAMPLE_EVERY: Final = 15.0
 _GRACE: Final = 2
 _REPLICAS: Final = 3  # the fewest of which the default policy moves one
 _NAMESPACES: Final = 8
+_PACE: Final = SolvePace(seconds=1.0, effort=0.02, resident=False)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -81,7 +83,7 @@ class ScenarioPlayback:
         self._pinned: set[str] = set()
         self._plans: dict[Key, PlanPhase] = {}
         self._samples: dict[str, list[float]] = defaultdict(list)
-        self.cluster = SimulatedCluster(seed=seed, machine=MACHINE, loads=self._model)
+        self.cluster = SimulatedCluster(seed=seed, machine=MACHINE, loads=self._model, solve_pace=_PACE)
 
     def run(self, *, tick: float = TICK) -> Figures:
         """Play the scenario and return its figures."""
