@@ -2,6 +2,7 @@
 
 import logging
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
@@ -39,6 +40,7 @@ from descheduler.solver.solution import Proof
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.plans import KEEP_ROOM, RELIEF, Plan, PlanPhase
+from policies.values.pods import Pod
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.attempt")
@@ -272,6 +274,7 @@ class Planner:
     computer: PlanSolver
     memory: PlannerState = field(init=False)
     _explains_from: float = field(default=-math.inf, init=False)
+    _unplanned: tuple[Pod, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
         """Start with empty state."""
@@ -288,9 +291,8 @@ class Planner:
             return result
         # The last solve of a state is always explained: no other may follow.
         state, proven = result.computed.state, result.computed.proven
-        if self.tools.clock.monotonic() < self._explains_from and self.memory.solved.after(state, proven=proven).due(
-            state
-        ):
+        another_follows = self.memory.solved.after(state, proven=proven).due(state)
+        if another_follows and self.tools.clock.monotonic() < self._explains_from:
             return result
         desk.done()  # so that the next request need not wait for this
         stop = StopOnRequest(desk)
@@ -368,13 +370,23 @@ class Planner:
     def _report_no_plan(self, result: PlanningResult, asked: PlanRequest) -> None:
         """Publish why there is no plan, in events and the report; the reason stays until it is outdated."""
         tools = self.tools
-        if result.outcome == NOTHING_PENDING and self.memory.why_none and tools.leads():
-            tools.reporter.withdraw_no_plan()
-        if result.plan is not None or result.outcome == NOTHING_PENDING:
+        if result.outcome == NOTHING_PENDING:
+            self._withdraw_no_plan()
+        if result.plan is not None:
             self.memory.why_none = ""
         if result.verdict is None or result.computed is None:
             return
-        self.memory.why_none = result.detail
+        self.memory.why_none, self._unplanned = result.detail, tuple(waiting(result.computed))
         if tools.leads():
-            tools.events.tell(outcome.no_plan_events(waiting(result.computed), result.detail))
+            tools.events.tell(outcome.no_plan_events(self._unplanned, result.detail))
             tools.reporter.write_no_plan(result.detail, trigger=asked.trigger, at=tools.sight.now())
+
+    def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
+        """Withdraw why there is no plan once all its pods are bound or gone; no trigger asks for an attempt then."""
+        if not any((now := pods.get(pod.uid)) and now.node == pod.node and not now.ended for pod in self._unplanned):
+            self._withdraw_no_plan()
+
+    def _withdraw_no_plan(self) -> None:
+        if self.memory.why_none and self.tools.leads():
+            self.tools.reporter.withdraw_no_plan()
+        self.memory.why_none = ""

@@ -52,6 +52,7 @@ class PlanLoop:
     _ready_at: float = float("-inf")
     _rests_until: float = float("-inf")
     _overtaken_state: str = ""
+    pods: Callable[[], Mapping[str, Pod]] | None = None
 
     def run(self, stop: threading.Event) -> None:
         """Make attempts until `stop`; to be run under supervise()."""
@@ -62,6 +63,8 @@ class PlanLoop:
         """Close what a predecessor or a failure left open, if it is time to; then wait a while for a request."""
         if self.clock.monotonic() >= self._ready_at and not (self.planner.ready() and self.planner.settle()):
             self._ready_at = self.clock.monotonic() + _LOOK_EVERY
+        if self.pods is not None and self.planner.memory.why_none:
+            self.planner.expire_no_plan(self.pods())
         self.step(stop, timeout=timeout)
 
     def step(self, stop: threading.Event, *, timeout: float) -> PlanningResult | None:
@@ -155,7 +158,9 @@ class PlanService:
             computer=PlanSolver(solver=self._opened, clock=setting.clock),
         )
         self.triggers = Triggers(desk=self.desk, policy=setting.policy, pods=setting.pods, clock=setting.clock)
-        self.attempts = PlanLoop(desk=self.desk, planner=self.planner, policy=setting.policy, clock=setting.clock)
+        self.attempts = PlanLoop(
+            desk=self.desk, planner=self.planner, policy=setting.policy, clock=setting.clock, pods=setting.pods
+        )
 
     def _tools(self, gate: EvictionGate) -> PlanDependencies:
         setting = self._setting

@@ -20,7 +20,7 @@ from sources.snapshots.snapshot import Snapshot
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.plans.problems.paper import make_policy
 from tests.descheduler.plans.site import Site, paper, plan_policy
-from tests.descheduler.plans.under_way import started
+from tests.descheduler.plans.under_way import attempts, started
 
 SOLVER = in_process("bayplan")
 NEVER = threading.Event()
@@ -149,6 +149,27 @@ def test_absence_of_a_plan_is_told_in_status_event_and_log(caplog: pytest.LogCap
     assert process.attempt().outcome == "nothing-pending"
     assert "noPlan" not in site.server.all("deschedulerreports")[0]["status"]
     assert process.planner.memory.why_none == ""
+
+
+def test_the_reason_is_withdrawn_without_an_attempt_once_its_pod_is_bound():
+    site = Site(policy=plan_policy(eviction={"victimsPerWorkload": 1, "limits": []}))
+    site.solver = SOLVER
+    site.node("n1")
+    site.node("n2", cpu=850)
+    site.workload("web", "n1", "n1", cpu=400)
+    site.workload("big", None, cpu=900)
+    process = started(site)
+    loop = replace(attempts(site, process), pods=lambda: process.planner.tools.sight.snapshot().pods)
+    process.attempt()
+
+    loop.look(NEVER, timeout=0)
+    assert "default/big-0" in process.planner.memory.why_none
+
+    site.node("n3")
+    site.wait(2)
+    loop.look(NEVER, timeout=0)
+    assert process.planner.memory.why_none == ""
+    assert "noPlan" not in site.server.all("deschedulerreports")[0]["status"]
 
 
 def test_unproven_solves_are_explained_once_a_minute_and_at_the_last_solve_of_a_state() -> None:
