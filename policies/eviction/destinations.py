@@ -16,6 +16,7 @@ import numpy as np
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import is_in_flight
+from policies.eviction.rules import buoyancy
 from policies.eviction.rules.departures import pod_scores_in
 from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
@@ -324,8 +325,17 @@ def _reject_unhelpful(candidate: Candidate, outlook: ClusterForecast, useful: Re
     useful.close(_unseen(moves, candidate, outlook), "waits for samples of an earlier move")
     useful.close(~after.fits, f"not {UNCOUNTABLE_MARGIN:g} more than {keep:g} beforehand")
     if policy.eviction.net_gain == "required":
-        useful.close(~after.gains, "no net gain")
+        useful.close(~after.gains | _takes_nothing(candidate, moves.contested), "no net gain")
     return headroom
+
+
+def _takes_nothing(candidate: Candidate, contested: str) -> bool:
+    """Tell whether a pod that is to relieve its node was measured at 0 for the contested resource.
+
+    For a resource that does not add up, such as pressure, `move_effects` compares only the two nodes.
+    """
+    score = pod_scores_in(candidate.evidence).get(contested)
+    return candidate.rule == buoyancy.NAME and score is not None and not below(0.0, score)
 
 
 def _unseen(moves: BatchMoveScores, candidate: Candidate, outlook: ClusterForecast) -> Mask:

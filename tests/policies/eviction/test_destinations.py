@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 
 from policies.eviction.destinations import ClusterForecast, DestinationSearch, destinations, forecast_cluster
+from policies.eviction.rules.departures import evidence
 from policies.model.buoyancy import Buoyancy
 from policies.model.signals import ResourceSignal
 from policies.values.cluster import Node
@@ -166,6 +167,26 @@ def test_fc_052_resource_that_does_not_add_up_takes_one_pod_until_the_next_sampl
     left = (Victim(candidate=make_candidate(make_pod("api-0", workload="api"), cpu=None), destination="n2"),)
     found = _search(standings, candidate=mover, policy=policy, victims=left)
     assert "2 waits for samples of an earlier move" in _message(found)
+
+
+@pytest.mark.parametrize(
+    ("rule", "pressure", "net_gain", "found"),
+    [
+        ("buoyancy", 0.0, "required", []),
+        ("buoyancy", 0.1, "required", ["n2"]),
+        ("buoyancy", 0.0, "off", ["n2"]),
+        ("soft-slo", 0.0, "required", ["n2"]),
+    ],
+)
+def test_pod_without_pressure_does_not_relieve_a_node_under_pressure(rule, pressure, net_gain, found) -> None:
+    policy = make_policy(resources={"psi": PSI}, net_gain=net_gain)
+    standings = {
+        name: make_standing(name, demand, contested="psi", scores={"psi": demand / 4})
+        for name, demand in {"n1": 4.6, "n2": 1.0}.items()
+    }
+    candidate = make_candidate(cpu=None, rule=rule, evidence=evidence(node={}, pod={"psi": pressure}))
+
+    assert _names(_search(standings, candidate=candidate, policy=policy)) == found
 
 
 def test_both_kinds_of_resources_must_agree() -> None:
