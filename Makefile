@@ -16,6 +16,7 @@ PACKAGES := bayplan descheduler extender policies simulator sources
 CHECKED := $(PACKAGES) bench controlplane demo evaluation launching
 # Two at a time on one machine; what must be alone is (tests/e2e/schedule.py).
 E2E = $(BIN)/pytest -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
+NODES_SHORT = $(BIN)/pytest -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move
 # Debian packages of the end-to-end tests and the demonstration: the program that shows that each is there, and its package.
 DEBIAN := prometheus:prometheus prometheus-node-exporter:prometheus-node-exporter ip:iproute2
 
@@ -47,6 +48,10 @@ e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## end-to
 	$(E2E) || { \
 		echo "=== failed above; once more, only those"; \
 		$(E2E) --last-failed --last-failed-no-failures none; }
+
+.PHONY: e2e-nodes-short
+e2e-nodes-short: build-nodes ## the test on real nodes that CI runs: CPU contention, relieved by one move (90 s)
+	$(NODES_SHORT) || { echo "=== failed above; once more"; $(NODES_SHORT); }
 
 .PHONY: e2e-nodes
 e2e-nodes: build-nodes ## tests on real kubelets and containers (as root); some of them with ONLY=WORD

@@ -1,0 +1,127 @@
+"""Contention between real containers, measured by the kernel and the kubelet, and judged by the shipped presets.
+
+A node has a fifth of one CPU, on which its pods work at the same moments. So they wait for each other on an idle
+machine, and still get their share on a busy one.
+"""
+
+import time
+
+import pytest
+
+from controlplane import objects
+from controlplane.nodes import machine
+from controlplane.nodes.node import RealNodeShape
+from controlplane.waiting import never
+from tests.e2e.placing import SCHEDULER
+from tests.e2e.services import preset
+from tests.nodes.sites import FAST_KUBELET, wait, watched
+from tests.nodes.workloads import workload
+
+SMALL = RealNodeShape(cores=0.2, pinned=True, kubelet_flags=FAST_KUBELET)
+HOT, OTHER = "node-1", "node-2"
+
+
+def crowd(site, *, encoders):
+    """Fill the hot node to 104 %: an encoder takes 50 %, three other pods 18 % each. The other encoders are idle."""
+    site.deploy("encoder", [HOT, *[OTHER] * (encoders - 1)], "-cores=0.1")
+    site.deploy("search", [HOT] * 3, "-cores=0.036")
+    site.wait_ready()
+    site.load("encoder", OTHER, "cores=0")
+    site.plans.keep("encoder", healthy=encoders - 1)
+    return site.names("encoder", HOT)[0]
+
+
+def assert_refused(site, app):
+    """Assert that a new pod avoids the hot node although it prefers it."""
+    site.wait_headroom(app, OTHER, lambda headroom: headroom > 0.3)
+    assert site.verdicts(app)[HOT]["verdict"] != "feasible"
+    term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [HOT]}]}
+    prefers = {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": term}]}
+    site.scene.create(objects.pod("newcomer", workload(schedulerName=SCHEDULER, affinity={"nodeAffinity": prefers})))
+    assert site.scene.wait_bound("newcomer") == OTHER
+
+
+@pytest.mark.timeout(360)
+def test_cpu_contention_is_relieved_by_one_move(start_cluster, record_property):
+    with watched(start_cluster(2, SMALL, scheduler=None), record_property, interval="3s") as site:
+        taker = crowd(site, encoders=3)
+        # While the other node's rates still show its pods' start, only a smaller pod would fit there.
+        site.plans.guard("search")
+        policy = site.fast_policy()
+        site.start_extender(policy)
+        before = site.wait_headroom("search", HOT, lambda headroom: headroom < -0.05)
+        assert_refused(site, "search")
+
+        with site.descheduler(policy):
+            record = site.wait_moved(taker)
+            after = [site.wait_headroom("search", node, lambda headroom: headroom > 0.2) for node in (HOT, OTHER)]
+
+        assert (record["spec"]["rule"], record["status"]["node"]) == ("buoyancy", OTHER)
+        assert site.plans.nodes_of("encoder") == [OTHER] * 3
+        assert site.scene.evicted() == [taker]
+        record_property("headroom", f"{before} before, {after} after")
+
+
+@pytest.mark.parametrize(("resource", "load"), [("io", "io=0.4"), ("memory", "memory=256")], ids=["io", "memory"])
+def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, resource, load):
+    """The load is one job of that pod, which its replacement does not resume: the nodes share disk and memory."""
+    if resource == "memory" and not machine.enforces_limits():
+        pytest.skip("memory pressure needs enforced limits: cgroup v2 lacks the cpu, memory or pids controller")
+    shape = RealNodeShape(kubelet_flags=FAST_KUBELET)
+    with watched(start_cluster(2, shape, scheduler=None), record_property, interval="3s") as site:
+        site.deploy("indexer", [HOT, OTHER, OTHER], limits={"memory": "32Mi"})
+        site.deploy("search", [HOT, OTHER, OTHER])
+        site.wait_ready()
+        (taker,) = site.names("indexer", HOT)
+        # Pressure never exceeds the preset's `full: 1`.
+        policy = site.fast_policy({resource: {"full": 0.02}})
+        site.start_extender(policy)
+        site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
+
+        site.load("indexer", HOT, load)
+        site.wait_headroom("search", HOT, lambda headroom: headroom < 0)
+        assert_refused(site, "search")
+        stalls = f'max(rate(container_pressure_{resource}_waiting_seconds_total{{pod=~"search.*"}}[30s]))'
+        wait(lambda: site.prometheus.value(stalls) == 0, "the start of the idle pods to leave their rates")
+        site.plans.veto("indexer")
+        with site.descheduler(policy):
+            # While the taker is protected, its idle neighbour does not go in its place.
+            wait(lambda: site.scene.evicted() or "no net gain" in str(site.services.report()), "a decision")
+            assert site.scene.evicted() == []
+            site.scene.api.patch(site.plans.pod_path(taker), {"metadata": {"annotations": None}})
+            record = site.wait_moved(taker)
+            site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
+
+        event = site.scene.events("Evicted")[0]
+        assert f"over {resource} at" in event["message"]
+        assert record["status"]["node"] == OTHER
+        assert site.scene.evicted() == [taker]
+        record_property("event", event["message"])
+
+
+@pytest.mark.timeout(30 * 60)
+def test_cautious_preset_sits_out_twenty_minutes_of_bursts(start_cluster, record_property):
+    cluster = start_cluster(2, RealNodeShape(cores=0.2, pinned=True), scheduler=None)
+    with watched(cluster, record_property, interval="15s") as site:
+        taker = crowd(site, encoders=4)
+        signals = {"prometheus": {"url": site.prometheus.url}}
+        # The shipped `minPodAge` of 30 minutes would protect every pod of this test.
+        policy = preset("cautious", signals=signals, eviction={"mode": "enforce", "minPodAge": "0s"})
+        site.start_extender(policy)
+
+        headrooms, until = [], time.monotonic()
+        with site.descheduler(policy) as descheduler:
+            for cores, minutes in ((0, 2), (0.1, 2), (0, 2), (0.1, 6), (0, 2), (0.1, 6)):
+                site.load("encoder", HOT, f"cores={cores}")
+                until += minutes * 60
+                never(site.services.records, "an eviction", during=until - time.monotonic(), interval=5)
+                headrooms.append(round(site.verdicts("search")[HOT]["headroom"], 2))
+            assert descheduler.program.running
+
+        record_property("headroom_after_each_phase", headrooms)
+        assert [headroom < -0.1 for headroom in headrooms] == [False, True] * 3
+        assert site.scene.evictions() == []
+        # Control: only `descheduleAfter` has kept the pod, not a rail or missing data.
+        impatient = {"buoyancy": {"descheduleAfter": "3m"}, "eviction": {"minPodAge": "0s"}}
+        printed = site.services.once(preset("cautious", signals=signals, **impatient))
+        assert site.services.record_of(taker), printed
