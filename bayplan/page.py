@@ -115,7 +115,7 @@ def _connect(kubeconfig: Path | None, namespace: str) -> PageForwarder:
         forwarder = PageForwarder(connect(kubeconfig), namespace)
         answer = forwarder.get("")
     except ApiError as error:
-        raise ClusterUnreachable(f"{error}\n{_RIGHTS}" if "403: " in str(error) else str(error)) from error
+        raise ClusterUnreachable(f"{error}\n{_RIGHTS}" if "403 Forbidden" in str(error) else str(error)) from error
     if answer.status != HTTPStatus.OK:
         raise ClusterUnreachable(f"extender {forwarder.replica} answered {answer.status}: {answer.text[:200]}")
     return forwarder

@@ -8,7 +8,7 @@ from click.testing import CliRunner
 
 from bayplan import page
 from bayplan.common import Exit
-from sources.kube.api import Unreachable
+from sources.kube.api import Forbidden, Unreachable
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
 
 
@@ -47,7 +47,11 @@ def test_only_the_page_is_forwarded_and_a_failed_replica_is_replaced(replicas):
 
 @pytest.mark.parametrize(
     ("found", "hint"),
-    [({}, "--namespace"), ({"a": 404}, "page.enabled=true"), ({"a": Unreachable("403: no")}, "Role bayplan-page")],
+    [
+        ({}, "--namespace"),
+        ({"a": 404}, "page.enabled=true"),
+        ({"a": Forbidden(403, reason="Forbidden")}, "Role bayplan-page"),
+    ],
 )
 def test_a_failure_says_what_to_do(replicas, found, hint):
     replicas.update(found)

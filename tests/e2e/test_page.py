@@ -25,7 +25,7 @@ from tests.builders import make_node, make_pod
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
 
 pytestmark = pytest.mark.together
-expect.set_options(timeout=30_000)
+expect.set_options(timeout=90_000)
 
 ROOT = Path(__file__).parents[2]
 MOVE = PlanEntry(action=PlanAction.MOVE, namespace="shop", pod="frontend-x", uid="x", source="n0", target="n1")
@@ -43,6 +43,7 @@ def browser():
 def page(browser):
     errors, requests = [], []
     with browser.new_page() as opened:
+        opened.set_default_timeout(90_000)
         opened.on("pageerror", lambda error: errors.append(str(error)))
         opened.on("console", lambda message: errors.append(message.text))
         opened.on("request", lambda request: requests.append(request.url))

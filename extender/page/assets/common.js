@@ -17,6 +17,9 @@ const signed = (value) => (value > 0 ? "+" : "") + decimal(value);
 const figure = (value) => (value == null ? UNKNOWN : String(+value.toFixed(3)).replace("-", "−"));
 const percent = (fraction) => `${100 * clamp(fraction, 0, 1)}%`;
 
+/** A node's name for narrow places: without its domain, unless it is an IP address. */
+const hostName = (name) => name.replace(/\.[a-z].*/, "");
+
 function duration(seconds) {
   if (seconds < 120) return `${Math.max(0, Math.round(seconds))} s`;
   if (seconds < 3600) return `${Math.round(seconds / 60)} min`;
@@ -56,9 +59,9 @@ const Empty = ({ children }) => html`<p class="empty">${children}</p>`;
 const Badge = ({ tone, children }) => html`<span class="badge ${tone}">${children}</span>`;
 
 /** A name that opens its details. */
-function Link({ kind, id, children }) {
+function Link({ kind, id, text = id }) {
   const { open } = useContext(View);
-  return html`<button class="link" title=${id} onClick=${() => open(kind, id)}>${children ?? id}</button>`;
+  return html`<button class="link" title=${id} onClick=${() => open(kind, id)}><bdi>${text}</bdi></button>`;
 }
 const link = (kind, id) => id && html`<${Link} kind=${kind} id=${id} />`;
 

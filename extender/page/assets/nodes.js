@@ -22,7 +22,7 @@ function nodeLabel(node) {
 }
 
 function tileContent(node) {
-  return html`<span class="name"><bdi>${node.name}</bdi></span>
+  return html`<span class="name"><bdi>${hostName(node.name)}</bdi></span>
     <b>${decimal(node.headroom)}</b>
     <span>${[nodeGroup(node), nodeRemark(node)].filter(Boolean).join(" · ")}</span>`;
 }
@@ -56,7 +56,9 @@ function NodeGrid({ nodes, size, label }) {
   };
   const cell = (node) => {
     const text = nodeLabel(node);
-    return html`<button key=${node.name} value=${node.name} class=${heat(node.headroom)} tabindex="-1"
+    // Thousands of cells are recoloured in place: matching them by key after a sort takes quadratic time.
+    const key = nodes.length <= MAX_LARGE_CELLS ? node.name : undefined;
+    return html`<button key=${key} value=${node.name} class=${heat(node.headroom)} tabindex="-1"
       title=${text} aria-label=${text}>${size === "tiles" && tileContent(node)}</button>`;
   };
   const cells = useMemo(() => nodes.map(cell), [nodes, size]);

@@ -118,7 +118,7 @@ function DecisionList({ decisions, step = 6 }) {
           <span class="headline">
             <${Badge} tone=${KINDS[one.kind].tone}>${KINDS[one.kind].label}<//>
             <b>${headline}</b>
-            <span class="muted">${one.pod && one.node}${target && ` → ${target}`}</span>
+            <span class="muted">${one.pod && hostName(one.node ?? "")}${target && ` → ${hostName(target)}`}</span>
           </span>
           <span class="reason muted">${reason}${one.until > one.at && ` (repeated until ${time(one.until)})`}</span>
         </span>
@@ -197,7 +197,7 @@ function PlanMoves({ plan }) {
   const tone = (step) => ACTIONS[step.action][1];
   const boxes = (groups, none) => html`<div>
     ${[...groups].map(([node, own]) => html`<div class="box ${node ? "" : "none"}" style=${{ gridRow: `span ${own.length}` }}>
-      ${link("node", node) ?? none}
+      ${node ? html`<${Link} kind="node" id=${node} text=${hostName(node)} />` : none}
     </div>`)}
   </div>`;
   const pod = (step) => html`<li class=${tone(step)}>

@@ -1,0 +1,87 @@
+"""`bayplan page` against the shipped image and chart, through a real API server, kubelet and container runtime."""
+
+import re
+import signal
+import subprocess
+import sys
+from contextlib import closing, contextmanager
+from http.client import HTTPConnection
+from importlib.metadata import version
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import expect
+
+from bayplan.common import Exit
+from controlplane.nodes.node import RealNodeShape, from_pods
+from launching.browser import chromium
+from tests.e2e.charts import CHART, helm
+from tests.manifests import DEPLOY, NAMESPACE
+
+pytestmark = pytest.mark.timeout(1800)  # it may have to build the images
+PATIENCE = 180_000  # milliseconds
+
+
+@pytest.fixture
+def plane(start_cluster):
+    """One real node with the chart installed and the page switched on."""
+    subprocess.run(["/usr/bin/env", "make", "images", "chart", "chromium"], cwd=DEPLOY.parent, check=True)
+    cluster = start_cluster(1, RealNodeShape(cores=2))
+    plane = cluster.plane
+    for name in ("bayplan-extender", "bayplan-descheduler"):
+        cluster.import_image(DEPLOY.parent / f"build/images/{name}.tar", f"{name}:{version('bayplan')}")
+    cluster.import_program(plane.binaries.path("kube-scheduler"), "registry.invalid/kube-scheduler:built")
+    with cluster.prometheus() as prometheus:
+        values = {
+            "page": {"enabled": True},
+            "scheduler": {"repository": "registry.invalid/kube-scheduler", "tag": "built"},
+            "descheduler": {"kind": "Deployment", "replicas": 1},
+            "policy": {"signals": {"prometheus": {"url": from_pods(prometheus.url)}}},
+        }
+        helm(
+            "install",
+            "bayplan",
+            CHART,
+            "--create-namespace",
+            "--wait",
+            "--timeout=10m",
+            values=values,
+            kubeconfig=plane.admin_kubeconfig,
+        )
+        yield plane
+
+
+@contextmanager
+def forwarding(command):
+    """Run the command until Ctrl-C; yield the replica and the address that it prints."""
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield re.search(r"/(\S+) is at (\S+)", process.stdout.readline()).groups()
+        finally:
+            process.send_signal(signal.SIGINT)
+    assert process.returncode == Exit.OK
+
+
+def test_a_viewer_with_the_shipped_role_sees_the_page_and_keeps_it_when_the_replica_ends(plane):
+    plane.kubectl("create", "serviceaccount", "viewer")
+    kubeconfig = plane.kubeconfig("viewer", plane.service_account_token("default", "viewer"))
+    command = [Path(sys.executable).with_name("bayplan"), "page", "--no-browser", f"--kubeconfig={kubeconfig}"]
+    refused = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert (refused.returncode, "Role bayplan-page" in refused.stderr) == (Exit.UNREACHABLE, True), refused.stderr
+    plane.kubectl(
+        "-n", NAMESPACE, "create", "rolebinding", "page", "--role=bayplan-page", "--serviceaccount=default:viewer"
+    )
+
+    with forwarding(command) as (replica, url), chromium() as browser:
+        page = browser.new_page()
+        page.goto(url)
+        expect(page.get_by_role("contentinfo")).to_contain_text("Last cycle at", timeout=PATIENCE)
+        address = plane.admin.get(f"/api/v1/namespaces/{NAMESPACE}/pods/{replica}")["status"]["podIP"]
+        with closing(HTTPConnection(address, 8889, timeout=30)) as direct:
+            direct.request("GET", "/page/", headers={"Host": "localhost"})
+            assert direct.getresponse().status == 403
+
+        plane.kubectl("-n", NAMESPACE, "delete", "pod", replica)
+        page.get_by_role("button", name="node-1, headroom").click(timeout=PATIENCE)
+        expect(page.get_by_role("dialog")).to_contain_text("bayplan-descheduler", timeout=PATIENCE)
+        expect(page.get_by_role("dialog")).not_to_contain_text(replica)
