@@ -148,7 +148,7 @@ def describe_pod(pod: Pod) -> Json:
         "scheduler": pod.scheduler_name,
         "priority": pod.priority,
         "createdAt": pod.created_at,
-        "requests": {name: float(amount) for name, amount in pod.requests.amounts.items() if name != "pods"},
+        "requests": {name: float(amount) for name, amount in sorted(pod.requests.amounts.items()) if name != "pods"},
     }
 
 
