@@ -62,18 +62,18 @@ class RateComparison:
     least: float | None = None
 
     def result(self, rates: Mapping[SchedulerSetup, Sequence[float]]) -> BenchResult:
-        """Compare the medians of their turns."""
-        both = rates[self.measured], rates[self.reference]
-        measured, reference = map(statistics.median, both)
-        turns = "; ".join(", ".join(f"{rate:.0f}" for rate in one) for one in both)
+        """Take the median of the ratios within each round, since a machine's speed drifts between rounds."""
+        rounds = [*zip(rates[self.measured], rates[self.reference], strict=True)]
+        ratios = [measured / reference for measured, reference in rounds]
+        ratio = statistics.median(ratios)
         return BenchResult(
             row=self.row,
             what=f"pods bound per second, {SIZES.nodes} nodes: {self.measured.label} ÷ {self.reference.label}",
             target="" if self.least is None else f"≥ {self.least:g}",
-            seen=f"{measured:.0f} ÷ {reference:.0f}",
-            ratio=f"{measured / reference:.2f}",
-            met=None if self.least is None else measured / reference >= self.least,
-            remarks=f"turns of {_PODS} pods: {turns}",
+            seen=", ".join(f"{measured:.0f} ÷ {reference:.0f}" for measured, reference in rounds),
+            ratio=f"{ratio:.2f}",
+            met=None if self.least is None else ratio >= self.least,
+            remarks=f"median of {len(ratios)} rounds, {min(ratios):.2f} to {max(ratios):.2f}",
         )
 
 

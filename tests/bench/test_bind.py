@@ -16,10 +16,10 @@ def test_the_two_sides_differ_in_the_extender_or_in_one_setting(comparison):
     assert differing == "extenders" or comparison.row == "tuning"
 
 
-@pytest.mark.parametrize(("at", "cells"), [(0, "≥ 1.1 | 105 ÷ 100 | 1.05 | **no**"), (2, " | 105 ÷ 100 | 1.05 | ")])
-def test_medians_are_judged_only_where_there_is_a_target(at, cells):
+@pytest.mark.parametrize(("at", "cells"), [(0, "1.05 | **no**"), (2, "1.05 | ")])
+def test_the_median_round_is_judged_only_where_there_is_a_target(at, cells):
     comparison = COMPARISONS[at]
 
-    result = comparison.result({comparison.measured: [90, 105, 400], comparison.reference: [100, 100, 100]})
+    result = comparison.result({comparison.measured: [210, 90, 150], comparison.reference: [200, 100, 100]})
 
     assert f"| {cells} |" in results.table([result])
