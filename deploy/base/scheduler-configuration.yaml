@@ -8,7 +8,7 @@ leaderElection:
   leaderElect: true
   resourceName: bayplan-scheduler  # not the stock scheduler's Lease
   resourceNamespace: bayplan-system
-percentageOfNodesToScore: 100  # the extender sees every node that fits; with a sample the best one may be left out
+percentageOfNodesToScore: 100  # the extender sees every node that fits; a sample binds faster but may omit the best one
 extenders:
 - urlPrefix: http://127.0.0.1:8888/v1  # loopback: no TLS, no name, no network between the two
   filterVerb: filter

@@ -70,6 +70,9 @@ def test_quick_start_asks_for_objects_and_events_that_exist() -> None:
 HEADLINES = {
     "Filter call": r"`filter` \| filter, (\S+) names.*client: p50 (\S+), p90 \S+ p99 (\S+),",
     "Filter call during a plan": r"`planned` \| filter.*plan of (\d+) .*client: p50 (\S+), p90 \S+ p99 (\S+),",
+    "Pods bound per second": (
+        r"(\d+) nodes: Bayplan ÷ Go echo.*\| ([\d.]+) \|(?s:.*)Bayplan ÷ no extender.*\| ([\d.]+) \|"
+    ),
     "Extender memory": r"extender, (\S+) nodes and (\S+) pods.*\| (\d+) MiB \|",
     "Descheduler cycle": r"cycle, (\S+) nodes and (\S+) pods.*\| (\S+) s \|.*\n.*\| (\d+) MiB \|",
     "Plans": (

@@ -7,7 +7,7 @@ clientConnection:
   burst: 1000  # twice qps, as by default
 leaderElection:
   leaderElect: true
-percentageOfNodesToScore: 100  # the extender sees every node that fits; with a sample the best one may be left out
+percentageOfNodesToScore: 100  # the extender sees every node that fits; a sample binds faster but may omit the best one
 extenders:
 - urlPrefix: http://127.0.0.1:8888/v1  # loopback of the host: no TLS, no name, no network between the two
   filterVerb: filter

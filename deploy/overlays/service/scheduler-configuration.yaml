@@ -7,7 +7,7 @@ clientConnection:
   burst: 1000  # twice qps, as by default
 leaderElection:
   leaderElect: true
-percentageOfNodesToScore: 100  # the extender sees every node that fits; with a sample the best one may be left out
+percentageOfNodesToScore: 100  # the extender sees every node that fits; a sample binds faster but may omit the best one
 extenders:
 - urlPrefix: https://10.96.99.99:8443/v1  # the Service's fixed ClusterIP
   filterVerb: filter
