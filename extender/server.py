@@ -14,21 +14,20 @@ import socket
 import ssl
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from email.utils import formatdate
 from functools import lru_cache, partial
 from ipaddress import ip_address
 from pathlib import Path
 from types import FrameType
-from typing import Any, Final, Protocol, cast
+from typing import Any, Final, Protocol, cast, runtime_checkable
 
 from gunicorn.app.base import BaseApplication
 from gunicorn.arbiter import Arbiter
 from gunicorn.glogging import Logger
 from gunicorn.workers.gthread import TConn, ThreadWorker
 
-from extender.app import FastPathMiddleware
 from sources.text_files import reject_bom
 
 _LOG = logging.getLogger("extender.serving")
@@ -54,6 +53,15 @@ _SCHEDULER_HEAD: Final = re.compile(
     rb"Accept-Encoding: gzip\r\n\r\n"
 )
 _REPLY_HEAD: Final = b"HTTP/1.1 200 OK\r\nDate: %b\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
+
+
+@runtime_checkable
+class DirectWebhooks(Protocol):
+    """What the server needs of an application's `wsgi_app` to call it without WSGI; see `FastPathMiddleware`."""
+
+    verbs: Mapping[str, str]
+    serve: Callable[[str, bytes], bytes]
+    longest: int
 
 
 class ServedApplication(Protocol):
@@ -182,7 +190,7 @@ class _Worker(ThreadWorker):
     def _linger(self, conn: TConn) -> bool:
         """Stay with a connection if a thread can be spared; return whether to keep the connection open."""
         webhooks = getattr(self.wsgi, "wsgi_app", None)
-        if not isinstance(webhooks, FastPathMiddleware) or not self._lingering.acquire(blocking=False):
+        if not isinstance(webhooks, DirectWebhooks) or not self._lingering.acquire(blocking=False):
             return True
         try:
             return self._serve_calls(conn, webhooks)
@@ -192,7 +200,7 @@ class _Worker(ThreadWorker):
         finally:
             self._lingering.release()
 
-    def _serve_calls(self, conn: TConn, webhooks: FastPathMiddleware) -> bool:
+    def _serve_calls(self, conn: TConn, webhooks: DirectWebhooks) -> bool:
         """Answer calls in this thread until the connection is idle; return whether to keep it open.
 
         gunicorn passes a connection to its main thread and back for each request, and kube-scheduler waits meanwhile.

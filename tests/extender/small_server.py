@@ -6,12 +6,11 @@ Arguments: the port, the folder for the traces it leaves, then optionally certif
 import sys
 import time
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
-from flask import Flask
-
-from extender.app import FastPathMiddleware
 from extender.server import ExtenderServer, ListenerConfig
 
 LONGEST = 300_000
@@ -22,20 +21,21 @@ class Traced:
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
-        self.app = Flask(__name__)
-        self.app.wsgi_app = FastPathMiddleware(
-            self._other, {"/v1/filter": "filter"}, lambda verb, body: f"{verb} ".encode() + body, LONGEST
+        self.app = partial(self._answer)  # unlike a method, it takes attributes
+        self.app.wsgi_app = SimpleNamespace(
+            verbs={"/v1/filter": "filter"}, serve=lambda verb, body: f"{verb} ".encode() + body, longest=LONGEST
         )
         self._trace("made")
 
-    def _other(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
+    def _answer(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
         """Answer once the whole request is read, `/unread` before that; `/slow` takes two seconds."""
-        if environ["PATH_INFO"] != "/unread":
-            environ["wsgi.input"].read()
-        if environ["PATH_INFO"] == "/slow":
+        path = environ["PATH_INFO"]
+        body = b"" if path == "/unread" else environ["wsgi.input"].read()
+        reply = b"filter " + body if path == "/v1/filter" and len(body) <= LONGEST else path.encode()
+        if path == "/slow":
             time.sleep(2.0)
-        start_response("200 OK", [("Content-Type", "text/plain"), ("Content-Length", str(len(environ["PATH_INFO"])))])
-        return [environ["PATH_INFO"].encode()]
+        start_response("200 OK", [("Content-Type", "text/plain"), ("Content-Length", str(len(reply)))])
+        return [reply]
 
     def start(self) -> None:
         """Leave a trace; fail where a file tells so."""

@@ -7,7 +7,11 @@ import ssl
 
 import pytest
 
-from extender.server import ListenerConfig
+from extender.app import LARGEST_BODY, create_app
+from extender.decisions import ExtenderHandler
+from extender.metrics import RequestMetrics
+from extender.server import DirectWebhooks, ListenerConfig
+from tests.extender.fakes import make_state
 from tests.extender.small_server import LONGEST
 from tests.extender.test_server import CA, CERTIFICATE, KEY, Process
 from tests.sources.waiting import eventually
@@ -69,6 +73,18 @@ def server(tmp_path):
     started = Process(tmp_path)
     yield started
     started.kill()
+
+
+def test_the_extender_is_called_directly_with_its_limit_metrics_and_fallback():
+    meters = RequestMetrics()
+    webhooks = create_app(ExtenderHandler(make_state()), meters).wsgi_app
+
+    reply = webhooks.serve(webhooks.verbs["/v1/filter"], b'{"Pod":null,"NodeNames":["n1"]}')
+
+    assert isinstance(webhooks, DirectWebhooks)
+    assert webhooks.longest == LARGEST_BODY
+    assert b'"NodeNames":["n1"]' in reply
+    assert meters.registry.get_sample_value("bayplan_extender_request_seconds_count", {"verb": "filter"}) == 1
 
 
 @pytest.mark.parametrize("size", [0, 1, 2**14, 2**16, LONGEST])
