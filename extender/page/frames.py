@@ -89,7 +89,7 @@ class FrameReader:
                 "evicted": states[RecordState.ACCEPTED],
                 "observed": states[RecordState.OBSERVED],
             },
-            "nodes": [*map(tuple, nodes)],
+            "nodes": [*map(tuple, self._each(nodes))],
             "workloads": slacks.workloads,
             "cycle": {"at": report.last_run_at, "troubles": report.last_run.get("troubles") or {}},
             "decisions": [*map(timeline.describe_record, self._each(records[-MAX_RECORDS:])), *self._refusals.entries],
@@ -102,7 +102,9 @@ class FrameReader:
     def pods(self) -> Iterator[Pod]:
         """Yield the pending pods, then the bound ones."""
         yield from self._each(self.memory.census.pending())
-        yield from self._each(self.memory.census.pods())
+        # Popped one by one: freeing a list of 150,000 pods at once holds the GIL for milliseconds.
+        bound = self.memory.census.pods()
+        yield from self._each(bound.pop() for _ in range(len(bound)))
 
     def _node(self, node: Node, resources: Sequence[str]) -> _NodeRow:
         board = self.memory.board
