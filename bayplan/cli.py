@@ -3,6 +3,7 @@
 A subcommand is imported only when it runs, so that `--help` is quick and only solving needs OR-Tools.
 """
 
+import atexit
 import gc
 import importlib
 import os
@@ -84,6 +85,7 @@ def run() -> None:
     """Run `main` as a process of its own: the entry point of the installed command."""
     # OpenBLAS starts a spinning thread for each core of the node, whatever the pod's limit; our arrays are small.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
+    atexit.register(gc.freeze)  # otherwise the interpreter scans every object several times as it exits
     main(prog_name="kubectl bayplan" if sys.argv[0].endswith("kubectl-bayplan") else None)
 
 

@@ -23,10 +23,10 @@ from launching.cluster_objects import install
 _RUNS: Final = 11
 
 
-def processor_seconds(command: Sequence[str]) -> float:
-    """Run a command, and return its user and system time."""
+def processor_seconds(command: Sequence[str], *, quiet: bool = False) -> float:
+    """Run a command, and return its user and system time; `quiet` drops its log too."""
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL if quiet else None)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 

@@ -9,7 +9,7 @@ from sources.kube import listing
 from sources.kube.api import KubeApi
 from sources.kube.informers import ClusterWatch
 from sources.kube.refreshing import RefreshTarget
-from sources.runtime import Clock
+from sources.runtime import COLLECTOR, Clock
 
 # A list of ten thousand pods costs seconds: several victims of one run share it when they follow each other at once.
 _FRESH_FOR: Final = 5.0
@@ -63,5 +63,6 @@ class ListedClusters:
         """
         began = self.clock.monotonic()
         if self._last is None or began - self._last[0] >= _FRESH_FOR:
-            self._last = began, listing.list_cluster(self.api, kinds=self._kinds)
+            with COLLECTOR.paused():
+                self._last = began, listing.list_cluster(self.api, kinds=self._kinds)
         return self._last[1]

@@ -46,6 +46,7 @@ _OK: Final = range(200, 300)
 _NEVER_SENT: Final = (NotConnectedError, NewConnectionError, ConnectTimeoutError, LocationValueError)
 _VENDOR_OBJECT: Final = re.compile(r"^\w+\(host='[^']*', port=\d+\): ")  # urllib3 names its connection; the URL says it
 _NO_TLS: Final = "WRONG_VERSION_NUMBER"  # OpenSSL's error for a response that is not TLS
+_LONG_LIST: Final = re.compile(rb'\{"kind":"(?:Pod|Node|Deployment|ReplicaSet)List"')
 _CHUNK: Final = 2**16
 
 _CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again
@@ -200,10 +201,22 @@ def _refusal(response: urllib3.BaseHTTPResponse, payload: bytes) -> StatusError:
 def _json_object(payload: bytes) -> dict[str, Any]:
     try:
         with COLLECTOR.paused():  # a page of a list is 3 MB
-            body = orjson.loads(payload)
+            body = _parse_list(payload) if _LONG_LIST.match(payload) else orjson.loads(payload)
     except orjson.JSONDecodeError:
         return {}
     return body if isinstance(body, dict) else {}
+
+
+def _parse_list(payload: bytes) -> object:
+    """Parse a list without its items' `managedFields`, which nothing reads and which take half of the time.
+
+    They hold no array, so the first bracket ends them. If that is inside a string, the rest is not valid JSON.
+    """
+    head, *items = payload.split(b',"managedFields":[')
+    try:
+        return orjson.loads(b"".join([head, *(item.partition(b"]")[2] for item in items)]))
+    except orjson.JSONDecodeError:
+        return orjson.loads(payload)
 
 
 def _http_date(text: str | None) -> float | None:
@@ -241,6 +254,9 @@ class _ApiSession:
 
     def call(self, method: str, path: str, query: Mapping[str, str] | None) -> PreparedApiRequest:
         headers = {"Accept": "application/json", "User-Agent": "bayplan"}
+        if query and "limit" in query:
+            # The server streams a list in small chunks, which cost more to receive than the whole does to inflate.
+            headers["Accept-Encoding"] = "gzip"
         self.token = credentials.authorization(self.configuration)
         if self.token is not None:
             headers["Authorization"] = self.token

@@ -2,9 +2,10 @@
 
 import json
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from itertools import islice
 from typing import Final
 from urllib.parse import quote_plus, urlsplit
 
@@ -34,6 +35,7 @@ from sources.signals.queries import (
     RunQuery,
     ThreadedQueryRunner,
     age_as_timestamp,
+    is_age,
     slo_name,
     with_matcher,
 )
@@ -146,13 +148,15 @@ class NarrowingReader(PrometheusReader):
         recent = self._round(asked, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
         wanted = _by_query(scope.undecided(self._history(recent, workloads=False)), recent.tables)
+        for name, node in islice(_witnesses(recent), 1):
+            wanted[name] = wanted.get(name, frozenset()) | {node}
         run: dict[str, RunQuery] = {}
         for name, objects in wanted.items():
             shared = texts[name] in run  # equal queries are sent once, and that answer must serve both
             run[texts[name]] = self._over(times) if shared else self._only(name, objects, self._over(times))
         older = self._round({name: asked[name] for name in wanted}, times, lambda text: run[text](text))
 
-        # A difference means that samples arrived in between, or that narrowing changed the query's meaning.
+        # A difference means that samples arrived in between, or that the answer depends on range or narrowing.
         if not all(_agree(recent.tables[name], table, wanted[name]) for name, table in older.tables.items()):
             return super()._read_history(asked, at, span)
         failed = {name: older.errors[name] for name in wanted if name not in older.tables}
@@ -228,6 +232,16 @@ def _by_query(undecided: Undecided, names: Collection[str]) -> dict[str, frozens
     found = {f"{name}.{field}": nodes for name, nodes in undecided.resources.items() for field in NODE_FIELDS}
     found |= {slo_name(name) + field: objects for name, objects in undecided.slos.items() for field in ("", ".age")}
     return {name: objects for name, objects in found.items() if objects and name in names}
+
+
+def _witnesses(recent: QueryRound) -> Iterator[tuple[str, str]]:
+    """Yield node age queries, each with a node that can show whether the newest point depends on the range.
+
+    It does with VictoriaMetrics, which repeats an older point at the end of a range if there is one.
+    """
+    for name, table in recent.tables.items():
+        if is_age(name) and not name.startswith("slo/") and table.objects:
+            yield name, table.objects[0]
 
 
 def _agree(one: SampleTable, other: SampleTable, objects: Collection[str]) -> bool:

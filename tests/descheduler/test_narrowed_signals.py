@@ -6,6 +6,7 @@ import random
 import re
 from dataclasses import dataclass, field
 from functools import partial
+from unittest import mock
 from urllib.parse import quote_plus
 
 import numpy as np
@@ -14,6 +15,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from descheduler.cycle import Cycle
+from policies.eviction import choosing
 from policies.eviction.rules.registry import RULES, Rule
 from simulator.prometheus import SequentialQueries
 from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
@@ -153,7 +155,10 @@ def test_the_loop_decides_as_a_single_run_with_late_and_corrected_samples(seed):
         pause = chance.choice([4, 15, 15, 50])
         single.forget()
 
-        assert loop.run(after=pause).decisions == single.run(after=pause).decisions
+        with mock.patch.object(choosing, "choose", wraps=choosing.choose) as choose:
+            assert loop.run(after=pause).decisions == single.run(after=pause).decisions
+        (*_, standings, troubled), (*_, all_standings, all_troubled) = (call.args for call in choose.call_args_list)
+        assert (dict(standings), troubled) == (dict(all_standings), all_troubled)
         assert loop.site.records() == single.site.records()
 
 
@@ -189,11 +194,51 @@ def test_a_correction_of_a_sample_that_was_read_before_counts(correction, evicte
     assert loop.site.evictions() == evicted
 
 
+@pytest.mark.parametrize(("newest", "troubled"), [(0.97, {"n1"}), (None, {"n1"}), (0.9, set())])
+def test_trouble_lasts_until_a_value_ends_it(newest, troubled):
+    store, loop = hot()
+    store.write("node_cpu", "n1", newest, loop.site.clock.now() - 20 * STEP)
+
+    with mock.patch.object(choosing, "choose", wraps=choosing.choose) as choose:
+        loop.run()
+
+    assert choose.call_args.args[-1] == troubled
+
+
+@pytest.mark.parametrize(("earlier", "departed", "evicted"), [(0.9, 0, ["web-0"]), (0.1, 0, []), (0.9, 0.8, [])])
+def test_a_breach_is_judged_with_its_whole_history_and_the_departures_from_its_node(earlier, departed, evicted):
+    store = Store(places={"job": "n1"})
+    loop = start(store)
+    now = loop.site.clock.now()
+    store.write("node_cpu", "n1", 0.8)
+    store.write("pod_cpu", "job", departed)
+    store.write("p99", "web-0", earlier)
+    store.write("p99", "web-0", 0.199, now - 15 * STEP)  # neither breaches nor ends trouble
+    store.write("p99", "web-0", 0.9, now - STEP)
+
+    loop.run()
+
+    assert loop.site.evictions() == evicted
+
+
 def test_a_sample_that_arrives_between_the_two_reads_has_everything_read_again():
     store, loop = hot()
     store.on_narrowed = partial(store.write, "node_cpu", "n1", 0.5)
 
     assert not loop.run().decisions
+    assert ("node_cpu", 4, 61) in store.asked
+
+
+def test_a_server_whose_newest_point_depends_on_the_range_is_read_whole_although_all_looks_calm():
+    class Repeating(Store):
+        def range(self, query, span):
+            found = super().range(query, span)
+            return [one._replace(values=[*one.values[:-1], one.values[-2:][0]]) for one in found]
+
+    store = Repeating()
+
+    start(store).run()
+
     assert ("node_cpu", 4, 61) in store.asked
 
 

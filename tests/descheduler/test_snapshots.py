@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from descheduler.live_snapshot import take_live_snapshot
+from descheduler.snapshots import ListedClusters
 from policies.values import cluster
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
@@ -77,3 +78,16 @@ def test_a_ledger_is_unknown_unless_its_kind_is_not_installed(code: int, reason:
 
     assert (cluster.RECORDS in snapshot.cluster.unreadable) is unknown
     assert ("list/evictionrecords" in troubles) is unknown
+
+
+def test_a_single_run_lists_again_and_decodes_only_what_has_changed():
+    site = Site()
+    site.add("web", "n1", "n2")
+    clusters = ListedClusters(site.server, site.clock)
+    before = {pod.name: pod for pod in clusters.snapshot().pods.values()}
+
+    site.edit("pods", "web-0", {"metadata": {"labels": {"new": "label"}}})
+    after = {pod.name: pod for pod in clusters.fresh(None).pods.values()}
+
+    assert after["web-0"].labels["new"] == "label"
+    assert after["web-1"] is before["web-1"]

@@ -75,6 +75,7 @@ HEADLINES = {
     ),
     "Extender memory": r"extender, (\S+) nodes and (\S+) pods.*\| (\d+) MiB \|",
     "Descheduler cycle": r"cycle, (\S+) nodes and (\S+) pods.*\| (\S+) s \|.*\n.*\| (\d+) MiB \|",
+    "Beside kubernetes-sigs/descheduler": r".*÷ kubernetes-sigs.*\| ([\d.]+) \|.*\n" * 3,
     "Plans": (
         r"`large` \| (1,000) nodes.* in (\d+) s;(?=.*; \+(\d+) / \d+, \+(\d+) / \d+, \+(\d+) / )"
         r".*plan in (\S+) s; (?:100.00%[,;] ){3}(\S+) a pod.*\| (?P<run>\d+) \|\n"

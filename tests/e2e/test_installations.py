@@ -9,9 +9,11 @@ from bayplan.policy import preset_text
 from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess
 from policies.model.loading import load
+from policies.values.signals import Undecided
+from sources.signals.narrowing import NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.prometheus_reader import PrometheusReader
-from sources.signals.reader import Inventory
+from sources.signals.reader import HistoryScope, Inventory, TraceScope
 from tests.builders import make_node
 from tests.e2e.installations import NODE_USE, NODES, NOW, PODS, Direct, Installation, Thanos, VictoriaMetrics, backfill
 
@@ -68,6 +70,32 @@ def test_presets_measure_every_pod_within_15_percent_and_every_node(url, install
 
     record_property("measured / true CPU", f"{min(ratios):.2f} to {max(ratios):.2f}")
     assert (min(ratios), max(ratios)) == pytest.approx((1, 1), abs=0.15)
+
+
+@pytest.mark.parametrize("server", SERVERS)
+@pytest.mark.parametrize("preset", ["kubelet-psi", "cadvisor-resctrl-perf", "paper"])
+def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server):
+    policy = pointed(preset_text(preset), url, Installation(15, 15, scraped_twice=True))
+    inventory = Inventory(
+        nodes={**INVENTORY.nodes, **{f"spare-{at}": make_node(f"spare-{at}") for at in range(50)}},
+        pods={"default/web-0", "default/web-1", "default/web-2"},
+        history=HistoryScope(slo_evaluations=1, undecided=lambda _: Undecided(resources={"cpu": {"n1"}}, slos={})),
+        traces=TraceScope(nodes={"n1"}, pods={"default/web-1"}),
+    )
+
+    def read(kind):
+        with closing(kind(policy, server(policy.signals.prometheus), lambda: inventory)) as reader:
+            nodes = reader.history(NOW, span=780).resources["cpu"].node
+            grids = nodes, reader.pods("cpu", NOW), reader.traces("cpu", NOW, span=180).use
+            return [dict(zip(grid.objects, grid.values, strict=True)) for grid in grids]
+
+    (nodes, pods, traces), (all_nodes, all_pods, all_traces) = read(NarrowingReader), read(PrometheusReader)
+
+    assert nodes["n1"] == pytest.approx(all_nodes["n1"])
+    assert nodes["n2"][-1] == pytest.approx(all_nodes["n2"][-1])
+    assert np.isnan(nodes["n2"][:-1]).all() or server is VictoriaMetrics  # whose newest point depends on the range
+    assert pods == {name: pytest.approx(all_pods[name]) for name in inventory.pods}
+    assert traces == {name: pytest.approx(all_traces[name]) for name in ("default/web-0", "default/web-1")}
 
 
 @pytest.mark.parametrize("resource", ["memory", "io"])

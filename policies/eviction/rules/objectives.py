@@ -213,9 +213,15 @@ def _objective(
 
 def _pods(grid: Grid, inhabitants: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
     """Yield one subject for each series of a live pod."""
+    matches: dict[tuple[str, int], bool] = {}  # replicas share their labels as one object
     for row, name in enumerate(grid.objects):
         pod = inhabitants.by_name.get(name)
-        if pod is not None and reached(pod):
+        if pod is None:
+            continue
+        key = pod.namespace, id(pod.labels)
+        if key not in matches:
+            matches[key] = reached(pod)
+        if matches[key]:
             yield SloSubject(row, (pod,), inhabitants.workload(pod))
 
 

@@ -1,7 +1,9 @@
 """Answers of the API as the client gives them: bodies, errors by status, refusals; no vendor's exception gets out."""
 
+import gzip
 import time
 
+import orjson
 import pytest
 
 from sources.kube import client
@@ -32,6 +34,23 @@ def test_answer_carries_body_and_status(kube: KubeClient, server: HttpFake) -> N
     assert server.asked[0].query == {"limit": "5", "continue": "a/b+c="}
     assert server.asked[0].body == b'{"kind":"Pod"}'
     assert server.asked[0].headers["Content-Type"] == "application/json"
+
+
+@pytest.mark.parametrize("manager", ["kubelet", "a]", "]}}]}", '],"name":"other'])
+def test_a_pod_list_loses_at_most_its_managed_fields(kube, server, manager):
+    note = {"note": ',"managedFields":[]'}
+    pod = {"metadata": {"annotations": note, "managedFields": [{"manager": manager}], "finalizers": ["f"]}}
+    server.script(PODS, Reply(body=orjson.dumps({"kind": "PodList", "items": [pod, pod]})))
+
+    lean = {"metadata": {"annotations": note, "finalizers": ["f"]}}
+    assert kube.request("GET", PODS).body["items"] == [lean if manager == "kubelet" else pod] * 2
+
+
+def test_a_page_of_a_list_may_come_compressed(kube, server):
+    server.script(PODS, Reply(body=gzip.compress(b'{"items":[1]}'), headers={"Content-Encoding": "gzip"}))
+
+    assert kube.request("GET", PODS, query={"limit": "500"}).body == {"items": [1]}
+    assert server.asked[0].headers["Accept-Encoding"] == "gzip"
 
 
 def test_content_type_is_passed_on_and_json_is_asked_for(kube: KubeClient, server: HttpFake) -> None:
