@@ -1,5 +1,6 @@
 """The descheduler's HTTP server for `/metrics`, `/healthz` and `/readyz`."""
 
+import contextlib
 import json
 import threading
 from collections.abc import Callable
@@ -46,6 +47,11 @@ def _handler(pages: ProbeCallbacks) -> type[BaseHTTPRequestHandler]:
         """Answers probes and scrapes."""
 
         timeout = 10.0  # a client that says nothing must not keep a thread
+
+        def handle(self) -> None:
+            """Serve a connection. A probe that times out hangs up, which is not worth a traceback in the log."""
+            with contextlib.suppress(ConnectionError):
+                super().handle()
 
         def do_GET(self) -> None:  # the base class finds methods by this name
             """Answer one request."""

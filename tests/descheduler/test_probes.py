@@ -1,6 +1,7 @@
 """The probes' little server, on loopback."""
 
 import json
+import socket
 import threading
 import urllib.error
 import urllib.request
@@ -11,7 +12,7 @@ from typing import Any
 import pytest
 
 from descheduler.metrics import Metrics
-from descheduler.probes import ProbeCallbacks, ProbeServer
+from descheduler.probes import ProbeCallbacks, ProbeServer, _handler
 
 
 @contextmanager
@@ -47,6 +48,16 @@ def test_liveness_metrics_and_anything_else() -> None:
         assert get(f"{address}/healthz") == (200, "ok\n")
         assert "bayplan_descheduler_leader 0.0" in get(f"{address}/metrics?name=x")[1]
         assert get(f"{address}/other") == (404, "allowed are /healthz, /readyz and /metrics\n")
+
+
+def test_probe_that_hangs_up_is_no_error() -> None:
+    handler = _handler(ProbeCallbacks(metrics=bytes, readiness=lambda: (True, {})))
+    ours, theirs = socket.socketpair()
+    with theirs:
+        theirs.sendall(b"GET /readyz HTTP/1.0\r\n\r\n")
+
+    with ours:
+        assert handler(ours, ("kubelet", 0), None).path == "/readyz"
 
 
 @pytest.mark.parametrize(("ready", "status"), [(True, 200), (False, 503)])
