@@ -93,12 +93,12 @@ class Site:
         wait(lambda: record()["status"].get("landing") == "Moved", "the replacement", seen=record)
         return record()
 
-    def memory_mib(self):
-        """Return the proportional set size of the control plane, the nodes with their pods, and Prometheus."""
+    def processes(self):
+        """Return the PIDs of the control plane, the nodes with their pods, and Prometheus."""
         processes = {program.pid for program in (*self.cluster.plane.programs.values(), self.prometheus.program)}
         for node in self.cluster.nodes.values():
             processes |= processes_in(node.cgroup)
-        return sum(map(_pss_kib, processes)) // 1024
+        return processes
 
 
 def processes_in(cgroup):
@@ -127,4 +127,4 @@ def watched(cluster, record_property, **scraping):
     ):
         site = Site(cluster, plans)
         yield site
-        record_property("cluster_mib", site.memory_mib())
+        record_property("cluster_mib", sum(map(_pss_kib, site.processes())) // 1024)
