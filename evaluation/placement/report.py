@@ -81,7 +81,8 @@ def _published() -> dict[tuple[str, ...], float]:
 
 
 def _cells_that(runs: PairedRuns, meet: Callable[[PairedRuns], bool]) -> str:
-    return f"{sum(meet(runs.cell(*cell)) for cell in CELLS)} of {len(CELLS)} cells"
+    met = [meet(found) for cell in CELLS if (found := runs.cell(*cell))]
+    return f"{sum(met)} of {len(met)} cells"
 
 
 def _both(figure: str, spec: str = ",.0f") -> Callable[[PairedRuns], str]:
@@ -157,9 +158,12 @@ def _row(runs: PairedRuns, columns: _Columns) -> list[str]:
 
 
 def _matrix(results: ResultsByName) -> dict[str, PairedRuns]:
-    """Return each trigger's runs of the seeds that are complete for it and for the default."""
-    default = results[f"placement-{DEFAULT}"].whole()
-    return {trigger: PairedRuns.of(results[f"placement-{trigger}"].whole(), default) for trigger in TRIGGERS}
+    """Return each trigger's runs of its complete seeds, or what there is of the first."""
+    default, *ours = (results[f"placement-{name}"] for name in (DEFAULT, *TRIGGERS))
+    return {
+        trigger: PairedRuns.of(found.whole() or found, default.whole() or default)
+        for trigger, found in zip(TRIGGERS, ours, strict=True)
+    }
 
 
 def _by_cell(matrix: dict[str, PairedRuns], cells: Sequence[tuple[int, ...]], columns: _Columns) -> str:
@@ -212,9 +216,10 @@ def draw(results: ResultsByName, folder: Path) -> None:
         return
     figure = Figure(figsize=(9, 4.2), layout="constrained")
     panels = figure.subplots(1, len(matrix), sharex=True, sharey=True, squeeze=False)[0]
-    labels = [f"{nodes} nodes, {priorities} prio., {gap} s" for nodes, priorities, gap in CELLS]
     for axes, (trigger, runs) in zip(panels, matrix.items(), strict=True):
-        cells = [runs.cell(*cell) for cell in CELLS]
+        shown = [cell for cell in CELLS if runs.cell(*cell)]
+        labels = [f"{nodes} nodes, {priorities} prio., {gap} s" for nodes, priorities, gap in shown]
+        cells = [runs.cell(*cell) for cell in shown]
         for limit, name, grey in (
             ("usage_bound", "min(1, demand)", "0.9"),
             ("usage_ceiling", "solver's ceiling", "0.7"),

@@ -128,7 +128,7 @@ def _other_paper_modes() -> Iterable[tuple[str, str]]:
 
 
 CHECK: Final = _experiment(
-    "check", product((DEFAULT, "periodic"), [BASE]), cells=[(8, 4, 8)], seeds=SEEDS[:1], seconds=120
+    "check", product((DEFAULT, "periodic"), [BASE]), cells=[(16, 4, 8)], seeds=SEEDS[:1], seconds=60
 )
 EXPERIMENTS: Final = (
     CHECK,

@@ -1,0 +1,75 @@
+"""The placement experiment: its matrix, ceiling and tables, and two short runs against their committed figures."""
+
+import pytest
+
+from evaluation.experiments import ResultSet, RunResult, as_stored, load
+from evaluation.placement import report, runs
+from evaluation.placement.ceiling import recoverable_share
+from policies.model import loading
+from simulator.traces.generator import SEEDS
+from simulator.traces.monitor import TraceMetrics
+from simulator.traces.playback import TracePlayback
+from tests.simulator.traces.test_playback import fragmented
+
+EXPERIMENTS = {one.name.removeprefix("placement-"): one for one in runs.EXPERIMENTS}
+
+
+def test_short_runs_give_the_committed_figures():
+    measured = [as_stored(runs.measure(run)) for run in runs.CHECK.runs]
+
+    assert measured[1]["plans_completed"] > 0
+    assert measured == [one.figures for one in load(runs.CHECK)], (
+        "if decisions were meant to change: rm evaluation/results/placement-check.*; make evaluate ARGS=placement-check"
+    )
+
+
+def test_the_matrix_and_the_other_modes_are_the_runs_of_the_paper():
+    matrix = {run.key for name in (runs.DEFAULT, *runs.TRIGGERS) for run in EXPERIMENTS[name].runs}
+
+    assert len(matrix) == 240
+    assert len(matrix | {run.key for run in EXPERIMENTS["all-modes"].runs}) == 1740
+
+
+def test_every_variant_has_a_valid_policy_that_carries_out_plans():
+    for name, variant in runs.VARIANTS.items():
+        policy = loading.load(runs.policy_of("periodic", variant), file=name).policy
+
+        assert (policy.carries_out_plans, policy.plan.time_limit) == (True, variant.seconds)
+
+
+@pytest.mark.parametrize(
+    ("batch", "share"), [({}, 1), ({"replicas": 2}, 0.35 / 0.6), ({"milli_cpu": 1100}, 0), ({"milli_cpu": 100}, 0)]
+)
+def test_the_ceiling_recovers_what_moves_can_place(batch, share):
+    playback = TracePlayback(fragmented(**batch))
+    playback.run()
+
+    assert recoverable_share(playback.monitor) == pytest.approx(share)
+
+
+def finished(name, count, figures):
+    ones, every = dict.fromkeys(TraceMetrics.__slots__, 1), EXPERIMENTS[name].runs
+    done = [RunResult(run=run, figures=ones | figures(run), seconds=1, environment={}) for run in every[:count]]
+    return {f"placement-{name}": ResultSet(done, every[count:])}
+
+
+def test_the_summary_uses_whole_seeds_and_counts_the_cells_that_meet_each_goal():
+    def ours(run):
+        usage = 0.838 if run.settings["gap"] == 16 else 0.826
+        return {"usage": usage, "latency": 2 + SEEDS.index(run.seed), "evictions": run.settings["priorities"]}
+
+    default = {"usage": 0.8, "usage_ceiling": 0.84, "usage_bound": 0.85, "latency": 5}
+    results = {one.name: ResultSet([], one.runs) for one in runs.EXPERIMENTS}
+    results |= finished("default", 60, lambda _: default) | finished("periodic", 30, ours)
+
+    rows = [line[2:].split(" | ") for line in report.blocks(results)["placement-summary"].splitlines()]
+
+    assert rows[2][:3] == ["traces run, of 60", "not run", "24"]
+    assert {row[0]: row[2] for row in rows}.items() >= {
+        "in the paper": "+1.5",
+        "share of the solver's ceiling": "75%",
+        "share of min(1, demand)": "60%",
+        "**goal: 90 % of the ceiling**": "4 of 12 cells",
+        "difference, s": "-2.5 ± 6.4",
+        "**goal: at most one**": "6 of 12 cells",
+    }.items()
