@@ -12,7 +12,8 @@ PATHS = sorted({path for path in re.findall(r"`([\w./*-]+(?:/|\.py))`", PAGE) if
 
 def homes(path: str) -> list[Path]:
     """Return where a path can be found: from the root, or as a file's name in one of our packages."""
-    return [*ROOT.glob(path), *(found for found in ROOT.glob(f"[a-z]*/**/{path}") if ".venv" not in found.parts)]
+    folders = (folder for folder in ROOT.glob("[a-z]*") if folder.name != "build")  # image layers hold old copies
+    return [*ROOT.glob(path), *(found for folder in folders for found in folder.glob(f"**/{path}"))]
 
 
 def test_page_names_many_paths() -> None:
