@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Final
 
 from bayplan.doctor import scheduler
@@ -105,6 +106,13 @@ def check_evictable(site: InstallationReader) -> Iterator[Finding]:
     context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=site.namespace)
     pods = [pod for pod in _live(site) if pod.node is not None]
     found = [_none_evictable(pods, context, "evicted")]
+    observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
+    if found[0] and observed.observing and _none_evictable(pods, observed, "evicted") is None:
+        yield warning(
+            "only pods of other schedulers could be evicted: they are observed, but enforcing leaves them alone",
+            f"before you enforce, set `schedulerName: {policy.scope.scheduler_names[0]}` in your pod templates",
+        )
+        return
     if policy.plan.active:
         found.append(_none_evictable(pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):

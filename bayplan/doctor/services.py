@@ -51,6 +51,12 @@ def _pod_troubles(pod: Raw) -> Iterator[str]:
             yield f"container {name} exited with {ended['exitCode']} ({meaning or ended.get('reason', 'Error')})"
 
 
+def _on_lost_node(pod: Raw) -> bool:
+    """Return whether the node controller has marked a pod not Ready; unlike a kubelet, it leaves ContainersReady."""
+    marked = _condition(pod, "Ready", "False") and _condition(pod, "ContainersReady")
+    return bool(marked) and not pod["spec"].get("readinessGates")
+
+
 def _check_pods(site: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
     pods = site.pods_of(container)
     if container.workload["spec"].get("replicas") == 0:
@@ -62,8 +68,10 @@ def _check_pods(site: InstallationReader, container: InstalledContainer) -> Iter
             f"{container} has no pods", f"read its node selector and events: {site.kubectl} describe {container}"
         )
     for pod in pods:
-        if not _condition(pod, "Ready"):
-            name = pod["metadata"]["name"]
+        name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
+        if _on_lost_node(pod):
+            yield error(f"pod {name} is not Ready because its node {node} is not", f"kubectl describe node {node}")
+        elif not _condition(pod, "Ready"):
             yield error(
                 "\n".join((f"pod {name} is {pod['status'].get('phase')} and not Ready", *_pod_troubles(pod))),
                 f"{site.kubectl} describe pod {name}\n{site.kubectl} logs {name} --all-containers",
@@ -80,8 +88,9 @@ def check_extender(site: InstallationReader) -> Iterator[Finding]:
                 f"the admin port of {', '.join(unknown)} was not found",
                 "as shipped, name the container `extender` and the port `admin`, and keep the pods' component label",
             )
+    lost = {pod["metadata"]["name"] for pod in site.pods if _on_lost_node(pod)}
     for replica in site.replicas:
-        if replica.failure:
+        if replica.failure and replica.name not in lost:
             yield _silent(site, replica)
         if lacking := replica.readyz.get("lacking"):
             yield error(f"{replica.name} is not ready; unmet: {', '.join(lacking)}", _logs(site, replica))
@@ -134,6 +143,17 @@ def _owned_by(raw: Raw, owner: Raw) -> bool:
     return any(one["uid"] == owner["metadata"]["uid"] for one in raw["metadata"].get("ownerReferences", ()))
 
 
+def _found_lease_held(pod: Raw) -> bool:
+    states = (status.get("state", {}) for status in pod["status"].get("containerStatuses", ()))
+    return any(state.get("terminated", {}).get("exitCode") == Exit.NO_LEASE for state in states)
+
+
+def _ran_at_start_of(other: Raw, job: Raw) -> bool:
+    start, status = job["metadata"]["creationTimestamp"], other.get("status", {})
+    unfinished = status.get("active") or status.get("completionTime", "") >= start
+    return bool(other["metadata"]["creationTimestamp"] < start and unfinished)
+
+
 def _check_cron_job(site: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
     if container.workload["spec"].get("suspend"):
         resume = '{"spec":{"suspend":false}}'
@@ -143,6 +163,8 @@ def _check_cron_job(site: InstallationReader, container: InstalledContainer) -> 
         if _condition(job, "Complete"):
             return
         name, pods = job["metadata"]["name"], [pod for pod in site.pods if _owned_by(pod, job)]
+        if any(map(_found_lease_held, pods)) and any(_ran_at_start_of(other, job) for other in jobs):
+            continue  # it gave way to a long run, such as one with a plan
         troubles = [text for pod in pods for text in _pod_troubles(pod)]
         if failed := _condition(job, "Failed"):
             troubles.append(f"{failed.get('reason')}: {failed.get('message')}")

@@ -243,6 +243,8 @@ def test_timeout_is_compared_with_the_99th_percentile(late, begins):
     ("policy", "check", "seen"),
     [
         ({"eviction": {"minPodAge": "2h"}}, "eviction", "No problems found."),
+        ({"scope": {"schedulerNames": ["x"]}}, "eviction", "warning [eviction] only pods of other schedulers"),
+        ({"scope": {"schedulerNames": ["x"]}, "eviction": {"mode": "enforce"}}, "eviction", "error [eviction] 0 of 4"),
         ({"eviction": {"paused": True}}, "eviction", "warning [eviction] evictions are paused"),
         ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `eviction.minReadyReplicas`"),
         (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 4 pods could ever be evicted"),
@@ -302,6 +304,46 @@ def test_newest_job_decides(ends, seen):
         fake.objects.append(job)
 
     assert seen in fake.report("descheduler")
+
+
+@pytest.mark.parametrize(
+    ("earlier", "seen"),
+    [
+        ({"active": 1}, "No problems"),
+        ({"completionTime": rfc3339(NOW - 10)}, "No problems"),
+        ({"completionTime": rfc3339(NOW - 30)}, "another descheduler leads"),
+    ],
+)
+def test_run_may_give_way_to_an_earlier_one_that_is_still_at_work(earlier, seen):
+    fake = FakeInstallation()
+    owners = [owner_reference(fake.named("CronJob", "bayplan-descheduler"))]
+    for age, status in ((40, earlier), (20, {"conditions": [{"type": "Failed", "status": "True"}]})):
+        job = raw_object("batch/v1", "Job", f"j{age}", namespace=NAMESPACE, status=status)
+        job["metadata"] |= {"ownerReferences": owners, "creationTimestamp": rfc3339(NOW - age)}
+        fake.objects.append(job)
+    ended = {
+        "phase": "Failed",
+        "containerStatuses": [{"name": "descheduler", "state": {"terminated": {"exitCode": 4}}}],
+    }
+    pod = raw_object("v1", "Pod", "run", namespace=NAMESPACE, spec={"containers": []}, status=ended)
+    pod["metadata"]["ownerReferences"] = [owner_reference(job)]
+    fake.objects.append(pod)
+
+    assert seen in fake.report("descheduler")
+
+
+def test_pod_on_a_lost_node_points_to_the_node_and_not_to_logs():
+    fake = FakeInstallation()
+    fake.readyz, fake.pod["spec"]["nodeName"] = None, "n1"
+    fake.pod["status"]["conditions"] = [
+        {"type": "Ready", "status": "False"},
+        {"type": "ContainersReady", "status": "True"},
+    ]
+
+    report = fake.report("extender")
+
+    assert "kubectl describe node n1" in report
+    assert "logs" not in report
 
 
 def test_pod_that_is_not_ready_says_why():

@@ -235,10 +235,10 @@ def test_kubeadm_is_told_of_the_configuration(layout: str) -> None:
     assert argument == {"name": "config", "value": f"{volume['mountPath']}/scheduler.yaml"}
 
 
-def test_cron_job_never_runs_twice_at_once_and_ends() -> None:
+def test_cron_job_ends_and_is_not_blocked_by_a_stranded_run() -> None:
     spec = find("base", "CronJob", "bayplan-descheduler")["spec"]
 
-    assert spec["concurrencyPolicy"] == "Forbid"
+    assert spec["concurrencyPolicy"] == "Allow"
     assert spec["jobTemplate"]["spec"]["activeDeadlineSeconds"] >= 120
     assert spec["jobTemplate"]["spec"]["backoffLimit"] == 0
 

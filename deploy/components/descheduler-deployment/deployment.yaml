@@ -18,6 +18,7 @@ spec:
       - maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
+        matchLabelKeys: [pod-template-hash]  # counting old pods, an update could put both new ones on one node
         labelSelector:
           matchLabels: {app.kubernetes.io/component: descheduler}
       securityContext:

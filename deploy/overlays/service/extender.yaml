@@ -7,6 +7,7 @@ spec:
   replicas: 2  # each has the whole view; kube-scheduler keeps its connection to one of them
   selector:
     matchLabels: {app.kubernetes.io/component: extender}
+  minReadySeconds: 30  # an extender is Ready before it has read its first signals, and refuses no node until then
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   template:
@@ -21,6 +22,7 @@ spec:
       - maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
+        matchLabelKeys: [pod-template-hash]  # counting old pods, an update could put both new ones on one node
         labelSelector:
           matchLabels: {app.kubernetes.io/component: extender}
       securityContext:
@@ -64,6 +66,7 @@ spec:
           failureThreshold: 6
         readinessProbe:
           httpGet: {path: /readyz, port: admin}
+          initialDelaySeconds: 10  # longer than preStop, so that kube-scheduler reconnects to the replica that has signals
           periodSeconds: 5
           timeoutSeconds: 5
         lifecycle:

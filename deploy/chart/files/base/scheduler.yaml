@@ -14,6 +14,7 @@ spec:
   replicas: 2  # one schedules, the other takes over within seconds
   selector:
     matchLabels: {app.kubernetes.io/component: scheduler}
+  minReadySeconds: 30  # an extender is Ready before it has read its first signals, and refuses no node until then
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   template:
@@ -29,6 +30,7 @@ spec:
       - maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
+        matchLabelKeys: [pod-template-hash]  # counting old pods, an update could put both new ones on one node
         labelSelector:
           matchLabels: {app.kubernetes.io/component: scheduler}
       securityContext:

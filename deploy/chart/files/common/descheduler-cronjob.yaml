@@ -6,7 +6,8 @@ metadata:
   namespace: bayplan-system
 spec:
   schedule: "*/2 * * * *"
-  concurrencyPolicy: Forbid  # a second run would only wait for the Lease
+  # A Job on an unreachable node never finishes, deadline or not, so Forbid would stop all later runs.
+  concurrencyPolicy: Allow  # only the holder of the Lease evicts
   startingDeadlineSeconds: 60  # a late run decides on fresh state, but two at once are of no use
   successfulJobsHistoryLimit: 3
   failedJobsHistoryLimit: 3
