@@ -9,6 +9,8 @@ UV_VERSION := 0.13.9
 UV := build/uv/bin/uv
 HELM_VERSION := 4.2.0
 HELM := build/helm/bin/helm
+KUBEADM_VERSION := 1.34.3
+KUBEADM := build/kubeadm/bin/kubeadm
 BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
@@ -126,6 +128,10 @@ build-nodes: debian-packages build-control-plane ## build kubelet and kube-proxy
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=/usr/sbin/iptables:iptables
 	$(BIN)/python -m controlplane.nodes
 
+.PHONY: install-prerequisites
+install-prerequisites: images $(HELM) $(KUBEADM)
+	@$(MAKE) --no-print-directory debian-packages DEBIAN="/usr/sbin/dnsmasq:dnsmasq-base openssl:openssl"
+
 .PHONY: debian-packages
 debian-packages: ## install the Debian packages of the demonstration and the end-to-end tests
 	@missing=""; \
@@ -150,6 +156,13 @@ $(HELM):
 	if command -v micromamba >/dev/null; then \
 		micromamba create -q -y -p $(CURDIR)/build/helm --override-channels -c conda-forge kubernetes-helm=$(HELM_VERSION); \
 	else GOBIN=$(CURDIR)/$(@D) go install helm.sh/helm/v4/cmd/helm@v$(HELM_VERSION); fi
+
+# From conda-forge; without micromamba the machine's own.
+$(KUBEADM):
+	if command -v micromamba >/dev/null; then \
+		micromamba create -q -y -p $(CURDIR)/build/kubeadm --override-channels -c conda-forge kubernetes-node=$(KUBEADM_VERSION); \
+	elif command -v kubeadm >/dev/null; then install -D "$$(command -v kubeadm)" $@; \
+	else echo "the tests of the installation need micromamba or kubeadm on PATH" >&2; exit 1; fi
 
 $(UV):
 	@echo "fetching uv $(UV_VERSION) from PyPI (25 MB)"

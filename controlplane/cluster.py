@@ -154,7 +154,6 @@ class ControlPlane:
     def _start(self, stack: contextlib.ExitStack) -> None:
         admin = configs.User(name="admin", token=secrets.token_hex(16), groups=("system:masters",))
         scheduler = configs.User(name="system:kube-scheduler", token=secrets.token_hex(16))
-        self._scheduler_token = scheduler.token
         users = (admin, scheduler, *self.options.users)
         self._launch(etcd(self.run, self.binaries))
         self.programs["etcd"].wait_ready()
@@ -170,6 +169,7 @@ class ControlPlane:
         self.programs["kube-apiserver"].wait_ready()
         self.admin = stack.enter_context(self.connect(admin.token))
         self.admin_kubeconfig = self.kubeconfig("admin", admin.token)
+        self.scheduler_kubeconfig = self.kubeconfig("kube-scheduler", scheduler.token)
         self._start_others()
         self.add_nodes(self.options.nodes)
 
@@ -191,7 +191,7 @@ class ControlPlane:
 
     def _scheduler(self, name: str, configuration: SchedulerConfiguration) -> Program:
         given = yaml.safe_load(configuration.read_text()) if isinstance(configuration, Path) else configuration
-        kubeconfig = str(self.kubeconfig("kube-scheduler", self._scheduler_token))
+        kubeconfig = str(self.scheduler_kubeconfig)
         return kube_scheduler(self.run, self.binaries, name=name, kubeconfig=kubeconfig, configuration=given)
 
     def _nodes_that_take_pods(self) -> set[str]:

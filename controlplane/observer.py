@@ -77,7 +77,7 @@ def parse_audit_line(line: str) -> AuditedRequest:
     target = event.get("objectRef") or {}
     options = (event.get("requestObject") or {}).get("deleteOptions") or {}
     return AuditedRequest(
-        user=event["user"]["username"],
+        user=event["user"].get("username", ""),  # none if authentication failed
         verb=event["verb"],
         group=target.get("apiGroup", ""),
         resource=target.get("resource", ""),

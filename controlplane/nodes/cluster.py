@@ -7,6 +7,7 @@ import contextlib
 import secrets
 import time
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
@@ -40,8 +41,8 @@ class RealCluster:
 
     def import_image(self, archive: Path, name: str) -> None:
         """Import an OCI archive into every node, under the name that pods use for it."""
-        for node in self.nodes.values():
-            node.import_image(archive, name)
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: node.import_image(archive, name), self.nodes.values()))
 
     def import_program(self, program: str, name: str) -> None:
         """Import a static program into every node as an image."""
@@ -77,17 +78,20 @@ class RealCluster:
     def prometheus(self, *, interval: str = "5s", jobs: Sequence[objects.Object] = ()) -> Iterator[PrometheusProcess]:
         """Run a Prometheus that scrapes the kubelets' cAdvisor, each node's `NodeUsage`, and further jobs."""
         with Exporter() as exporter:
-            scraped = [scrape("node-exporter", exporter.address), *jobs]
+            scraped = [scrape("node-exporter", exporter.address), *self.cadvisor_jobs(), *jobs]
             usages = {name: NodeUsage(node) for name, node in self.nodes.items()}
             exporter.put(
                 "nodes",
                 lambda _: "".join(one.exposition() for name, one in usages.items() if name not in self._cut_off),
             )
-            for name, node in self.nodes.items():
-                job = scrape(name, f"{node.address}:10250", path="/metrics/cadvisor", labels={"node": name})
-                scraped.append(job | {"scheme": "https", "tls_config": {"insecure_skip_verify": True}})
             with PrometheusProcess(self.plane.run, scraped, interval=interval) as started:
                 yield started
+
+    def cadvisor_jobs(self) -> Iterator[objects.Object]:
+        """Yield Prometheus' scrape job for each kubelet's cAdvisor."""
+        for name, node in self.nodes.items():
+            job = scrape(name, f"{node.address}:10250", path="/metrics/cadvisor", labels={"node": name})
+            yield job | {"scheme": "https", "tls_config": {"insecure_skip_verify": True}}
 
     def _route_services(self) -> None:
         """Let the control plane, which has no kube-proxy, reach ClusterIPs through a connected node."""

@@ -24,9 +24,9 @@ _MANIFEST = f"{_MEDIA}manifest.v1+json"
 
 
 class ProgramImage:
-    """An image that runs one static program from /usr/local/bin, not as root, with a writable /scratch."""
+    """An image that runs one static program from /usr/local/bin, by default not as root, with a writable /scratch."""
 
-    def __init__(self, name: str, program: Path) -> None:
+    def __init__(self, name: str, program: Path, *, user: str = "65532:65532") -> None:
         self.name = name
         self.blobs: dict[str, bytes] = {}
         # With the name in the layer, a node that has the same program under another name still has to pull it.
@@ -35,7 +35,7 @@ class ProgramImage:
         settings = {
             "os": "linux",
             "architecture": execute(["dpkg", "--print-architecture"]).strip(),
-            "config": {"Entrypoint": [program.name], "Env": ["PATH=/usr/local/bin"], "User": "65532:65532"},
+            "config": {"Entrypoint": [program.name], "Env": ["PATH=/usr/local/bin"], "User": user},
             "rootfs": {"type": "layers", "diff_ids": [self.layer["digest"]]},
         }
         config = self._add(json.dumps(settings).encode(), f"{_MEDIA}config.v1+json")

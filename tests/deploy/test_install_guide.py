@@ -2,7 +2,6 @@
 
 import re
 import subprocess
-from pathlib import Path
 
 import pytest
 import yaml
@@ -55,7 +54,7 @@ def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
     overlay = yaml.safe_load(text)
     base: dict[str, object] = documents(DEPLOY / "base" / "kustomization.yaml")[0]
 
-    assert (ROOT / Path(overlay["resources"][0]).relative_to("bayplan")).is_dir()
+    assert (ROOT / overlay["resources"][0]).is_dir()
     images = base["images"]
     assert isinstance(images, list)
     assert {image["name"] for image in overlay["images"]} == {image["name"] for image in images}
@@ -65,6 +64,7 @@ def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
 def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_reaches() -> None:
     (script,) = re.findall(r"sed '([^']+)'", GUIDE)
     enforcing = (DEPLOY / "common" / "policy.yaml").read_text().replace("mode: observe", "mode: enforce")
+    enforcing = enforcing.replace("prometheus.monitoring:9090", "thanos.metrics:10902")  # as step 3 asks
 
     edited = subprocess.run(["/bin/sed", script], check=True, input=enforcing, text=True, capture_output=True).stdout
     made = yaml.safe_load(edited)

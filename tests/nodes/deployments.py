@@ -1,0 +1,252 @@
+"""Bayplan as pods on real nodes: the guide's steps for one layout, and what shows that the pods work."""
+
+import functools
+import re
+import secrets
+import shutil
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+from typing import NamedTuple
+
+import yaml
+
+from controlplane import objects
+from controlplane.waiting import wait_until
+from sources.kube.decode_fields import unix_seconds
+from tests.e2e.scenes import is_ready, node_of
+from tests.manifests import NAMESPACE
+from tests.nodes import guide
+from tests.nodes.prerequisites import HOST, NEXT_TAG, TOLERATIONS
+from tests.nodes.workloads import workload
+
+wait = functools.partial(wait_until, timeout=300, interval=1)
+_HTTP_TIMEOUT = 0.5
+_DEFAULT_PODS = "/api/v1/namespaces/default/pods"
+
+
+class ProbePlacement(NamedTuple):
+    """How a pod was placed. Unfiltered is `expected` after a timeout, and under a leader whose pod is starting."""
+
+    filtered: bool
+    expected: bool
+    seconds: float
+
+
+class GuidedInstallation:
+    """One layout, installed with Kustomize and `components`, or with Helm and the further values `helm`."""
+
+    def __init__(self, cluster, folder, layout, *, components=(), helm=None):
+        self.cluster = cluster
+        self.api = cluster.plane.admin
+        self.checkout = guide.Checkout(folder, cluster.plane)
+        self.run = self.checkout.run
+        self.layout = layout
+        self.base = layout == "base"
+        self.path = re.search(rf"\| `{layout}` \| `(.+?)`", guide.section("2."))[1]
+        self.scheduler = "bayplan-scheduler" if self.base else "default-scheduler"
+        self.doctor = "bayplan doctor"
+        if not self.base:
+            self.doctor += f" --scheduler-config {self.path}/scheduler-configuration.yaml"
+        self.host_files = cluster.nodes[HOST].root / "etc/kubernetes/bayplan"
+        self._components = components
+        self._helm = helm
+
+    def install(self):
+        """Steps 3 and 4, with those on the control-plane host."""
+        copy, check = guide.commands("3.")
+        self.run(copy if self.base else copy.replace("deploy/common", self.path), check)
+        (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay().replace("deploy/base", self.path))
+        if self._components:
+            for line in ("components:", *(f"- deploy/components/{name}" for name in self._components)):
+                self.checkout.edit("kustomization.yaml", f"# {line}", line)
+        if self.layout == "service":
+            self.run(*(one for one in guide.commands(guide.OWN_SCHEDULER) if "kubeadm" not in one))
+        self.apply()
+        if not self.base:
+            self.wait_rolled_out()
+            self.host_files.mkdir()
+            folder = self.checkout.folder
+            shutil.copy(folder / self.path / "scheduler-configuration.yaml", self.host_files / "scheduler.yaml")
+            for name in ("ca.crt", "client.crt", "client.key") if self.layout == "service" else ():
+                shutil.copy(folder / "certificates" / name, self.host_files)
+            self._reconfigure(yaml.safe_load((folder / self.path / "kubeadm-scheduler.yaml").read_text())["scheduler"])
+
+    def apply(self):
+        """Step 4."""
+        if self._helm is None:
+            printed = self.run(guide.command("4.", "kubectl apply"))
+        else:
+            printed = self.run(f"{guide.command('4.', 'helm upgrade')} --set {self._helm}")
+        assert "Warning" not in printed
+
+    def wait_rolled_out(self):
+        """Wait until the new pods are Ready and the old ones are gone."""
+        self.run(guide.command("5.", "rollout status"))
+        wait(lambda: not any("deletionTimestamp" in pod["metadata"] for pod in self.pods()), "old pods to end")
+
+    def verify(self):
+        """Step 5; return what it printed."""
+        lines = [line.replace("bayplan doctor", self.doctor) for line in guide.commands("5.")]
+        return self.run(*(line if self.base else line.partition(" --overrides")[0] for line in lines))
+
+    def upgrade(self):
+        """Step 10, to the same images under another tag."""
+        if self._helm is None:
+            tag = next(iter(guide.images())).rpartition(":")[2]
+            self.checkout.edit("kustomization.yaml", f"newTag: {tag}", f"newTag: {NEXT_TAG}")
+        else:
+            self._helm += f",image.tag={NEXT_TAG}"
+        self.apply()
+        self.wait_rolled_out()
+        assert all(pod["spec"]["containers"][-1]["image"].endswith(NEXT_TAG) for pod in self.extenders())
+
+    def remove(self):
+        """Step 11."""
+        self.run(guide.command("11.", "delete cronjob"))
+        if self.host_files.exists():
+            self._reconfigure({})
+            shutil.rmtree(self.host_files)
+        self.run(guide.command("11.", "get evictionrecords"))
+        self.run(*([guide.command("11.", "delete -k")] if self._helm is None else guide.commands("11.")))
+
+    def _reconfigure(self, section):
+        """Give kubeadm this `scheduler` section, and wait until the restarted kube-scheduler leads."""
+        host, before = self.cluster.nodes[HOST], self.holder("kube-scheduler", "kube-system")
+        read, *phases = (one for one in guide.commands(guide.OWN_SCHEDULER) if "kubeadm" in one)
+        self.run(read)
+        settings = yaml.safe_load((self.checkout.folder / "kubeadm.yaml").read_text())
+        host.write("/kubeadm.yaml", yaml.safe_dump(settings | {"scheduler": section}))
+        for phase in phases:
+            host.execute("sh", "-c", phase)
+        wait(lambda: self.holder("kube-scheduler", "kube-system") not in {before, ""}, "kube-scheduler to restart")
+
+    def holder(self, lease, namespace=NAMESPACE):
+        """Return who holds a Lease."""
+        path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{lease}"
+        return self.api.get(path)["spec"].get("holderIdentity", "")
+
+    def pods(self, components="extender,scheduler,descheduler"):
+        """Return Bayplan's pods."""
+        selector = f"app.kubernetes.io/component in ({components})"
+        return self.api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=selector)
+
+    def extenders(self):
+        """Return the Ready pods that have an extender."""
+        return list(filter(is_ready, self.pods("extender,scheduler")))
+
+    def custom(self, plural):
+        """Return the objects of one of Bayplan's kinds."""
+        return self.api.items(f"/apis/bayplan.dev/v1alpha1/namespaces/{NAMESPACE}/{plural}")
+
+    def called_extender(self):
+        """Return the pod whose extender kube-scheduler calls now, once every replica has signals."""
+
+        def metric(pod, name):
+            path = f"/api/v1/namespaces/{NAMESPACE}/pods/{pod['metadata']['name']}:8889/proxy/metrics"
+            text = self.cluster.plane.kubectl("get", "--raw", path)
+            return sum(map(float, re.findall(rf"(?m)^bayplan_extender_{name}\S* (\S+)", text)))
+
+        wait(lambda: [metric(pod, "refusable_nodes") for pod in self.extenders()] == [1, 1], "signals", interval=3)
+        before = [(pod, metric(pod, "request_seconds_count")) for pod in self.extenders()]
+        self.wait_filtering()
+        return next(pod for pod, calls in before if metric(pod, "request_seconds_count") > calls)
+
+    def place(self):
+        """Return the node of a new pod that prefers the congested host, and delete the pod."""
+        name = f"prefers-{secrets.token_hex(4)}"
+        term = {
+            "weight": 100,
+            "preference": {"matchExpressions": [{"key": TOLERATIONS[0]["key"], "operator": "Exists"}]},
+        }
+        shape = workload(
+            schedulerName=self.scheduler,
+            tolerations=TOLERATIONS,
+            affinity={"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}},
+            volumes=[{"name": "scratch", "configMap": {"name": "absent"}}],  # spares the kubelet starting it
+            automountServiceAccountToken=False,
+        )
+        with self.api.clone() as api:
+            api.create(_DEFAULT_PODS, objects.pod(name, shape))
+            try:
+                return wait(lambda: node_of(api.get(f"{_DEFAULT_PODS}/{name}")), f"a node for {name}", interval=0.1)
+            finally:
+                api.delete(f"{_DEFAULT_PODS}/{name}", gracePeriodSeconds="0")
+
+    def wait_filtering(self):
+        """Wait until five pods in a row are kept off the congested host."""
+        wait(lambda: all(self.place() != HOST for _ in range(5)), "the extender to refuse the host", timeout=120)
+
+    @contextmanager
+    def load(self, record_property):
+        """Place pods one after the other during the block; yield the growing list of `ProbePlacement`."""
+        placed, ended = [], threading.Event()
+
+        def keep_placing():
+            while not ended.wait(0.1):
+                began = time.monotonic()
+                filtered = self.place() != HOST
+                seconds = time.monotonic() - began
+                expected = filtered or seconds > _HTTP_TIMEOUT or (self.base and self._leader_is_starting())
+                placed.append(ProbePlacement(filtered, expected, seconds))
+
+        with ThreadPoolExecutor() as pool:
+            placing = pool.submit(keep_placing)
+            try:
+                yield placed
+            finally:
+                ended.set()
+            placing.result()
+        unfiltered, longest = sum(not one.filtered for one in placed), max(one.seconds for one in placed)
+        record_property("pods", f"{len(placed)}, {unfiltered} unfiltered, longest wait {longest:.1f} s")
+
+    def _leader_is_starting(self):
+        with self.api.clone() as api:
+            lease = api.get(f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases/bayplan-scheduler")["spec"]
+            pods = api.items(f"/api/v1/namespaces/{NAMESPACE}/pods")
+        return any(
+            unix_seconds(lease["acquireTime"]) - unix_seconds(pod["metadata"]["creationTimestamp"]) < 30
+            and time.time() - unix_seconds(lease["acquireTime"]) < 60
+            for pod in pods
+            if lease["holderIdentity"].startswith(pod["metadata"]["name"])
+        )
+
+    def processes(self):
+        """Yield the /proc folder of the first process in each container of the Deployments and the DaemonSet."""
+        for pod in self.pods():
+            for status in pod["status"]["containerStatuses"] if pod["spec"]["restartPolicy"] == "Always" else ():
+                group = f"kubepods/burstable/pod{pod['metadata']['uid']}/{status['containerID'].rpartition('/')[2]}"
+                members = self.cluster.nodes[node_of(pod)].cgroup / group / "cgroup.procs"
+                yield Path("/proc", members.read_text().split()[0])
+
+    def connections(self):
+        """Return direction, protocol and port of the pods' connections that their nodes have tracked, after NAT."""
+        found = set()
+        api_port = self.cluster.plane.server.rpartition(":")[2]
+        for pod in self.pods():
+            address = pod["status"].get("podIP")
+            if not address or pod["spec"].get("hostNetwork"):
+                continue
+            node = self.cluster.nodes[node_of(pod)]
+            kubelet = node.pod_cidr.replace("0/24", "1")  # NetworkPolicies always admit a pod's own node
+            table = node.execute("cat", "/proc/net/nf_conntrack")
+            for protocol, client, server, port in re.findall(r"(tcp|udp) .*?src=(\S+).*src=(\S+).*sport=(\d+)", table):
+                if client == address:
+                    found.add(("egress", protocol.upper(), 6443 if port == api_port else int(port)))
+                elif server == address and client != kubelet:
+                    found.add(("ingress", protocol.upper(), int(port)))
+        return found
+
+    def open_ports(self):
+        """Return the same for what the installed NetworkPolicies admit."""
+        containers = [container for pod in self.pods() for container in pod["spec"]["containers"]]
+        named = {port["name"]: port["containerPort"] for one in containers for port in one.get("ports", ())}
+        return {
+            (direction, port["protocol"], named.get(port["port"], port["port"]))
+            for policy in self.api.items(f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/networkpolicies")
+            for direction in ("ingress", "egress")
+            for rule in policy["spec"].get(direction, ())
+            for port in rule["ports"]
+        }

@@ -1,0 +1,95 @@
+"""Takes the commands from the installation guide and runs them in a shell, as its reader does."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import yaml
+
+from controlplane.processes import Command
+from simulator.kube.objects import merged
+from tests.e2e.charts import HELM
+from tests.manifests import DEPLOY
+
+ROOT = DEPLOY.parent
+REGISTRY = "registry.invalid"
+OWN_SCHEDULER = "The cluster's own scheduler"
+
+
+def section(heading):
+    """Return the section whose heading begins like this, such as "5.", with the registry filled in."""
+    pages = "".join((ROOT / "docs" / page).read_text() for page in ("install.md", "reference/deployment.md"))
+    (found,) = [text for text in pages.split("\n## ") if text.startswith(heading)]
+    return found.replace("REGISTRY", REGISTRY)
+
+
+def commands(heading):
+    """Return the commands in a section's indented blocks."""
+    text = re.sub(r"(?s)```.*?```|\\\n *", "", section(heading))
+    return re.findall(r"(?m)^ {4,}([^ #\n].*?)(?: +# .*)?$", text)
+
+
+def command(heading, words):
+    """Return the one command of a section that has these words, from a block or from a sentence."""
+    (found,) = [one for one in (*commands(heading), *re.findall(r"`([^`\n]+)`", section(heading))) if words in one]
+    return found
+
+
+def images():
+    """Return the archive of `make images` for each name that step 1 builds."""
+    built = re.findall(r"podman build -f deploy/images/Containerfile\.(\w+) -t (\S+) \.", section("1."))
+    return {name: ROOT / f"build/images/bayplan-{service}.tar" for service, name in built}
+
+
+def overlay():
+    """Return the kustomization of step 4."""
+    return re.search(r"(?s)```yaml\n(.*?)```", section("4."))[1]
+
+
+class Checkout:
+    """A folder with a copy of deploy/, which is also the home of an administrator with kubectl, Helm and bayplan."""
+
+    def __init__(self, folder, plane):
+        self.folder = folder
+        self._plane = plane
+        shutil.copytree(DEPLOY, folder / "deploy")
+        (folder / ".kube").mkdir()
+        shutil.copy(plane.admin_kubeconfig, folder / ".kube/config")
+        path = [plane.binaries.folder, HELM.parent, Path(sys.executable).parent, os.defpath]
+        self._shell = ["env", "-i", f"--chdir={folder}", f"HOME={folder}", f"PATH={':'.join(map(str, path))}"]
+        self._shell += ["bash", "--norc", "-o", "pipefail", "-c"]
+
+    def attempt(self, line):
+        """Run a command; return its exit code and all that it printed."""
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        done = subprocess.run([*self._shell, line], text=True, check=False, **streams)
+        print(f"$ {line}\n{done.stdout}")  # noqa: T201  # pytest shows the transcript of a test that fails
+        return done.returncode, done.stdout
+
+    def run(self, *lines):
+        """Run commands that must succeed; return all that they printed."""
+        printed = ""
+        for line in lines:
+            code, output = self.attempt(line)
+            assert code == 0, f"`{line}` ended with {code}:\n{output}"
+            printed += output
+        return printed
+
+    def terminal(self, line, ready):
+        """Return a command that keeps running while it is entered."""
+        return self._plane.run.program(Command(name="terminal", arguments=[*self._shell, line], ready=ready))
+
+    def edit(self, name, old, new):
+        """Replace text in a file."""
+        text = (self.folder / name).read_text()
+        assert old in text
+        (self.folder / name).write_text(text.replace(old, new))
+
+    def set_policy(self, **sections):
+        """Set fields of policy.yaml."""
+        file = self.folder / "policy.yaml"
+        policy = yaml.safe_load(file.read_text().replace("trigger: off", "trigger: 'off'"))
+        file.write_text(yaml.safe_dump(merged(policy, sections)))

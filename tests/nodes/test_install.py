@@ -1,0 +1,307 @@
+"""docs/install.md, followed on real nodes with the shipped images. Each class is one installation on one cluster."""
+
+# ruff: noqa: D101, D102, RUF012  # the classes only group tests
+
+import functools
+import os
+import re
+import signal
+import socket
+import ssl
+import subprocess
+import time
+from contextlib import closing, contextmanager, suppress
+
+import pytest
+import requests
+
+from controlplane import objects
+from controlplane.waiting import http_ok
+from tests.e2e.scenes import Scene, node_of
+from tests.manifests import NAMESPACE
+from tests.nodes import guide, prerequisites
+from tests.nodes.deployments import GuidedInstallation, wait
+from tests.nodes.prerequisites import HOST, TOLERATIONS, WORKERS
+from tests.nodes.workloads import workload
+
+pytestmark = pytest.mark.timeout(1800)  # the first one may have to build the images
+
+
+@pytest.fixture(scope="module")
+def cluster(start_shared_cluster):
+    # Not a prerequisite of `make e2e-nodes`, so that the other stories do not wait for images.
+    subprocess.run(["/usr/bin/env", "make", "install-prerequisites"], cwd=guide.ROOT, check=True)
+    with prerequisites.provided(start_shared_cluster(3, prerequisites.SHAPE, scheduler=None)) as provided:
+        yield provided
+
+
+@pytest.fixture(scope="module", autouse=True)
+def shop(cluster):
+    """Workloads on the congested host. They are made first, to be older than `minPodAge` when needed."""
+    with closing(Scene(cluster.plane)) as scene:
+        for app, replicas, cores in (("encoder", 3, 0.005), ("single", 1, 0.02)):
+            shape = workload(f"-cores={cores}", schedulerName="bayplan-scheduler", tolerations=TOLERATIONS)
+            deploy(scene, app, [HOST] * replicas, shape)
+        yield scene
+
+
+def deploy(scene, app, nodes, shape):
+    scene.create(objects.deployment(app, len(nodes), shape))
+    wait(lambda: len(scene.pods(app)) == len(nodes), f"the pods of {app}")
+    for pod, node in zip(scene.pods(app), nodes, strict=True):
+        binding = {"metadata": {"name": pod["metadata"]["name"]}, "target": {"name": node}}
+        scene.api.create(f"/api/v1/namespaces/{scene.namespace}/bindings", binding)
+    scene.wait_ready(app, len(nodes), timeout=180)
+
+
+@pytest.fixture(scope="class")
+def site(request, cluster, tmp_path_factory):
+    made = GuidedInstallation(cluster, tmp_path_factory.mktemp("checkout"), **request.cls.settings)
+    try:
+        made.install()
+        yield made
+    finally:
+        made.remove()
+    kinds = "namespaces,crds,clusterroles,clusterrolebindings,roles,rolebindings,flowschemas,leases,configmaps,pods"
+    assert "bayplan" not in cluster.plane.kubectl("get", kinds, "--all-namespaces", "--output=name")
+    assert "bayplan.dev" not in cluster.plane.kubectl("get", "nodes,deployments,pods", "-A", "--output=yaml")
+
+
+class EveryInstallation:
+    def test_verification_passes(self, site):
+        printed = site.verify()
+
+        assert re.search(rf"{HOST} +headroom", printed)
+        site.wait_filtering()
+
+    def test_network_policies_admit_every_connection_that_was_made(self, site):
+        site.wait_rolled_out()
+        made = site.connections()
+
+        assert {("egress", "TCP", 6443), ("egress", "TCP", 9090)} <= made <= site.open_ports()
+
+    def test_containers_run_unprivileged_on_a_read_only_root(self, site):
+        site.wait_rolled_out()
+        processes = list(site.processes())
+
+        assert len(processes) >= 2
+        for process in processes:
+            status = dict(re.findall(r"(\w+):\t(\w+)", (process / "status").read_text()))
+            assert [status[key] for key in ("Uid", "Gid", "NoNewPrivs", "Seccomp")] == ["65532", "65532", "1", "2"]
+            assert int(status["CapBnd"], 16) == 0
+            assert re.search(r"(?m)^\S+ / \S+ ro,", (process / "mounts").read_text())
+        assert {one["restartCount"] for pod in site.extenders() for one in pod["status"]["containerStatuses"]} == {0}
+
+
+class TwoReplicas(EveryInstallation):
+    def test_pods_are_filtered_during_an_upgrade(self, site, record_property):
+        site.called_extender()
+
+        with site.load(record_property) as placed:
+            site.upgrade()
+
+        assert [one for one in placed if not one.expected] == []
+        site.wait_filtering()
+        assert sorted(map(node_of, site.extenders())) == list(WORKERS)
+
+    def test_other_replica_takes_over_from_a_node_that_is_cut_off(self, site, record_property):
+        called = site.called_extender()
+
+        with cut_off(site, node_of(called)):
+            with site.load(record_property):
+                wait(lambda: len(site.extenders()) == 1, "the node to be found unreachable")
+            site.wait_filtering()
+            code, printed = site.checkout.attempt(site.doctor)
+
+        assert code == 9
+        assert f"pod {called['metadata']['name']} is not Ready because its node {node_of(called)} is not" in printed
+
+    def test_pods_are_filtered_during_a_drain(self, site, record_property):
+        node = node_of(site.called_extender())
+
+        try:
+            with site.load(record_property) as placed:
+                # --force is for the bare pods of the load.
+                site.run(guide.command("Updates", "kubectl drain").replace("NODE", node) + " --force")
+                site.wait_rolled_out()
+        finally:
+            site.run(f"kubectl uncordon {node}")
+
+        assert [one for one in placed if not one.expected] == []
+        site.wait_filtering()
+        assert [node_of(pod) == node for pod in site.extenders()] == [False, False]
+
+
+@contextmanager
+def cut_off(site, node):
+    try:
+        with site.cluster.cut_off(node):
+            yield
+    finally:
+        site.cluster.wait_ready()
+        wait(lambda: len(site.extenders()) == 2, "both extenders to be Ready again")
+
+
+def enforce_until_moved(site, shop):
+    """Step 8."""
+    before, extenders = len(shop.evicted()), [one["metadata"]["uid"] for one in site.extenders()]
+    site.checkout.set_policy(eviction={"mode": "enforce"})
+    site.apply()
+
+    def moved():
+        return [one for one in site.custom("evictionrecords") if one.get("status", {}).get("landing") == "Moved"]
+
+    (record,) = wait(moved, "a pod to be moved", timeout=600, seen=lambda: site.custom("deschedulerreports"))
+    wait(lambda: shop.events("EvictionMoved"), "its event")
+    records, events = map(site.run, guide.commands("8."))
+    assert re.search(r"encoder-.*Moved", records)
+    assert "EvictionMoved" in events
+    assert shop.evicted()[before:] == [record["spec"]["pod"]["name"]]
+    assert record["status"]["node"] in WORKERS
+    assert [one["metadata"]["uid"] for one in site.extenders()] == extenders
+
+
+def assert_page_is_served(site):
+    url = "http://127.0.0.1:8000/page/"
+    with site.checkout.terminal("bayplan page --no-browser --port 8000", http_ok(url)), requests.Session() as session:
+        session.trust_env = False
+        assert "</html>" in session.get(url, timeout=30).text
+        frame = session.get(f"{url}frame", timeout=30).text
+    assert all(node in frame for node in site.cluster.nodes)
+
+
+class TestService(TwoReplicas):
+    settings = {"layout": "service"}
+
+    def test_only_kube_schedulers_certificate_is_answered(self, site):
+        def ask(context):
+            name = f"bayplan-extender.{NAMESPACE}.svc"
+            tls = context.wrap_socket(socket.create_connection(("10.96.99.99", 8443), 10), server_hostname=name)
+            with tls, suppress(ssl.SSLError, ConnectionError):  # TLS 1.3 refuses a client after the handshake
+                tls.sendall(b"POST /v1/filter HTTP/1.1\r\nHost: extender\r\nContent-Length: 2\r\n\r\n{}")
+                return tls.recv(4)
+            return b""
+
+        context = ssl.create_default_context(cafile=site.host_files / "ca.crt")
+        assert ask(context) == b""
+        context.load_cert_chain(site.host_files / "client.crt", site.host_files / "client.key")
+        assert ask(context) == b"HTTP"
+
+    def test_cron_job_keeps_running_while_a_run_is_stranded_on_a_lost_node(self, site):
+        lost, other = WORKERS
+
+        def runs(node, phase):
+            pods = [pod for pod in site.pods("descheduler") if (node_of(pod), pod["status"]["phase"]) == (node, phase)]
+            return {pod["metadata"]["name"] for pod in pods}
+
+        # The run must be bound before the node is found unreachable.
+        wait(lambda: 105 < time.time() % 120 < 115, "the next run to be near")
+        site.run(f"kubectl cordon {other}")
+        with cut_off(site, lost):
+            try:
+                wait(lambda: runs(lost, "Pending"), "a run on the lost node")
+            finally:
+                site.run(f"kubectl uncordon {other}")
+            earlier = runs(other, "Succeeded")
+
+            wait(lambda: runs(other, "Succeeded") - earlier, "the next run to succeed")
+
+
+class TestControlPlaneHost(EveryInstallation):
+    settings = {"layout": "control-plane-host", "components": ("descheduler-deployment", "page")}
+
+    def test_page_is_served(self, site):
+        assert_page_is_served(site)
+
+    def test_extender_is_closed_on_the_hosts_address(self, site):
+        for port in (8888, 8889):
+            with pytest.raises(ConnectionRefusedError):
+                socket.create_connection((site.cluster.nodes[HOST].address, port), 10)
+
+    def test_scheduling_fails_open_during_an_upgrade(self, site, record_property):
+        with site.load(record_property) as placed:
+            site.upgrade()
+
+        assert not all(one.filtered for one in placed)
+        site.wait_filtering()
+
+    def test_liveness_probe_restarts_an_extender_that_hangs(self, site):
+        (process,) = [one for one in site.processes() if b"extender" in (one / "cmdline").read_bytes()]
+
+        os.kill(int(process.name), signal.SIGSTOP)
+
+        wait(lambda: not site.extenders(), "the readiness probe to fail")
+        assert site.place() == HOST
+        (pod,) = wait(site.extenders, "the restart")
+        assert pod["status"]["containerStatuses"][0]["restartCount"] == 1
+        site.wait_filtering()
+
+
+class TestBase(TwoReplicas):
+    settings = {"layout": "base"}
+
+    def test_observing_evicts_nobody(self, site, shop):
+        wait(lambda: site.custom("evictionrecords") and shop.events("WouldEvict"), "an observed eviction", timeout=600)
+
+        with site.checkout.terminal(guide.command("6.", "port-forward"), http_ok("http://127.0.0.1:9090/-/ready")):
+            records, report, events, _, desk = map(site.run, guide.commands("6."))
+
+        assert "encoder-" in records
+        assert "observe" in report
+        assert "encoder-" in events
+        assert HOST in desk
+        assert shop.evicted() == []
+
+    def test_refusals_name_their_rail(self, site, shop):
+        single = f"{shop.namespace}/{shop.pods('single')[0]['metadata']['name']}"
+        wait(lambda: "ready-floor" in str(site.custom("deschedulerreports")), "a refusal", timeout=600)
+
+        for line in (guide.command("7.", "explain").replace("NAMESPACE/NAME", single), *guide.commands("7.")):
+            assert "ready-floor" in site.run(line)
+
+    def test_cron_job_evicts_once_the_policy_enforces(self, site, shop):
+        enforce_until_moved(site, shop)
+
+
+class TestHelm(EveryInstallation):
+    settings = {"layout": "base", "helm": "descheduler.kind=Deployment,page.enabled=true"}
+
+    def test_page_is_served(self, site):
+        assert_page_is_served(site)
+
+    def test_loop_evicts_once_the_policy_enforces(self, site, shop):
+        enforce_until_moved(site, shop)
+
+    def test_verification_passes_after_an_upgrade(self, site):
+        site.upgrade()
+
+        assert re.search(rf"{HOST} +headroom", site.verify())
+
+    def test_solver_in_the_image_makes_room_for_a_pending_pod(self, site):
+        slot = "example.com/slot"
+
+        def offer(node, count):
+            path = f"/api/v1/nodes/{node}"
+            site.api.patch(f"{path}/status", {"status": {"capacity": {slot: count}}})
+            wait(lambda: site.api.get(path)["status"]["allocatable"].get(slot) == count, "the kubelet to offer slots")
+
+        plan = {"trigger": "stable-queue", "mode": "enforce", "eviction": {"minPodAge": "0s"}}
+        site.checkout.set_policy(eviction={"mode": "enforce"}, plan=plan)
+        site.apply()
+        with closing(Scene(site.cluster.plane)) as scene:
+            for node in WORKERS:
+                offer(node, "1")
+            scene.create(objects.deployment("small", 2, workload(limits={slot: 1}, schedulerName=site.scheduler)))
+            scene.wait_ready("small", 2, timeout=180)
+            for node in WORKERS:
+                offer(node, "2")
+
+            scene.create(objects.pod("large", workload(limits={slot: 2}, schedulerName=site.scheduler)))
+
+            plans = functools.partial(site.custom, "placementplans")
+            wait(
+                lambda: any(one.get("status", {}).get("phase") == "Completed" for one in plans()), "a plan", seen=plans
+            )
+            scene.wait_ready("large", 1)
+            scene.wait_ready("small", 2)
+            assert len(scene.evicted()) == 1
