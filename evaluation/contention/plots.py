@@ -1,5 +1,6 @@
 """The plots of parts B and C, as SVG files that are the same for the same results."""
 
+import math
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Final
@@ -13,6 +14,7 @@ from evaluation.contention.variants import SWEEP, THRESHOLDS, WINDOWS, soft_limi
 from evaluation.experiments import ResultSet
 from evaluation.pages import ResultsByName
 
+_FEWEST_SEEDS: Final = 3  # with fewer, a marker is hollow and has no interval, which would dwarf all others
 _STYLES: Final = (("#0072b2", "o"), ("#e69f00", "s"), ("#009e73", "^"), ("#cc79a7", "D"))  # colour-blind safe
 
 
@@ -38,7 +40,7 @@ def figures(results: ResultsByName) -> dict[str, Figure]:
     }
     return {
         "overload": _forest(sizes, HEADLINE, gains, baseline="stock"),
-        "windows": _windows(overload_results(results, 1)),
+        "windows": _windows(results["limits-1-windows"], results["limits-1-thresholds"]),
         "sensitivity": _forest({"": results["sensitivity"].whole()}, ["stock", *SWEEP], changes, baseline="defaults"),
     }
 
@@ -53,9 +55,12 @@ def _forest(
         for at, (label, results) in enumerate(series.items()):
             found = [estimate(results, variant, column, baseline=baseline) for variant in variants]
             rows = [row + 0.2 * (at - (len(series) - 1) / 2) for row in range(len(variants))]
-            means, margins = [one.mean for one in found], [one.margin for one in found]
+            means = [one.mean for one in found]
+            margins = [one.margin if one.count >= _FEWEST_SEEDS else 0 for one in found]
             colour, marker = _STYLES[at]
             axes.errorbar(means, rows, xerr=margins, fmt=marker, color=colour, markersize=4, linewidth=1, label=label)
+            uncertain = [one.mean if one.count < _FEWEST_SEEDS else math.nan for one in found]
+            axes.plot(uncertain, rows, marker, color=colour, markersize=4, markerfacecolor="white", zorder=3)
         for row in range(0, len(variants), 2):
             axes.axhspan(row - 0.5, row + 0.5, color="0.95", zorder=0)
         axes.axvline(0, color="0.4", linewidth=0.8)
@@ -65,7 +70,9 @@ def _forest(
     return figure
 
 
-def _windows(results: ResultSet) -> Figure:
+def _windows(windows: ResultSet, thresholds: ResultSet) -> Figure:
+    """Plot soft limits by window and threshold, over the seeds that all of them have."""
+    results = ResultSet([*windows, *thresholds], [*windows.remaining, *thresholds.remaining]).whole()
     figure = Figure(figsize=(9, 2.8), layout="constrained")
     columns = {"compliance": "compliance, %", "median_violation": "median violation", "evictions": "evictions"}
     panels = figure.subplots(1, len(columns), squeeze=False)[0]

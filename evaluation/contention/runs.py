@@ -94,7 +94,7 @@ EXPERIMENTS: Final = (
     Experiment(
         name="hold",
         runs=[
-            ExperimentRun(settings={"variant": hold}, seed=seed, cost=4)
+            ExperimentRun(settings={"variant": hold}, seed=seed, cost=15)
             for seed in SEEDS
             for hold in ("reservations", "all")
         ],

@@ -6,7 +6,7 @@ from typing import Final
 
 from evaluation.contention.model import SERVICES, sizing
 from evaluation.contention.runs import GROUPS, SIZES
-from evaluation.contention.variants import VARIANTS, soft_limit
+from evaluation.contention.variants import BALANCERS, SWEEP, VARIANTS, soft_limit
 from evaluation.experiments import ResultSet, RunResult
 from evaluation.intervals import MeanInterval, mean_interval, paired
 from evaluation.pages import ResultsByName, table
@@ -28,7 +28,7 @@ _COLUMNS: Final = {
     "pending": ("pods pending", ".1f"),
     "plans": ("plans", ".1f"),
     "completed": ("plans completed", ".1f"),
-    "usage": ("usage, %", ".2f"),
+    "usage": ("usage", ".2%"),
     "latency": ("wait for a node, s", ".2f"),
     "never_ran": ("pods that never ran", ".1f"),
 }
@@ -112,6 +112,26 @@ def _beside_paper(sizes: Mapping[int, ResultSet]) -> str:
     return table(["", "paper, 1 node", *(f"{nodes} node{'s' * (nodes > 1)}" for nodes in sizes)], rows)
 
 
+def _differing(results: ResultSet, variants: Iterable[str], column: str, sign: int) -> str:
+    """Name the variants whose whole interval lies above (`sign` 1) or below (-1) the defaults."""
+    found = {name: estimate(results, name, column, baseline="defaults") for name in variants}
+    named = [f"`{name}` ({one:+.1f})" for name, one in found.items() if one.excludes_zero and one.mean * sign > 0]
+    return ", ".join(named) or "none"
+
+
+def _verdicts(results: ResultSet, variants: Iterable[str]) -> str:
+    rows = [
+        [_heading(column), *(_differing(results, variants, column, sign) for sign in (better, -better))]
+        for column, better in (("Δcompliance", 1), ("Δviolation", -1), ("Δevictions", -1))
+    ]
+    return table([f"seeds: {len(results.where(variant='defaults'))}", "better than the defaults", "worse"], rows)
+
+
+def _quoted(results: ResultSet, variant: str, column: str, baseline: str = "stock") -> str:
+    """Return a figure for a sentence, with its number of seeds."""
+    return f"{_cell(results, variant, column, baseline)} (n = {len(results.where(variant=variant))})"
+
+
 def _sizing() -> str:
     head = ["service", "cores", "cache, MB", "GB/s per busy core", "sensitivity: CPU, cache, bandwidth"]
     rows = [
@@ -147,20 +167,26 @@ def blocks(results: ResultsByName) -> dict[str, str]:
             baseline=waiting,
             only=[planned],
         ),
-        "plans-gain": _cell(sizes[8], planned, "Δcompliant_cpu", waiting),
+        "plans-gain": _quoted(sizes[8], planned, "Δcompliant_cpu", waiting),
         "balancers": _comparison(balancers, ("compliance", "Δcompliance", "violation", "evictions")),
         "balancers-against-defaults": _comparison(balancers, (*_MOVES, "Δevictions", "pending"), baseline="defaults"),
+        "balancers-ahead": _differing(balancers, BALANCERS, "Δcompliance", 1),
+        "balancers-behind": _differing(balancers, BALANCERS, "Δcompliance", -1),
+        "defaults-overload": _quoted(sizes[8], "defaults", "Δcompliance"),
+        "defaults-turnover": _quoted(balancers, "defaults", "Δcompliance"),
+        "oracle-turnover": _quoted(balancers, "oracle", "Δcompliance"),
+        "sensitivity-verdicts": _verdicts(sweep, SWEEP),
         "on-destination": f"{estimate(balancers, 'defaults', 'on_destination'):.0f}",
         "upstream": _upstream(results["balancers-upstream"]),
         "sensitivity": _comparison(sweep, (*_MOVES, "Δevictions"), baseline="defaults"),
         "relief": _comparison(relief, (*_MOVES, "plans", "completed")),
-        "relief-gain": _cell(relief, "defaults + relief", "Δcompliance", "defaults"),
-        "relief-gain-long": _cell(relief, "long window + relief", "Δcompliance", "long window"),
+        "relief-gain": _quoted(relief, "defaults + relief", "Δcompliance", "defaults"),
+        "relief-gain-long": _quoted(relief, "long window + relief", "Δcompliance", "long window"),
         "hold": _comparison(
             hold,
             ("usage", "Δusage", "latency", "Δlatency", "Δnever_ran", "plans"),
             baseline="reservations",
         ),
-        "hold-latency": _cell(hold, "all", "Δlatency", "reservations"),
-        "hold-usage": _cell(hold, "all", "Δusage", "reservations"),
+        "hold-latency": _quoted(hold, "all", "Δlatency", "reservations"),
+        "hold-usage": _quoted(hold, "all", "Δusage", "reservations"),
     }

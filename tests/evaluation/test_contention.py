@@ -1,0 +1,92 @@
+"""The contention model, the restated LowNodeUtilization, and a sample of the committed runs of parts B and C."""
+
+from dataclasses import replace
+from statistics import fmean
+
+import pytest
+
+from evaluation.contention import runs, tables
+from evaluation.contention.low_node_utilization import LowNodeUtilization
+from evaluation.contention.model import MACHINE, PATTERNS, SERVICES, InterferenceModel, LoadedService, sizing
+from evaluation.contention.scenarios import ScenarioPlayback, overload
+from evaluation.contention.variants import VARIANTS
+from evaluation.experiments import ResultSet, as_stored, load
+
+EXPERIMENTS = {one.name: one for one in runs.EXPERIMENTS}
+
+
+@pytest.mark.parametrize("pattern", PATTERNS)
+def test_load_averages_the_nominal_load_and_stays_within_the_knee(pattern):
+    workload = LoadedService(service=SERVICES[0], pattern=pattern, period=100, phase=0.005)
+
+    loads = [workload.load(moment) for moment in range(100)]
+
+    assert fmean(loads) == pytest.approx(0.8 * sizing(SERVICES[0]).knee)
+    assert max(loads) <= sizing(SERVICES[0]).knee + 1e-9
+
+
+@pytest.mark.parametrize("service", SERVICES, ids=lambda service: service.name)
+def test_only_neighbours_cause_violations(service):
+    model = InterferenceModel(workloads={"app": LoadedService(service=service, pattern="square", period=100, phase=0)})
+
+    alone, crowded = (model.together([("pod", "app")] * count, MACHINE, 0)[0] for count in (1, 16 // service.cores))
+
+    assert alone.latency == pytest.approx(1 / 1.5)
+    assert crowded.latency > 1
+
+
+@pytest.mark.parametrize(
+    ("counts", "deviation", "victims"),
+    [
+        pytest.param((7, 2), False, ["0-0", "0-1"], id="down to the target"),
+        pytest.param((9, 3), False, [], id="no underutilized node"),
+        pytest.param((7, 9, 2), False, ["1-0", "1-1", "1-2"], id="fullest first, while there is room"),
+        pytest.param((9, 7, 5), True, ["0-0"], id="around the mean"),
+    ],
+)
+def test_low_node_utilization(counts, deviation, victims):
+    balancer = LowNodeUtilization(low=10, high=10, deviation=True) if deviation else LowNodeUtilization(low=20, high=50)
+    nodes = {str(node): {f"{node}-{pod}": 10 for pod in range(count)} for node, count in enumerate(counts)}
+
+    assert balancer.victims(nodes) == victims
+
+
+@pytest.mark.parametrize(
+    ("experiment", "variant"),
+    [
+        ("limits-1-windows", "window 0 s"),
+        ("limits-1-windows", "both"),
+        ("sensitivity", "defaults"),
+        ("balancers", "LowNodeUtilization by use ±10"),
+    ],
+)
+def test_a_run_gives_the_committed_figures(experiment, variant):
+    committed = next(one for one in load(EXPERIMENTS[experiment]).where(variant=variant) if one.figures["evictions"])
+
+    figures = as_stored(runs.measure(committed.run))
+
+    expected = {name: value and pytest.approx(value, rel=1e-4) for name, value in committed.figures.items()}
+    assert figures == expected, "decisions have changed: see docs/evaluation/runs.md"
+
+
+def test_coarse_steps_give_the_figures_of_fine_ones_on_one_node():
+    scenario = replace(overload(1), requested=1, seconds=120, settling=0)
+
+    coarse, fine = (ScenarioPlayback(scenario, VARIANTS["window 0 s"], 1).run(tick=tick) for tick in (5, 0.25))
+
+    assert coarse == fine
+    assert coarse["evictions"] > 0
+
+
+def test_a_failing_cycle_fails_the_run(monkeypatch):
+    monkeypatch.setattr("descheduler.cycle.Cycle.run", lambda *_, **__: 1 / 0)
+
+    with pytest.raises(RuntimeError, match="failed"):
+        ScenarioPlayback(replace(overload(1), seconds=10), VARIANTS["both"], 1).run()
+
+
+def test_tables_say_what_has_not_been_run():
+    blocks = tables.blocks({name: ResultSet([], one.runs) for name, one in EXPERIMENTS.items()})
+
+    assert blocks["sensitivity"] == "Not run yet.\n"
+    assert "| over 93 | n/a |" in blocks["beside-paper"]
