@@ -141,6 +141,14 @@ def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
     return tuple(entries.get((pod.uid, pod.node), site) for pod, site in today)
 
 
+def _hot_node_lost_pod(first: SolveInput, situation: EvictionContext) -> bool:
+    """Tell whether a pod on a node to be relieved has left, or begun to, since the first solve."""
+    before, now = first.situation.cluster.pods, situation.cluster.pods
+    hot = {before[uid].node for uid in first.relief if uid in before}
+    running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
+    return any(pod is None or pod.ended or pod.terminating for pod in map(now.get, running))
+
+
 def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | ComputedPlan:
     """Return the problem and its state hash, or a result that says why there is nothing to solve."""
     if question.for_room:
@@ -309,6 +317,8 @@ class RequestSolver:
 
     def repair(self, first: SolveInput, plan: Plan, situation: EvictionContext, stop: Stop) -> Plan | None:
         """Solve again on the state that invalidated a plan, starting from it; return its next revision, if any."""
+        if _hot_node_lost_pod(first, situation):
+            return None  # only the next cycle can tell whether the node still needs relief
         question = replace(
             first,
             situation=situation,

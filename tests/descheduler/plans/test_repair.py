@@ -8,7 +8,7 @@ from descheduler.plans.requests import PlanRequest
 from policies.values.plans import Plan
 from simulator.kube.faults import Fail
 from simulator.kube.objects import too_many_requests
-from tests.descheduler.plans.site import paper, plan_policy
+from tests.descheduler.plans.site import Site, paper, plan_policy
 from tests.descheduler.plans.under_way import abort, attempts, released, started
 
 
@@ -129,3 +129,69 @@ def test_a_revision_keeps_nothing_of_the_one_before():
     second = store.fill(replace(first, revision=2, vector={"D": 1}, ignored_resources=frozenset()))
 
     assert (second.vector, second.ignored_resources) == ({"D": 1}, frozenset())
+
+
+def test_an_abort_that_arrives_just_before_the_revision_is_written_is_kept(monkeypatch):
+    site = overtaken()
+    process = started(site)
+    store = process.planner.tools.store
+    fill = store.fill
+
+    def abort_and_fill(plan):
+        abort(site)
+        return fill(plan)
+
+    monkeypatch.setattr(store, "fill", abort_and_fill)
+
+    result = process.attempt()
+
+    assert (result.detail, site.evictions()) == ("abort requested: maintenance", [])
+    assert (site.plan().revision, site.plan().abort) == (2, "maintenance")
+    released(site)
+
+
+def test_relief_is_repaired_while_the_hot_node_has_all_its_pods():
+    site = overtaken(relief=True)
+
+    result = started(site).attempt("relief", relief=["uid-pod3-0"])
+
+    assert (result.outcome, site.plan().revision, site.evictions()) == ("Completed", 2, ["pod3-0"])
+
+
+def test_relief_is_dropped_when_another_replica_has_left_the_hot_node():
+    site = Site(policy=plan_policy(relief=True))
+    site.node("n1", "n2")
+    site.workload("hungry", "n1", "n1", cpu=300)
+    site.solver.goes = {"hungry-0": "n2"}
+
+    def scale_down(_stop):
+        site.solver.meanwhile = None
+        site.server.remove("pods", "hungry-1", "default")
+        path = "/apis/apps/v1/namespaces/default/deployments/hungry"
+        site.server.request("PATCH", path, body={"spec": {"replicas": 1}}, content_type="application/merge-patch+json")
+        site.wait(5)
+
+    site.solver.meanwhile = scale_down
+
+    result = started(site).attempt("relief", relief=["uid-hungry-0"])
+
+    assert (result.outcome, result.for_nothing, site.evictions()) == ("Aborted", True, [])
+    released(site)
+
+
+def test_relief_whose_victim_is_gone_does_not_become_a_plan_for_pending_pods():
+    site = paper(grace=1, policy=plan_policy(relief=True, trigger="off"))
+    site.node("n3", "n4", cpu=100)
+    site.workload("hungry", "n3", cpu=100)
+    site.solver.goes = {"hungry-0": "n4", "pod3-0": "n1", "pod4-0": "n2"}
+
+    def delete_victim(_stop):
+        site.solver.meanwhile = None
+        site.server.remove("pods", "hungry-0", "default")
+
+    site.solver.meanwhile = delete_victim
+
+    result = started(site).attempt("relief", relief=["uid-hungry-0"])
+
+    assert (result.outcome, result.for_nothing, site.evictions()) == ("Aborted", True, [])
+    released(site)
