@@ -31,6 +31,7 @@ from sources.runtime import SystemClock
 from sources.signals.grids import SampleTable, grid_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
 from sources.signals.queries import (
+    STRING_LITERAL,
     QueryFailure,
     RunQuery,
     ThreadedQueryRunner,
@@ -58,6 +59,7 @@ _AGGREGATION: Final = re.compile(
 _CROSSES_SERIES: Final = re.compile(
     r"(?i)\b(?:on|ignoring|scalar|vector|absent\w*|topk|bottomk|limit\w+|count_values)\b"
 )
+_NESTING: Final = re.compile(rf"(?i){STRING_LITERAL}|\bby\s*\([^)]*\)\s*\(|[(){{]")
 _CALL: Final = re.compile(r"(\w+)\s*\(")
 # What may precede a parenthesis in a query whose selectors are narrowed. A dialect's function might mix series.
 _KNOWN_CALL: Final = re.compile(
@@ -94,7 +96,23 @@ def _preserved(query: str, labels: Collection[str]) -> list[str]:
             groupings.add(named)
         elif named:
             return []
-    return [] if len(groupings) > 1 else sorted(next(iter(groupings), labels))
+    # In `sum by (pod) (a) or b`, the series of `b` may be named by another of the labels.
+    if len(groupings) > 1 or (groupings - {frozenset(labels)} and _has_ungrouped_selector(query)):
+        return []
+    return sorted(next(iter(groupings), labels))
+
+
+def _has_ungrouped_selector(query: str) -> bool:
+    """Tell whether a query has a selector outside all of its `by` aggregations."""
+    grouped: list[bool] = []  # for each open parenthesis
+    for token in _NESTING.finditer(with_matcher(query, "")):  # so that every selector has braces
+        if token[0].endswith("("):
+            grouped.append(token[0] != "(")
+        elif token[0] == ")":
+            del grouped[-1:]
+        elif token[0] == "{" and not any(grouped):
+            return True
+    return False
 
 
 def _any_of(names: Iterable[str]) -> str:

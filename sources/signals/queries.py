@@ -23,12 +23,12 @@ _LOG = logging.getLogger("sources.signals.sampling")
 _AGE_OF: Final = {"node": "age", "pressure": "age", "pod": "pod_age"}
 _AGES: Final = frozenset(_AGE_OF.values())
 
-_STRING: Final = r"""(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`)"""
+STRING_LITERAL: Final = r"""(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`)"""
 _TOKENS: Final = re.compile(
     rf"""
-    {_STRING} | \#[^\n]* | \[[^\]]*\] | [0-9][\w.]*
+    {STRING_LITERAL} | \#[^\n]* | \[[^\]]*\] | [0-9][\w.]*
     | \b(?:by|without|on|ignoring|group_left|group_right) \s* \([^)]*\)
-    | (?P<selector> (?:[A-Za-z_:][\w:]*\s*)? \{{(?:{_STRING}|[^"'`}}])*\}})
+    | (?P<selector> (?:[A-Za-z_:][\w:]*\s*)? \{{(?:{STRING_LITERAL}|[^"'`}}])*\}})
     | [A-Za-z_:][\w:]*\s*\(
     | (?P<metric> [A-Za-z_:][\w:]*)
     """,

@@ -26,3 +26,17 @@ def test_selectors_are_narrowed_by_the_labels_that_reach_the_result():
 )
 def test_other_queries_are_evaluated_whole_and_filtered(query):
     assert narrow(query, ("pod",), "x").startswith(f"label_replace(\n{query}\n")
+
+
+@pytest.mark.parametrize(
+    ("query", "whole"),
+    [
+        ("sum by (pod) (a) or b", True),
+        ('sum by (pod) (a{c="("}) or rate(b{c="d"}[1m])', True),
+        ("sum without (cpu) (b) or sum by (pod) (a)", True),
+        ('2 * sum by (pod) (a{c=")"} or b) or sum by (pod) (d)', False),
+        ("sum by (pod, pod_name) (a) or b", False),
+    ],
+)
+def test_series_outside_an_aggregation_may_be_named_by_a_label_that_it_drops(query, whole):
+    assert (query in narrow(query, ("pod", "pod_name"), "x")) == whole
