@@ -213,13 +213,13 @@ class GuidedInstallation:
             if lease["holderIdentity"].startswith(pod["metadata"]["name"])
         )
 
-    def processes(self):
-        """Yield the /proc folder of the first process in each container of the Deployments and the DaemonSet."""
-        for pod in self.pods():
+    def processes(self, *components):
+        """Yield the /proc folder of each process of the Deployments and the DaemonSet."""
+        for pod in self.pods(*components):
             for status in pod["status"]["containerStatuses"] if pod["spec"]["restartPolicy"] == "Always" else ():
                 group = f"kubepods/burstable/pod{pod['metadata']['uid']}/{status['containerID'].rpartition('/')[2]}"
                 members = self.cluster.nodes[node_of(pod)].cgroup / group / "cgroup.procs"
-                yield Path("/proc", members.read_text().split()[0])
+                yield from (Path("/proc", pid) for pid in members.read_text().split())
 
     def connections(self):
         """Return direction, protocol and port of the pods' connections that their nodes have tracked, after NAT."""

@@ -226,9 +226,8 @@ class TestControlPlaneHost(EveryInstallation):
         site.wait_filtering()
 
     def test_liveness_probe_restarts_an_extender_that_hangs(self, site):
-        (process,) = [one for one in site.processes() if b"extender" in (one / "cmdline").read_bytes()]
-
-        os.kill(int(process.name), signal.SIGSTOP)
+        for process in site.processes("extender"):
+            os.kill(int(process.name), signal.SIGSTOP)
 
         wait(lambda: not site.extenders(), "the readiness probe to fail")
         assert site.place() == HOST
