@@ -130,6 +130,10 @@ class PlanSolver:
             answer = check_room_gain(answer, question.situation) or answer
         if isinstance(answer, Refusal):
             return replace(found, why_none=answer.rail, refusal=answer)
+        relieves_none = question.relief and all(entry.uid not in question.relief for entry in answer.entries)
+        if answer.entries and relieves_none and question.situation.policy.plan.trigger == "off":
+            # It would move pods for pending ones alone, which the policy has switched off.
+            return replace(found, why_none=str(Proof.NOTHING_FOUND))
         return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.plans.requests import PlanRequest
+from descheduler.solver.opening import in_process
 from policies.values.plans import Plan
 from simulator.kube.faults import Fail
 from simulator.kube.objects import too_many_requests
@@ -195,3 +196,16 @@ def test_relief_whose_victim_is_gone_does_not_become_a_plan_for_pending_pods():
 
     assert (result.outcome, result.for_nothing, site.evictions()) == ("Aborted", True, [])
     released(site)
+
+
+@pytest.mark.parametrize(("trigger", "evicted"), [("off", 0), ("periodic", 1)])
+@pytest.mark.parametrize("victim", ["uid-gone", "uid-hungry-0"])
+def test_relief_that_moves_no_victim_serves_pending_pods_only_with_a_trigger(victim, trigger, evicted):
+    site = paper(grace=1, policy=plan_policy(relief=True, trigger=trigger))
+    site.node("n3")
+    site.workload("hungry", "n3", cpu=1000)
+    site.solver = in_process("bayplan")
+
+    started(site).attempt("relief", relief=[victim])
+
+    assert len(site.evictions()) == evicted
