@@ -21,6 +21,7 @@ from sources.signals.reader import Inventory
 
 MAX_FRAMES: Final = 500
 MAX_NODE_ROWS: Final = 200_000  # in all frames of a run: about 20 MB
+_OUTCOME_KEYS: Final = ("id", "kind", "answer", "outcome")  # an eviction's id, and what changes after it is recorded
 
 
 class PageRecorder:
@@ -43,7 +44,7 @@ class PageRecorder:
         self._stride = 1
         self._summaries: list[Json] = []
         self._decisions: dict[str, Json] = {}
-        self._pods, self._plans = _VersionedRows(), _VersionedRows()
+        self._pods, self._plans, self._outcomes = _VersionedRows(), _VersionedRows(), _VersionedRows()
 
     def capture(self, events: Iterable[str] = ()) -> None:
         """Add a frame of the present state, with the `events` of the step since the last one."""
@@ -56,6 +57,8 @@ class PageRecorder:
             key = f"event/{len(self._decisions)}"
             self._decisions[key] = {"id": key, "kind": "event", "at": began, "reason": _encodable(text)}
         self._decisions |= {decision["id"]: decision for decision in frame.pop("decisions")}
+        evictions = (one for one in self._decisions.values() if "outcome" in one)
+        self._outcomes.update({one["id"]: {key: one[key] for key in _OUTCOME_KEYS} for one in evictions}, now)
         self._plans.update({plan["id"]: plan for plan in frame.pop("plans")}, now)
         self._pods.update({pod.uid: describe_pod(pod) for pod in self._reader.pods()}, now)
         # Records expire, whereas a run's totals must not fall.
@@ -72,6 +75,7 @@ class PageRecorder:
             "frames": [*self._frames.values()],
             "summaries": self._summaries,
             "decisions": [*self._decisions.values()],
+            "outcomes": self._outcomes.versions,
             "plans": self._plans.versions,
             "pods": self._pods.versions,
         }

@@ -90,7 +90,6 @@ def describe_record(record: EvictionRecord) -> Json:
             "landing": seen.landing,
             "pod": seen.replacement and f"{record.namespace}/{seen.replacement}",
             "node": seen.node,
-            "at": seen.ready_at,
             "before": dict(seen.before),
             "after": dict(seen.after),
         },

@@ -114,6 +114,22 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
     expect(page.get_by_role("slider")).not_to_have_value("0")
 
 
+def test_an_outcome_is_not_shown_before_it_was_known(page, show, recording):
+    run = recording["runs"][0]
+    evicted = next(one for one in run["decisions"] if one["kind"] == "evicted")
+    final = evicted | {"outcome": {"landing": "TimedOut"}}
+    show(
+        recording
+        | {"runs": [run | {"decisions": [final], "outcomes": [{"from": run["frames"][-1]["at"], "row": final}]}]}
+    )
+    for key, landing in (("End", "TimedOut"), ("ArrowLeft", "Pending")):
+        page.get_by_role("slider").press(key)
+        button(panel(page, "Decisions"), "Evicted").click()
+        expect(page.get_by_role("dialog")).to_contain_text(landing)
+        page.keyboard.press("Escape")
+        expect(page.get_by_role("dialog")).to_be_hidden()
+
+
 def test_a_decision_leads_to_its_pod_and_its_node(page, show, recording):
     show(recording)
     dialog = page.get_by_role("dialog")

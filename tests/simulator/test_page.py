@@ -27,6 +27,10 @@ def test_a_long_run_is_thinned_evenly_and_keeps_its_last_frame_and_its_decisions
     present = {one["row"]["name"] for one in run["pods"] if "until" not in one}
     assert evicted["pod"] not in present
     assert evicted["outcome"]["pod"] in present
+    first, *_, last = (one for one in run["outcomes"] if one["row"]["id"] == evicted["id"])
+    assert first["row"]["outcome"]["landing"] == "Pending"
+    assert first["until"] <= last["from"]
+    assert last["row"]["outcome"] == evicted["outcome"]
 
 
 def test_a_cluster_without_bayplan_is_measured_and_not_changed(cluster):

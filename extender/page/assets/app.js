@@ -137,13 +137,15 @@ const rowsAt = (versions, at) =>
 /** The index of the last of a run's frames or summaries up to `offset` seconds after its start. */
 const indexAt = (run, items, offset) => Math.max(0, items.findLastIndex((one) => one.at - run.start <= offset));
 
-/** A whole frame. Decisions are stored once, in their final state, so what happened later is removed. */
+/** A whole frame. Decisions are stored once, in their final state, so evictions get the outcome they had then. */
 function recordedFrame(run, index) {
   const frame = run.frames[index];
+  const outcomes = new Map(rowsAt(run.outcomes, frame.at).map((one) => [one.id, one]));
   const decisions = run.decisions.filter((one) => one.at <= frame.at).map((one) => ({
     ...one,
     until: one.until && Math.min(one.until, frame.at),
-    outcome: one.outcome?.at > frame.at ? { landing: "Pending" } : one.outcome,
+    outcome: one.outcome && { landing: "Pending" },
+    ...outcomes.get(one.id),
   }));
   return { ...frame, decisions, plans: rowsAt(run.plans, frame.at).sort((a, b) => a.at - b.at) };
 }
