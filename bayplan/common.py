@@ -253,6 +253,12 @@ def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path 
     return file
 
 
+def refuse_overwriting(file: Path | None, *, inputs: tuple[Path | None, ...]) -> None:
+    """Reject an output file that is one of the command's inputs."""
+    if file is not None and file.is_file() and any(one and one.is_file() and file.samefile(one) for one in inputs):
+        raise click.UsageError(f"{file} is an input of this command and would be overwritten; name another file")
+
+
 html_option = click.option(
     "--html",
     type=click.Path(dir_okay=False, writable=True, path_type=Path),

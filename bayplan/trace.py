@@ -59,7 +59,10 @@ def trace() -> None:
 @click.option("--duration", "lasts", metavar="DURATION", default="2h", callback=duration, help="Length of the trace.")
 @click.option("--seed", type=click.IntRange(0), default=SEEDS[0], help="The same seed gives the same trace.")
 def generate(*, file: TextIO, nodes: int, priorities: int, gap: float, lasts: float, seed: int) -> None:
-    """Write a trace that requests 90 % of the cluster on average to FILE, or with - to standard output."""
+    """Write a trace to FILE, or with - to standard output.
+
+    Its pods request 90 % of the cluster on average.
+    """
     if not 0 < lasts <= min(MAX_SECONDS, gap * _MAX_ARRIVALS):
         allowed = f"at most {MAX_SECONDS / 3600:.0f}h and {_MAX_ARRIVALS:,} times --gap"
         raise click.UsageError(f"seen a --duration of {lasts:g}s and a --gap of {gap:g}s; allowed is {allowed}")

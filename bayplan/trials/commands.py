@@ -24,10 +24,11 @@ from bayplan.common import (
     exit_on_bad_policy,
     html_option,
     output_option,
+    refuse_overwriting,
     set_up_logging,
     stop_on_signals,
 )
-from bayplan.policy import load_preset
+from bayplan.policy import load_preset, preset_names
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict
 from policies.model.loading import dump
 from policies.model.policy import Policy
@@ -41,8 +42,21 @@ from sources.policy_file import read_policy, read_yaml_text
 from sources.recordings.reading import read_recording
 from sources.snapshots.reading import SnapshotErrors
 
+
+class _PolicyPath(click.Path):
+    """A policy file. For the name of a preset, the error says how to make a file of it."""
+
+    def convert(
+        self, value: str | os.PathLike[str], param: click.Parameter | None, ctx: click.Context | None
+    ) -> str | bytes | os.PathLike[str]:
+        if value in preset_names() and not os.path.lexists(value):
+            self.fail(f"{value} is a preset; save it with `bayplan policy preset {value} > {value}.yaml`", param, ctx)
+        return super().convert(value, param, ctx)
+
+
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
-_compare_option = click.option("--compare", type=_FILE, help="A second policy, shown beside the first.")
+_POLICY: Final = _PolicyPath(exists=True, dir_okay=False, path_type=Path)
+_compare_option = click.option("--compare", type=_POLICY, help="A second policy, shown beside the first.")
 _enforce_option = click.option("--enforce", is_flag=True, help="Run as if eviction.mode and plan.mode were enforce.")
 _seed_option = click.option(
     "--seed", type=click.IntRange(0, 2**31 - 1), default=1, show_default=True, help="The same seed gives the same run."
@@ -52,7 +66,7 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 
 @click.command()
 @click.argument("scenario", required=False)
-@click.option("--policy", type=_FILE, help=f"The policy. Default: the preset {PRESET}, enforcing, with plans.")
+@click.option("--policy", type=_POLICY, help=f"The policy. Default: the preset {PRESET}, enforcing, with plans.")
 @_compare_option
 @_enforce_option
 @_seed_option
@@ -76,6 +90,8 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     shown beside that of kube-scheduler alone, or of the policy of --compare. No cluster is needed.
     """
     if scenario is None:
+        if policy or compare or html or print_only:
+            click.echo("warning: nothing was run; give a SCENARIO, a file or one of these", err=True)
         _list_scenarios(output)
         return
     path = _scenario_path(scenario)
@@ -84,6 +100,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     if print_only:
         click.echo(read_yaml_text(path), nl=False)
         return
+    refuse_overwriting(html, inputs=(path, policy, compare))
     first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy())
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
     report = TrialReport(source=scenario, seed=seed, duration=loaded.duration, notes=SCENARIO_NOTES)
@@ -96,7 +113,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 
 @click.command()
 @click.argument("file", type=_FILE)
-@click.option("--policy", type=_FILE, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="The policy.")
+@click.option("--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="The policy.")
 @_compare_option
 @_enforce_option
 @_seed_option
@@ -110,6 +127,7 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
     FILE comes from `bayplan record` or `bayplan snapshot save`. The shipped extender and descheduler run on a simulated
     copy of the cluster; the real one is not contacted. It ends with 8 if a recording lacks a query of a policy.
     """
+    refuse_overwriting(html, inputs=(file, policy, compare))
     policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]
     try:
         recording = read_recording(file)

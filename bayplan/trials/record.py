@@ -18,6 +18,7 @@ from bayplan.common import (
     kubeconfig_option,
     namespace_option,
     output_option,
+    refuse_overwriting,
     stop_on_signals,
 )
 from bayplan.explain.inputs import LiveInputs
@@ -81,6 +82,7 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
         raise click.UsageError(f"--past and --watch may add up to {duration_text(MAX_DURATION)} at most")
     if not file.resolve().parent.is_dir():
         raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+    refuse_overwriting(file, inputs=(*policies, kubeconfig))
     logging.getLogger().addHandler(logging.NullHandler())  # the recorder reports failures itself
     with cluster_connection(kubeconfig) as api, ExitStack() as stack:
         samplers = [_sampler(api, stack, namespace=namespace, policy=one) for one in policies or (None,)]

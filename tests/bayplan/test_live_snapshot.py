@@ -26,7 +26,7 @@ APPLIED = {"kubectl.kubernetes.io/last-applied-configuration": '{"env": [{"name"
 
 
 @pytest.fixture
-def kubeconfig(tmp_path: Path) -> Iterator[str]:
+def api_server() -> Iterator[HttpFake]:
     """Serve the lists of a cluster of three nodes; `web-1` waits for a place. kubectl wrote all objects."""
     site, fake = Site(place=lambda _pod: None), HttpFake()
     site.server.put(*raw_workload("web", nodes=("n1", None)))
@@ -35,7 +35,12 @@ def kubeconfig(tmp_path: Path) -> Iterator[str]:
     for path in (*(kind.path for kind in DESCHEDULER_KINDS), records_path("bayplan-system")):
         fake.script(path, Reply(body=site.server.request("GET", path).body))
     with serve(fake):
-        yield str(_kubeconfig(tmp_path, fake.url))
+        yield fake
+
+
+@pytest.fixture
+def kubeconfig(tmp_path: Path, api_server: HttpFake) -> str:
+    return str(_kubeconfig(tmp_path, api_server.url))
 
 
 @pytest.fixture

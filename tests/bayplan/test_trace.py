@@ -83,3 +83,7 @@ def test_errors_name_their_place(file, text, errors):
     assert result.exit_code == 6
     for line, error in zip(result.stderr.splitlines(), errors, strict=True):
         assert line.startswith(f"{file}: {error}")
+
+
+def test_the_help_shows_whole_summaries():
+    assert "..." not in CliRunner().invoke(main, ["trace", "--help"]).stdout.split("Commands:")[1]

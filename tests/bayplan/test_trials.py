@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.common import Exit
 from sources.recordings import reading
-from tests.bayplan.test_live_snapshot import kubeconfig  # noqa: F401  # a fixture
+from tests.bayplan.test_live_snapshot import api_server, kubeconfig  # noqa: F401  # fixtures
 from tests.recordings import SLO, cluster, policy_text, record
 from tests.sources.http_fake import HttpFake, Reply, serve
 
@@ -99,6 +99,11 @@ def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
         ("simulate new.yaml", Exit.BAD_POLICY, "kind: seen 'Policy' (text); allowed is 'Scenario'"),
         ("replay new.yaml --policy new.yaml", Exit.BAD_SNAPSHOT, "does not begin with the header of a recording"),
         ("record r.jsonl --watch 25h", Exit.USAGE, "1d at most"),
+        ("simulate hot-node --policy cautious", Exit.USAGE, "bayplan policy preset cautious > cautious.yaml"),
+        ("simulate --policy new.yaml", Exit.OK, "nothing was run"),
+        ("simulate hot-node --compare new.yaml --html new.yaml", Exit.USAGE, "would be overwritten"),
+        ("replay new.yaml --policy new.yaml --html new.yaml", Exit.USAGE, "would be overwritten"),
+        ("record new.yaml --policy new.yaml", Exit.USAGE, "would be overwritten"),
         ("record no/r.jsonl", Exit.USAGE, "there is no folder"),
     ],
 )
@@ -118,3 +123,17 @@ def test_record_keeps_annotations_out_and_prints_the_masked_names_of_the_policy(
         tokens = json.loads(bayplan(f"{line} --mask -o json").stdout)["maskedNames"]
 
     assert f'"{tokens["app"]}":"{tokens["web"]}"' in Path("r.jsonl").read_text()
+
+
+def test_record_takes_the_policy_of_the_cluster_by_default(api_server, kubeconfig):  # noqa: F811
+    prometheus, line = HttpFake(), f"record r.jsonl --past 1m --kubeconfig {kubeconfig}"
+    path = "/api/v1/namespaces/bayplan-system/configmaps/bayplan-policy"
+    assert "cannot be read from ConfigMap bayplan-system/bayplan-policy" in bayplan(line, code=Exit.USAGE).stderr
+    empty = {"status": "success", "data": {"resultType": "matrix", "result": []}}
+    prometheus.script("/api/v1/query_range", Reply(body=empty))
+    with serve(prometheus):
+        text = policy_text(signals={"prometheus": {"url": prometheus.url}}, slos=[SLO])
+        api_server.script(path, Reply(body={"data": {"policy.yaml": text}}))
+        bayplan(line)
+
+    assert "slo/p99" in Path("r.jsonl").read_text().splitlines()[0]
