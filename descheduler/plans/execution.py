@@ -70,7 +70,6 @@ _PHASE_UNWRITTEN: Final = StopReason(
 _BOUND: Final = "every wanted pod is bound"
 
 _CALL_SECONDS: Final = 2.0
-_REPAIRABLE: Final = frozenset({validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE})
 
 Repair: TypeAlias = Callable[[Plan, EvictionContext, Stop], Plan | None]
 
@@ -391,9 +390,9 @@ class PlanExecutor:
         refusal = validation.validate_plan(self._guard.plan, situation, resting=self._resting)
         if refusal is None:
             return None
-        if refusal.rail in _REPAIRABLE:
-            self._outdated_by = situation
         unread = refusal.rail in {validation.UNREADABLE, READABLE}
+        if not unread and (refusal.rail == validation.DRIFT or end_state.check_end_state(self._guard.plan, cluster)):
+            self._outdated_by = situation
         reason = f"not valid any more: {refusal}"
         return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)
 

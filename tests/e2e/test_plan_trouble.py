@@ -6,7 +6,7 @@ from controlplane.objects import Object
 from tests.e2e import doubling
 from tests.e2e.doubling import Pair
 from tests.e2e.plan_sights import phase_of, reason_of
-from tests.e2e.planning import Planning
+from tests.e2e.planning import Planning, small
 from tests.e2e.stopping import wait_stopped
 
 
@@ -81,6 +81,23 @@ def test_a_rollout_of_a_planned_workload_ends_the_plan(
 
     record_property("end", reason_of(plan))
     assert _ended(plans, plan, pair) == "Aborted"
+
+
+def test_a_plan_whose_target_is_tainted_before_its_validation_is_repaired(plans: Planning) -> None:
+    running = doubling.run(plans, moment="stop-before:Installing")
+    pair = running.pair
+    wait_stopped(running.descheduler.program)
+
+    (other,) = plans.scene.nodes(1, small("500m"))
+    plans.api.patch(f"/api/v1/nodes/{other}", {"metadata": {"labels": pair.where["nodeSelector"]}})
+    plans.api.patch(f"/api/v1/nodes/{pair.free}", {"spec": {"taints": [{"key": "closed", "effect": "NoSchedule"}]}})
+    running.descheduler.program.resume()
+    plan = plans.wait_end()
+
+    assert (phase_of(plan), plan["spec"]["revision"]) == ("Completed", 2), reason_of(plan)
+    plans.wait_on(pair.moved, other, pair.home)
+    plans.wait_on(pair.late, pair.full)
+    assert len(plans.evicted()) == 1
 
 
 def _ended(plans: Planning, plan: Object, *pairs: Pair) -> str:

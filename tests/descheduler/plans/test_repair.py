@@ -1,16 +1,18 @@
 """A plan that the cluster overtakes gets a new revision, which must pass everything that the first one had to."""
 
 from dataclasses import replace
+from functools import partial
 
 import pytest
 
 from descheduler.plans.requests import PlanRequest
-from descheduler.solver.opening import in_process
-from policies.values.plans import Plan
+from policies.values.plans import Plan, PlanPhase
 from simulator.kube.faults import Fail
 from simulator.kube.objects import too_many_requests
 from tests.descheduler.plans.site import Site, paper, plan_policy
-from tests.descheduler.plans.under_way import abort, attempts, released, started
+from tests.descheduler.plans.under_way import MERGE, abort, attempts, in_phase, released, started
+
+VETO = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 
 
 def overtaken(*, times=1, during_repair=lambda _site: None, replicas=("one",), **plan):
@@ -68,6 +70,21 @@ def test_each_revision_is_validated_and_the_policy_limits_their_number(repairs):
     assert (result.outcome, result.for_nothing, site.evictions()) == ("Aborted", True, [])
     assert site.plan().revision == len(site.solver.asked) == 1 + repairs
     released(site)
+
+
+@pytest.mark.parametrize(
+    ("path", "change", "end"),
+    [
+        ("nodes/n1", {"spec": {"taints": [{"key": "a", "effect": "NoSchedule"}]}}, ("Completed", 2)),
+        ("namespaces/default/pods/pod3-0", {"metadata": {"annotations": {VETO: "false"}}}, ("Aborted", 1)),
+    ],
+)
+def test_a_target_that_fails_a_filter_is_repaired_but_the_refusal_of_a_rail_is_not(path, change, end):
+    site = overtaken(times=0)
+    patch = partial(site.server.request, "PATCH", f"/api/v1/{path}", body=change, content_type=MERGE)
+    in_phase(site, PlanPhase.INSTALLING, patch)
+
+    assert (started(site).attempt().outcome, len(site.solver.asked)) == end
 
 
 def refuse_write(site):
