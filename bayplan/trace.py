@@ -84,7 +84,7 @@ def generate(*, file: TextIO, nodes: int, priorities: int, gap: float, lasts: fl
 def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> None:
     """Play the trace in FILE and print usage, latency and deletions.
 
-    Two hours on 32 nodes take seconds with kube-scheduler alone, and about a minute with Bayplan.
+    Two hours on 32 nodes take seconds with kube-scheduler alone, and a minute or two with Bayplan.
     """
     try:
         content = read_trace(file)

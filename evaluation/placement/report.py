@@ -121,6 +121,7 @@ _SUMMARY: Final[_Columns] = {
     "**goal: 90 % of the ceiling**": lambda runs: _cells_that(runs, lambda cell: cell.share() >= USAGE_GOAL),
     **_LATENCY,
     "**goal: lower latency**": lambda runs: _cells_that(runs, lambda cell: cell.difference("latency").mean < 0),
+    "pods that never ran": _both("never_ran"),
     **_COST,
     "**goal: at most one**": lambda runs: _cells_that(
         runs, lambda cell: cell.ours("evictions") <= cell.ours("placed_by_plans")

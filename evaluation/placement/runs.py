@@ -111,7 +111,7 @@ def _experiment(
     runs = []
     for seed, (trigger, variant), (nodes, priorities, gap) in product(seeds, modes, cells):
         cell = {"nodes": nodes, "priorities": priorities, "gap": gap, "seconds": seconds}
-        cost = (8 if trigger == DEFAULT else 40) * VARIANTS[variant].cost * seconds / _WHOLE * (nodes / gap / 3) ** 0.5
+        cost = (12 if trigger == DEFAULT else 80) * VARIANTS[variant].cost * seconds / _WHOLE * (nodes / gap / 3) ** 0.5
         runs.append(ExperimentRun(settings={"trigger": trigger, "variant": variant, **cell}, seed=seed, cost=cost))
     return Experiment(name=f"placement-{name}", runs=runs, measure=measure)
 
