@@ -230,7 +230,7 @@ def draw(results: ResultsByName, folder: Path) -> None:
         axes.barh(labels, gains, height=0.4, color="#0072b2", label="Bayplan")
         theirs = [cell.published("usage_pp") for cell in cells]
         axes.plot(theirs, labels, "D", color="#d55e00", markersize=4, label="the paper, on its own traces")
-        axes.set_title(f"{trigger}, {len(runs)} traces", fontsize=10)
+        axes.set_title(f"{trigger}, {len(runs)} of 60 traces", fontsize=10)
         axes.spines[["top", "right"]].set_visible(False)
     panels[0].invert_yaxis()
     figure.supxlabel("usage above the default scheduler, percentage points", fontsize=10)

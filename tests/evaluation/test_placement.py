@@ -6,6 +6,7 @@ from evaluation.experiments import ResultSet, RunResult, as_stored, load
 from evaluation.placement import report, runs
 from evaluation.placement.ceiling import recoverable_share
 from policies.model import loading
+from simulator.services import SolvePace
 from simulator.traces.generator import SEEDS
 from simulator.traces.monitor import TraceMetrics
 from simulator.traces.playback import TracePlayback
@@ -45,6 +46,16 @@ def test_the_ceiling_recovers_what_moves_can_place(batch, share):
     playback.run()
 
     assert recoverable_share(playback.monitor) == pytest.approx(share)
+
+
+@pytest.mark.parametrize("name", ["Algorithm 8 as released", "Algorithm 8 repaired"])
+def test_algorithm_8_places_a_pod_and_takes_only_the_time_it_uses(name):
+    variant = runs.VARIANTS[name]
+    pace = SolvePace(seconds=variant.seconds, effort=variant.effort, resident=False)
+
+    found = TracePlayback(fragmented(departure=25), runs.policy_of("periodic", variant), pace=pace).run()
+
+    assert (found.plans_completed, found.never_ran) == (1, 0)
 
 
 def finished(name, count, figures):
