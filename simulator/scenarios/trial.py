@@ -60,7 +60,7 @@ class ScenarioTrial:
         self._scenario, self._given = scenario, policy
         self._workloads = {one.name: one for one in scenario.workloads}
         self._surges: list[_ActiveSurge] = []
-        self._events: list[str] = []
+        self._events: dict[int, list[str]] = {}  # by step; one between two steps belongs to the later
         self._lost: set[str] = set()
         self._extender_outages = 0
         self.policy, self.duration = _adapted(policy, scenario), scenario.duration
@@ -89,8 +89,7 @@ class ScenarioTrial:
             self.cluster.run(seconds)
             self._assign_surges()
             self._measure(seconds)
-            events, self._events = self._events, []
-            yield events
+            yield self._events.pop(index, [])
 
     def warnings(self) -> Iterator[str]:
         """Yield the parts of the policy that the scenario has nothing for."""
@@ -127,7 +126,8 @@ class ScenarioTrial:
             self._count_extender_outage(1)
             self.cluster.clock.call_after(lasts, partial(self._count_extender_outage, -1))
             text = "the extender is down"
-        self._events.append(text if event.lasts is None else f"{text} for {duration_text(event.lasts)}")
+        events = self._events.setdefault(int(event.at // _STEP), [])
+        events.append(text if event.lasts is None else f"{text} for {duration_text(event.lasts)}")
 
     def _count_extender_outage(self, change: int) -> None:
         self._extender_outages += change

@@ -130,6 +130,14 @@ def test_an_outcome_is_not_shown_before_it_was_known(page, show, recording):
         expect(page.get_by_role("dialog")).to_be_hidden()
 
 
+def test_a_node_lists_an_eviction_that_landed_on_it_unexpectedly(page, show, recording):
+    run = recording["runs"][0]
+    evicted = next(one for one in run["decisions"] if one["kind"] == "evicted")
+    show(recording | {"runs": [run | {"decisions": [evicted | {"destination": "other"}]}]})
+    button(panel(page, "Nodes"), f"{evicted['outcome']['node']},").click()
+    expect(button(page.get_by_role("dialog"), "Evicted")).to_be_visible()
+
+
 def test_a_decision_leads_to_its_pod_and_its_node(page, show, recording):
     show(recording)
     dialog = page.get_by_role("dialog")

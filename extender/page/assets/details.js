@@ -54,7 +54,8 @@ function PodTable({ by, value }) {
 function NodeDetails({ id }) {
   const { nodes, policy } = useContext(View);
   const node = nodes.find((one) => one.name === id);
-  const places = (one) => [one.node, one.destination, ...(one.steps ?? []).flatMap((step) => [step.source, step.target])];
+  const places = (one) =>
+    [one.node, one.destination, one.outcome?.node, ...(one.steps ?? []).flatMap((step) => [step.source, step.target])];
   const related = html`<${RelatedDecisions} test=${(one) => places(one).includes(id)} />`;
   if (!node) return html`<${Empty}>There is no such node at this time.<//>${related}`;
   const rows = policy.resources.map((name, index) => {

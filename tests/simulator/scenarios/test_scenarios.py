@@ -82,6 +82,12 @@ def test_a_surge_passes_to_the_replacement_of_its_pod():
     assert [*trial.cluster.loads.surges] == [busy.removesuffix("1") + "2"]
 
 
+def test_an_event_is_reported_in_the_step_that_begins_with_it():
+    trial = shipped("hot-node", installed=False, duration=75)
+
+    assert [index * 15 for index, events in enumerate(trial.steps()) if events] == [60]
+
+
 def test_resources_without_a_model_are_named():
     outcome = run(shipped("hot-node", load_preset("metrics-server").policy, duration=15))
 
