@@ -12,6 +12,7 @@ from extender.page.frames import FrameReader, describe_pod
 from extender.page.timeline import Json
 from extender.polling import Poller, Sources
 from extender.state import CompiledPolicy
+from policies.values.cluster import SLOTS
 from simulator.cluster import SimulatedCluster
 from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import InProcessSlacks, simulated_reader
@@ -146,9 +147,11 @@ class _PassiveReplica:
         self._clock = clock = cluster.clock
         self.memory = ReplicaState.under(compiled)
         census = self.memory.census
+        # Without the slot it obeys no plan. It looks too seldom to see renewals, and would warn that they stopped.
+        kinds = tuple(kind for kind in watched_kinds(OWN) if kind.name != SLOTS)
         self._watch = ClusterWatch(
             NonBlockingApi(cluster.server, "page"),
-            settings=WatchSettings(kinds=watched_kinds(OWN), clock=clock),
+            settings=WatchSettings(kinds=kinds, clock=clock),
             on_change=WatchDispatcher(memory=self.memory, clock=clock),
         )
         sources = Sources(

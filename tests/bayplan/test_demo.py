@@ -15,12 +15,13 @@ from tests.pages import recording_in
 
 
 @pytest.mark.timeout(600)
-def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path):
+def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog):
     file = tmp_path / "demo.svg"
     result = CliRunner().invoke(main, ["demo", "--picture", str(file), "--html", str(tmp_path / "demo.html")])
     assert result.exit_code == Exit.OK, result.output
     assert len(re.findall(r"^true  ", result.output, re.MULTILINE)) == 7
     assert "FALSE" not in result.output
+    assert "is dropped" not in caplog.text + result.output
     assert file.read_text().startswith("<svg")
     ends = [run["summaries"][-1] for run in recording_in(tmp_path / "demo.html")["runs"]]
     assert [(end["pending"], end["evicted"] > 0, end["slack"] > 0) for end in ends] == [
