@@ -259,7 +259,7 @@ class ListingClusterReader:
             ApiError: nothing at all can be read.
         """
         began = self.clock.monotonic()
-        cluster = listing.list_cluster(self.api)
+        cluster = listing.list_cluster(self.api, server_time=api.ServerTime(self.clock))
         self._last, self._took = (began, cluster), self.clock.monotonic() - began
         return cluster
 
