@@ -6,6 +6,7 @@ from functools import partial
 import pytest
 
 from descheduler.plans.requests import PlanRequest
+from descheduler.solver.opening import in_process
 from policies.values.plans import Plan, PlanPhase
 from simulator.kube.faults import Fail
 from simulator.kube.objects import too_many_requests
