@@ -293,5 +293,9 @@ def dump(policy: Policy) -> str:
 
 def content_hash(policy: Policy) -> str:
     """Return a short hash of what the policy says; comments, order and spelled-out defaults do not change it."""
-    canonical = json.dumps(policy_to_dict(policy), sort_keys=True, separators=(",", ":"))
+    settings = policy_to_dict(policy)
+    # A setting that earlier releases lack is left out at its default, so that an upgrade keeps the hash.
+    if policy.plan.repairs == type(policy.plan).model_fields["repairs"].default:
+        del settings["plan"]["repairs"]
+    canonical = json.dumps(settings, sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(canonical.encode()).hexdigest()[:HASH_DIGITS]
