@@ -5,7 +5,7 @@ import json
 import logging
 from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Final, TextIO
+from typing import Final
 
 import click
 from pydantic.alias_generators import to_camel
@@ -29,6 +29,7 @@ from sources.policy_file import read_policy
 from sources.text_files import read_utf8
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_OUTPUT: Final = click.Path(dir_okay=False, writable=True, allow_dash=True, path_type=Path)
 _MAX_ARRIVALS: Final = MAX_PODS // (max(REPLICAS) + 1)
 _ROWS: Final = (
     ("usage", "usage", ".2%"),
@@ -52,13 +53,13 @@ def trace() -> None:
 
 
 @trace.command(context_settings={"show_default": True})
-@click.argument("file", type=click.File("w", encoding="utf-8", lazy=True))
+@click.argument("file", type=_OUTPUT)
 @click.option("--nodes", type=click.IntRange(1, MAX_NODES), default=32, help="Nodes of 1 CPU and 1 GiB.")
 @click.option("--priorities", type=click.IntRange(1, 100), default=4, help="Number of priority classes.")
 @click.option("--gap", metavar="DURATION", default="8s", callback=duration, help="Mean time between arrivals.")
 @click.option("--duration", "lasts", metavar="DURATION", default="2h", callback=duration, help="Length of the trace.")
 @click.option("--seed", type=click.IntRange(0), default=SEEDS[0], help="The same seed gives the same trace.")
-def generate(*, file: TextIO, nodes: int, priorities: int, gap: float, lasts: float, seed: int) -> None:
+def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: float, seed: int) -> None:
     """Write a trace to FILE, or with - to standard output.
 
     Its pods request 90 % of the cluster on average.
@@ -73,7 +74,11 @@ def generate(*, file: TextIO, nodes: int, priorities: int, gap: float, lasts: fl
             f"no lifetimes between 2s and 24h fill {nodes} nodes to 90 % with an arrival every {gap:g}s; "
             "try another --gap or --seed, or a longer --duration"
         ) from error
-    file.write(encode_trace(content))
+    try:
+        with click.open_file(file, "w", encoding="utf-8") as output:
+            output.write(encode_trace(content))
+    except OSError as error:
+        raise click.UsageError(f"cannot write {file}: {error.strerror}") from error
 
 
 @trace.command(context_settings={"show_default": True})

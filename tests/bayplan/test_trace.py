@@ -87,3 +87,11 @@ def test_errors_name_their_place(file, text, errors):
 
 def test_the_help_shows_whole_summaries():
     assert "..." not in CliRunner().invoke(main, ["trace", "--help"]).stdout.split("Commands:")[1]
+
+
+def test_a_trace_goes_to_standard_output_but_not_into_a_missing_folder(tmp_path):
+    small = ("--nodes", 16, "--duration", "10m", "--seed", 1)
+    assert json.loads(trace("generate", "-", *small).stdout)
+
+    result = trace("generate", tmp_path / "no/file", *small)
+    assert (result.exit_code, "cannot write" in result.stderr) == (2, True)
