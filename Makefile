@@ -178,6 +178,6 @@ $(DEMO)/.installed: pyproject.toml uv.lock $(UV)
 
 # No --python-downloads: the interpreter is the machine's own.
 $(INSTALLED): pyproject.toml uv.lock $(UV)
-	@echo "installing the locked packages into .venv (about 650 MB)"
+	@echo "installing the locked packages into .venv (about 700 MB)"
 	UV_PYTHON_DOWNLOADS=never $(UV) sync --frozen --all-extras --python $(PYTHON)
 	touch $@
