@@ -54,6 +54,13 @@ bayplan extender run:
   --tls-client-ca:
     type: file
     variables: [BAYPLAN_TLS_CLIENT_CA]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --page:
+    type: flag
+    variables: [BAYPLAN_PAGE]
 bayplan descheduler: {}
 bayplan descheduler run:
   --kubeconfig:
@@ -102,6 +109,14 @@ bayplan descheduler run:
     type: choice
     choices: [table, json]
     default: table
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
 bayplan plan: {}
 bayplan plan solve:
   SNAPSHOT: {type: file}
@@ -130,6 +145,14 @@ bayplan plan solve:
     type: choice
     choices: [table, json]
     default: table
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
 bayplan plan replay:
   PROBLEM: {type: file, required: true}
   --policy:
@@ -151,6 +174,14 @@ bayplan plan show:
     type: choice
     choices: [table, json]
     default: table
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
 bayplan plan abort:
   NAME: {type: text}
   --reason: {type: text, default: asked for on the command line}
@@ -158,6 +189,10 @@ bayplan plan abort:
     type: file
     variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
   --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
@@ -175,6 +210,10 @@ bayplan snapshot save:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
 bayplan policy: {}
 bayplan policy check:
   FILE: {type: file}
@@ -183,6 +222,173 @@ bayplan policy check:
     type: choice
     choices: [table, json]
     default: table
+  --live: {type: flag}
+  --prometheus-url: {type: text}
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
 bayplan policy preset:
   NAME: {type: text}
 bayplan policy schema: {}
+bayplan demo:
+  --plain: {type: flag}
+  --picture: {type: file}
+  --html: {type: file}
+bayplan explain:
+  SUBJECT:
+    type: choice
+    choices: [pod, node, workload, eviction, plan]
+    required: true
+  NAME: {type: text, required: true}
+  --snapshot: {type: file}
+  --policy:
+    type: file
+    variables: [BAYPLAN_POLICY]
+  --kind: {type: text}
+  --all: {type: flag}
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan page:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --port: {type: integer range}
+  --no-browser: {type: flag}
+bayplan simulate:
+  SCENARIO: {type: text}
+  --policy: {type: file}
+  --compare: {type: file}
+  --enforce: {type: flag}
+  --seed: {type: integer range, default: '1'}
+  --print: {type: flag}
+  --html: {type: file}
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan record:
+  FILE: {type: file, required: true}
+  --past: {type: text}
+  --watch: {type: text}
+  --mask: {type: flag}
+  --policy:
+    type: file
+    variables: [BAYPLAN_POLICY]
+    many: true
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan replay:
+  FILE: {type: file, required: true}
+  --policy:
+    type: file
+    variables: [BAYPLAN_POLICY]
+    required: true
+  --compare: {type: file}
+  --enforce: {type: flag}
+  --seed: {type: integer range, default: '1'}
+  --html: {type: file}
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan doctor:
+  --scheduler-config: {type: file}
+  --prometheus-url: {type: text}
+  --skip:
+    type: choice
+    choices: [installation, crds, policy, rights, extender, scheduler, latency, clocks, signals, scope, eviction, descheduler]
+    many: true
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan trace: {}
+bayplan trace generate:
+  FILE: {type: file, required: true}
+  --nodes: {type: integer range, default: '32'}
+  --priorities: {type: integer range, default: '4'}
+  --gap: {type: text, default: 8s}
+  --duration: {type: text, default: 2h}
+  --seed: {type: integer range, default: '1420052706459400740'}
+bayplan trace run:
+  FILE: {type: file, required: true}
+  --policy: {type: file}
+  --preemption: {type: flag}
+  --no-preemption: {type: flag}
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table

@@ -18,6 +18,9 @@ bayplan.live:
   policy_of: path
   cluster: kubeconfig
   live_snapshot: whence, policy
+  ClusterAccess: '*, kubeconfig, namespace'
+  policy_or_default: path
+  cluster_connection: kubeconfig
 bayplan.logs:
   set_up: level, log_format, *, stream=
   TextLines: fmt=, datefmt=, style=, validate=, *, defaults=
@@ -31,6 +34,9 @@ bayplan.plan_abort:
 bayplan.plan_show:
   found: api, namespace, name
   print_found: plans, *, single, output
+  find_plans: api, namespace, name
+  output_plans: plans, *, single, output
+  request_plan_abort: api, namespace, *, name, reason
 bayplan.presets:
   names: ''
   text: name
@@ -60,11 +66,20 @@ descheduler.answers:
   classify: error
 descheduler.cycle:
   Cycle: tools
+  ClusterSource: '*args, **kwargs'
+  MeasurementSink: '*args, **kwargs'
+  CycleDependencies: '*, api, clusters, signals, keeper, reporter, events, metrics, clock, leads, stopping, policy, pause, own_namespace, seed=, rules=, gate=, ask=,
+    tell_plans='
+  Recheck: tools, scene, again, at
 descheduler.decisions:
   Kind: '*, EVICTED=, OBSERVED=, UNKNOWN=, REFUSED='
   Decision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, evidence='
   CycleResult: '*, at, mode, policy_hash, leading, duration=, decisions=, landed=, troubles='
   decisions_of: outcomes, attempts
+  DecisionKind: '*, EVICTED=, OBSERVED=, UNKNOWN=, REFUSED='
+  EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, evidence='
+  notices: result, cluster
+  DecisionLogger: ''
 descheduler.elector:
   Terms: '*, namespace, holder, name=, duration=, deadline=, retry='
   Elector: api, terms, *, clock, seed=
@@ -82,19 +97,41 @@ descheduler.evictor:
   look: api, pod
   still_runs: api, pod
   pod_path: pod
+  AnswerKind: '*, ACCEPTED=, BACKGROUND=, OBSERVED=, NOT_CALLED=, NOT_REACHED=, GIVEN_UP=, GONE=, REPLACED=, TERMINATING=, VETOED=, BARRED=, CONFLICT=, BUDGET=, BUDGET_UNSETTLED=,
+    THROTTLED=, FORBIDDEN=, SEVERAL_BUDGETS=, UNKNOWN=, OTHER='
+  EvictionAnswer: kind, text=, retry_after=
+  classify: error
+  last_check_for: '*, leads, stopping, outdated'
+  recheck_pod: api, pod
+  recorded_pod_runs: api, record
 descheduler.ledger:
   LedgerUnreadable: '*args'
   Ledger: '*, records, now'
   LedgerKeeper: api, *, namespace, writer, clock
+  name_for: pod_uid, records, *, observing
+  settled: '*, runs, since_call'
+  retention: policy
+  expired_records: records, policy, *, now
+  is_open: record
 descheduler.measuring:
   measure: metrics, scene, result, *, situation
   grids: history
 descheduler.metrics:
   Metrics: ''
+  record_cycle: metrics, scene, result, *, situation
+  grids: history
 descheduler.observing:
   Scene: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles='
   evaluate: cluster, ledger, history, policy
   on_one_clock: cluster, ledger
+  CycleState: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles=, mixed='
+  requested_by_workload: pods
+  inventory_of: cluster
+  history_scope: cluster, ledger, policy
+  propose: scene, rules=
+  measure_landed: scene
+  settling_time: policy
+  without_destination: outcome
 descheduler.optimiser.baselines.ground:
   Ground: '*, rooms, reach, homes'
   survey: problem, *, ties
@@ -545,6 +582,10 @@ descheduler.process:
   PolicySource: '*args, **kwargs'
   Setting: '*, api, policy, open_signals, namespace, holder, clock=, stop=, interval=, seed=, failed_solves='
   Process: setting
+  NotLeading: '*args'
+  CycleRunner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval=, listeners='
+  DeschedulerConfig: '*, api, policy, open_signals, namespace, holder, clock=, stop=, interval=, seed=, failed_solves=, open_solver=, run_probes='
+  LoopComponents: '*, watch, plans, runner'
 descheduler.proposing:
   inventory_of: cluster
   propose: scene
@@ -564,6 +605,7 @@ descheduler.reporting:
   last_plan: plan
   last_run: result
   added: totals, result
+  updated_totals: totals, result
 descheduler.running:
   NotLeading: '*args'
   Runner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval='
@@ -585,12 +627,18 @@ descheduler.verifying:
   Figures: '*, headroom, slack'
   unmeasured: records, *, now, settled_after
   measure: records, figures
+  LandingTimes: '*, ready_for, timeout'
+  HeadroomAndSlack: '*, headroom, slack'
 extender.admin:
   create_admin_app: readiness, registry, explain
   AdminServer: app, *, host, port
+  Readiness: '*, rulings, health, conditions, remarks, plan='
 extender.app:
   create_app: judge, meters, *, clock=
   answer: verb, call, *, now
+  VerbCall: body, judge, meters
+  Verb: name, answer, give_up, refuse
+  FastPathMiddleware: app, verbs, serve, longest
 extender.board:
   Readings: '*, history, slacks='
   Measured: value=, age=
@@ -632,9 +680,14 @@ extender.ledger:
   Ledger: ''
 extender.memory:
   Memory: '*, rulings, census, board, plans, nudged, ledger=, reports=, holding=, meters='
+  ReplicaState: '*, rulings, census, board, plans, nudged, ledger=, reports=, holding=, meters='
+  watched_kinds: namespace
+  WatchDispatcher: '*, memory, clock'
 extender.metrics:
   Fault: '*, MALFORMED=, UNREADABLE_POD=, INTERNAL=, TOO_LARGE='
   Meters: ''
+  RequestFault: '*, MALFORMED=, UNREADABLE_POD=, INTERNAL=, TOO_LARGE='
+  RequestMetrics: ''
 extender.opening:
   Opening: '*, policy, inventory, pods, health, clock'
   opener: api
@@ -645,12 +698,19 @@ extender.plan_word:
 extender.plans:
   Figures: '*, plan, nodes, awaited, claims, waiting, held, dropped, omissions'
   Plans: census=, *, nudged=
+  ActivePlanStats: '*, plan, nodes, awaited, claims, waiting, held, dropped, omissions'
+  PlanTracker: census=, *, nudged=
 extender.polling:
   NodeSignals: '*args, **kwargs'
   Slacks: '*args, **kwargs'
   Sources: '*, signals, slacks=, close='
   Poller: memory, sources, *, clock, asks_at=
   Ager: memory, *, clock
+  SignalExpirer: memory, *, clock
+  SignalReadRequest: at, addresses=
+  SubprocessSignalReader: policy, inventory
+  SignalSourceConfig: '*, policy, inventory, pods, health, clock, by_workload='
+  signal_source_opener: api
 extender.readiness:
   Readiness: '*, rulings, health, conditions, remarks, plan='
 extender.reading_apart:
@@ -676,6 +736,8 @@ extender.sampling:
 extender.service:
   Surroundings: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock='
   Service: around
+  ExtenderDependencies: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock=, run_probes=, page='
+  ExtenderService: around
 extender.serving:
   Served: '*args, **kwargs'
   Listening: '*, host=, port=, certificate=, key=, client_ca=, threads='
@@ -832,6 +894,19 @@ policies.feasibility.node_usable:
   closures: _pod, occupancy
 policies.feasibility.occupancy:
   Occupancy: view
+  NodeRows: nodes
+  term_matches_pod: term, pod, cluster, *, unknown
+  LabelGroup: pods=
+  AntiAffinityGroup: term, pods
+  PodIndex: cluster, pods
+  attachments: pod, cluster
+  replica_attachments: pod, cluster, *, of
+  attached_volumes: cluster
+  attachments_unused_by: cluster, pods
+  why_attach_limits_unknown: cluster
+  node_attach_limit: node, driver, cluster
+  node_attach_limits: rows, driver, cluster
+  AttachedVolumes: rows, cluster
 policies.feasibility.outlook:
   Outlook: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
   look_ahead: situation, standings, troubled
@@ -872,6 +947,12 @@ policies.model.eviction:
   Eviction: '*, mode=, paused=, limits=, victimsPerNode=, minReadyReplicas=, minPodAge=, readyFor=, consecutive=, coolDown=, onlyIfNodeBelow=, maxBreachedShare=,
     fallBack=, destination=, netGain=, maxUnusableNodes=, evictPodsWithClaims=, protectedNamespaces=, retryFor=, landingTimeout=, maxRecords='
   Steering: '*, avoidSource='
+  Limit: '*, scope, max, window'
+  duplicate_limits: limits
+  limit_warnings: limits
+  CoolDown: '*, initial=, factor=, max='
+  EmptyDirs: '*, all=, memory=, maxSizeLimit='
+  ScalableOwner: '**data'
 policies.model.explaining:
   explain: error, *, written
 policies.model.fields:
@@ -883,6 +964,13 @@ policies.model.fields:
   threshold_or_off: value
   count_or_any: value
   url: value
+  without_login: text, *, instead=
+  size_or_off: value
+  quantity: value
+  matchers: value
+  Remark: '*, at, message, about='
+  Section: '**data'
+  all_warnings: section
 policies.model.limits:
   Limit: '*, scope, max, window'
   given_twice: limits
@@ -891,12 +979,28 @@ policies.model.limits:
 policies.model.loading:
   Loaded: '*, policy, hash, warnings='
   load: text, *, file
+  fields_by_yaml_key: section
+  section_at: at, root=
+  field_at: at, root=
+  describe_validation_error: error, *, written, root=
+  LoadedPolicy: '*, policy, hash, warnings=, broken='
+  validate_document: document, root
+  policy_to_dict: policy
+  dump: policy
+  content_hash: policy
 policies.model.plan:
   PlanEviction: '*, limits=, minReadyReplicas=, minPodAge=, coolDown='
   Plan: '*, trigger=, mode=, relief=, blocking=, interval=, stableFor=, timeLimit=, solver=, command=, order=, evictForCount=, price=, maxDisruptions=, maxGrace=,
     hold=, maxHeld=, beforePreemption=, realiseWithin=, nominate=, eviction='
+  RoomToleration: '**data'
+  KeepRoom: '**data'
+  RoomLimits: '*, quietFor=, maxMoves=, maxMovesPerDay='
 policies.model.policy:
   Policy: '*, apiVersion, kind, scope=, signals=, slos=, buoyancy=, eviction=, steering=, plan='
+  scrape_interval: moments
+  rate_window: between
+  adaptive_queries: policy
+  with_rate_windows: policy, windows
 policies.model.problems:
   Problem: '*, file, line, path, message'
   PolicyErrors: problems
@@ -906,6 +1010,8 @@ policies.model.prometheus:
   Prometheus: '*, url=, timeout=, bearerTokenFile=, caFile=, insecureSkipVerify=, basicAuth=, headers='
 policies.model.reference:
   render: ''
+  json_schema: ''
+  default_text: value
 policies.model.schema:
   json_schema: ''
   default_text: value
@@ -914,6 +1020,7 @@ policies.model.scope:
   SelectorRequirement: '*, key, operator, values='
   Selector: '*, matchLabels=, matchExpressions='
   Scope: '*, namespaces=, podSelector=, schedulerNames='
+  Scheduler: '*, ignoredResources=, ignoredResourceGroups='
 policies.model.sections:
   Remark: '*, at, message, about='
   Section: ''
@@ -921,6 +1028,9 @@ policies.model.sections:
 policies.model.signals:
   ResourceSignal: '*, node=, pressure=, gate=, pod=, podPer=, workload=, age=, podAge=, zero=, full=, rateWindow=, additive='
   Signals: '*, source=, prometheus=, step=, staleAfter=, minCoverage=, nodeLabel=, podLabel=, namespaceLabel=, workloadLabel=, resources='
+  BasicAuth: '**data'
+  Prometheus: '*, url=, selector=, timeout=, bearerTokenFile=, caFile=, insecureSkipVerify=, basicAuth=, headers='
+  window_text: window
 policies.model.slos:
   Slo: '*, name, selector, namespaces=, indicator, age=, per=, atMost=, atLeast=, window=, evictBelow=, clearAbove='
 policies.model.structure:
@@ -972,6 +1082,11 @@ policies.placement.reasons:
   Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT='
 policies.placement.scope:
   Reach: '*, scope, selector, own_namespace'
+  PodScope: '*, scope, selector, own_namespace'
+  owners: pod
+  workload_of: pod
+  steers: record, *, now, avoid_source
+  steered_nodes: records, *, now, avoid_source
 policies.placement.steering:
   owners: pod
   workload_of: pod
@@ -992,6 +1107,7 @@ policies.plans.claims:
   claim_place: pod, place, *, now
   claim_room: pod, nodes, *, now
   Claims: ''
+  PlacementClaim: '*, pod, at, until, behind=, place=, nodes='
 policies.plans.closing:
   outcome: plan, cluster
   cost_something: plan
@@ -1008,6 +1124,7 @@ policies.plans.end_state:
   EndState: '*, cluster, coming='
   end_state: plan, cluster
   why_not: plan, cluster
+  check_end_state: plan, cluster
 policies.plans.force:
   PlanInForce: plan, nodes, pods=
 policies.plans.gains:
@@ -1016,6 +1133,13 @@ policies.plans.gains:
   still_wanted: plan, cluster, *, counted=
   at_stake: plan, step, cluster
   stands: entry, cluster
+  GangNeed: '*, group, waiting, least'
+  gang_needs: waiting, cluster
+  PlanLoss: '*, gone=, fallen=, dropped='
+  reduce_plan: plan, loss, counted
+  why_step_is_needless: plan, step, cluster, *, left=
+  victim_is_running: entry, cluster
+  check_absent_pods: plan, cluster
 policies.plans.holding:
   Crowd: '*, others, most, already='
   is_held: plan, crowd, *, everybody
@@ -1060,6 +1184,28 @@ policies.plans.reservations:
   ports_clash: mine, theirs
   shares: plan
   reserve: share, node, pods, *, leaving, nominated=
+  PodKind: controller, requests
+  KindOnNode: kind, node
+  kind_of: pod
+  kind_among: pod, controllers
+  kind: controller, requests
+  place_of: quota
+  place_for: entry
+  kinds_of: plan
+  plan_victim_uids: plan
+  live: pod
+  wanted_counts: plan
+  bound_counts: plan, pods, *, places=
+  remaining_counts: plan, pods
+  terminating_predecessors: plan, pods, *, left=
+  unbound_pins: plan, pods
+  Reservation: '*, whom, count, priority, requests=, host_ports='
+  NodeTargets: '*, quotas=, pins='
+  UnreservedCapacity: left, host_ports=
+  NodeReservations: '*, free=, promises=, nominated='
+  scale_requests: requests, count
+  targets_by_node: plan
+  node_reservations: share, node, pods, *, leaving, nominated=
 policies.plans.sameness:
   Circumstances: '*, policy_hash=, hot=, fixed=, allowed='
   state_hash: cluster, circumstances
@@ -1074,6 +1220,10 @@ policies.plans.surroundings:
 policies.plans.tallies:
   Tally: '*, controller, wanted, bound, pending, unplaced, grown, by_number'
   tallies: plan, now
+  detect_rollout: plan, before, now
+  replica_change: headcount, workloads, now
+  workloads_by_controller: plan
+  ControllerTally: '*, controller, wanted, bound, pending, unplaced, grown, by_number'
 policies.plans.validating:
   invalid: plan, situation, *, resting=
   step_still_good: plan, entry, situation
@@ -1228,6 +1378,12 @@ policies.values.pods:
   Pod: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=, ready_since=,
     unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, requests=, constraints=, local_storage=,
     claims=, disks=, devices='
+  relevant_annotations: annotations
+  volume_names: value
+  duration: value
+  Group: '*, kind, namespace, name, minimum=, singly=, whole='
+  NodeVolume: '*, name, host_path=, memory=, size_limit='
+  live_pods: pods
 policies.values.quantities:
   QuantityError: '*args'
   parse_quantity: text
@@ -1245,6 +1401,15 @@ policies.values.refusals:
 policies.values.resources:
   Resources: amounts=
   total: parts
+  QuantityError: '*args'
+  parse_quantity: text
+  milli: text
+  whole: text
+  is_extended: name
+  Operator: '*, IN=, NOT_IN=, EXISTS=, DOES_NOT_EXIST=, GREATER=, LESS='
+  Requirement: key, operator, values=
+  LabelSelector: requirements=
+  NodeSelectorTerm: expressions=, fields=
 policies.values.selectors:
   Operator: '*, IN=, NOT_IN=, EXISTS=, DOES_NOT_EXIST=, GREATER=, LESS='
   Requirement: key, operator, values=
@@ -1255,6 +1420,10 @@ policies.values.signals:
   Grid: '*, objects=, values, states, ages, verified=, row='
   ResourceReadings: '*, node, pressure=, pod=, workload='
   SignalHistory: '*, times, step, resources=, slos=, failures='
+  Traces: '*, times=, use=, nodes='
+  Undecided: '*, resources, slos'
+  Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
+  NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent='
 policies.values.standings:
   Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
   NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent='
@@ -1280,6 +1449,8 @@ simulator.calls:
 simulator.clock:
   ManualClock: now=
   SteppingEvent: clock, *, stop_at=
+  CooperativeThreads: clock
+  CooperativeEvent: turns
 simulator.connection:
   Server: '*args, **kwargs'
   Connection: server, user, rights=
@@ -1305,6 +1476,10 @@ simulator.controllers.replica_sets:
   ReplicaSets: ''
 simulator.controllers.standard:
   standard_controllers: place=, *, kubelets=
+  DisruptionController: ''
+  Kubelets: '*, start_after=, gets_ready='
+  Binder: place
+  stop_kubelet: node, writer
 simulator.controllers.stateful_sets:
   StatefulSets: ''
 simulator.dispatching:
@@ -1377,11 +1552,34 @@ sources.clocks:
 sources.deadlines:
   NotConnectedError: '*args'
   bound: manager
+  enforce_deadlines: manager
 sources.garbage:
   Collector: ''
 sources.kube.api:
   Answer: status, body=, date=
   KubeApi: '*args, **kwargs'
+  ApiError: '*args'
+  Unreachable: '*args'
+  Unanswered: '*args'
+  TimedOut: '*args'
+  Interrupted: '*args'
+  Misconfigured: '*args'
+  Undecodable: '*args'
+  StatusCause: reason=, message=
+  StatusError: status, *, reason=, message=, causes=, retry_after=, about=
+  Unauthorized: status, *, reason=, message=, causes=, retry_after=, about=
+  Forbidden: status, *, reason=, message=, causes=, retry_after=, about=
+  NotFound: status, *, reason=, message=, causes=, retry_after=, about=
+  Conflict: status, *, reason=, message=, causes=, retry_after=, about=
+  AlreadyExists: status, *, reason=, message=, causes=, retry_after=, about=
+  Gone: status, *, reason=, message=, causes=, retry_after=, about=
+  TooManyRequests: status, *, reason=, message=, causes=, retry_after=, about=
+  ServerError: status, *, reason=, message=, causes=, retry_after=, about=
+  GatewayTimeout: status, *, reason=, message=, causes=, retry_after=, about=
+  status_error: status, body, *, retry_after=
+  ApiResponse: status, body=, date=
+  ServerTime: clock=
+  TimedApi: api, server_time
 sources.kube.assembling:
   assemble: stores, *, now, unreadable, skipped
   workload_of: pod, find
@@ -1394,6 +1592,10 @@ sources.kube.calling:
 sources.kube.client:
   connect: kubeconfig=
   KubeClient: kubeconfig
+  PreparedApiRequest: '*, method, url, headers, body='
+  exchange: pool, call, timeout
+  open_stream: pool, call, timeout
+  json_lines: response, call
 sources.kube.cluster_watch:
   Change: kind, before, after
   WatchSettings: '*, kinds=, server_time=, health=, clock=, stale_after=, seed='
@@ -1401,6 +1603,8 @@ sources.kube.cluster_watch:
 sources.kube.credentials:
   load: kubeconfig
   authorization: configuration
+  kubeconfig_files: given
+  apply_kubeconfig: given, configuration
 sources.kube.custom:
   custom_path: namespace, plural, name
   member: kind, text, otherwise
@@ -1493,6 +1697,18 @@ sources.kube.listing:
   list_raw: api, path, *, limit=
   list_kind: api, kind, *, path=, select=
   list_cluster: api, *, kinds=, server_time=
+  WatchedKind: '*, name, path, decode, key, page=, select=, older=, optional='
+  by_uid: raw
+  by_name: raw
+  by_path: raw
+  remembering: kind
+  records_of: namespace
+  plans_of: namespace
+  slots_of: namespace
+  leader_of: namespace
+  extender_kinds: namespace
+  DecodedList: '*, values, resource_version, skipped='
+  path_of: api, kind
 sources.kube.plans:
   plans_path: namespace, name=
   slots_path: namespace, name=
@@ -1512,6 +1728,9 @@ sources.kube.refreshing:
   Focus: '*, pod, workload, destination='
   Refreshed: '*, stores, skipped'
   refresh: api, stores, focus
+  RefreshTarget: '*, pod, workload, destination='
+  sibling_selector: stores, pod
+  selector_query: selector
 sources.kube.server_time:
   ServerTime: clock=
   TimedApi: api, server_time
@@ -1526,6 +1745,7 @@ sources.policy_file:
   PolicyListener: '*args, **kwargs'
   read_policy: path
   PolicyFile: path, *, listener=, clock=
+  read_yaml_text: path
 sources.prometheus.adapter:
   PrometheusSource: settings, *, clock=
 sources.prometheus.errors:
@@ -1575,20 +1795,43 @@ sources.signals.opening:
 sources.signals.probing:
   Probe: '*, name, query, series=, matched=, trouble='
   probe: policy, source, inventory, *, at
+  Targets: '*, at, inventory, expected='
+  Report: '*, policy, probes=, lost=, troubles='
+  probe_prometheus: policy, source, targets
+  probe_metrics_server: policy, api, targets
 sources.signals.prometheus_reader:
   QuerySource: '*args, **kwargs'
   PrometheusReader: policy, source, inventory, *, clock=
   Namings: policy, inventory
+  QueryRound: '*, asked, tables, errors, times'
+  NameResolvers: policy, inventory
+  clock_skew: dated, *, at, began
 sources.signals.queries:
   resource_queries: policy, fields, *, resource=
   slo_queries: policy
   slo_name: name
   age_name: name, queries
   all_queries: policy
+  is_age: name
+  age_as_timestamp: name, query
+  selectors: query
+  with_matcher: query, matcher
+  recent_labels_query: query, labels, *, window
+  duplicate_objects_query: selector, objects, *, by
+  describe_mixed_clusters: found, naming
+  QueryFailure: words, misread=
+  QueryRunner: '*args, **kwargs'
+  ThreadedQueryRunner: '*, timeout, clock'
+  SampleSource: '*args, **kwargs'
+  ScrapeIntervals: policy, source, clock, *, also=
 sources.signals.reader:
   SignalReader: '*args, **kwargs'
   OpenReader: '*args, **kwargs'
   Inventory: '*, nodes=, pods='
+  HistoryScope: '*, slo_evaluations, undecided'
+  TraceScope: '*, nodes, pods'
+  QueryErrorLog: ''
+  first_and_count: names
 sources.signals.slack_columns:
   SlackColumns: limit, *, step
 sources.signals.troubles:
@@ -1601,15 +1844,29 @@ sources.snapshots.flaws:
   shown: value
 sources.snapshots.masking:
   mask: snapshot, *, salt
+  name_masker: salt
 sources.snapshots.reading:
   read_snapshot: path
   parse_snapshot: content, *, file
+  SnapshotProblem: file, path, message
+  SnapshotErrors: flaws
+  explain: error, *, file
+  members_at: at
+  shown: value
+  DictWithDuplicates: pairs
+  parse_snapshot_json: content, file
+  too_deep: file
 sources.snapshots.snapshot:
   Snapshot: '*, cluster, records=, standings=, use='
   Document: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
     namespace_labels=, unreadable=, records=, standings=, use='
   document: snapshot
   snapshot_of: saved
+  SnapshotDocument: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
+    dra_resources=, namespace_labels=, groups=, unreadable=, records=, standings=, use='
+  dump_snapshot: snapshot
+  write_snapshot: snapshot, path
+  write_private: content, path
 sources.snapshots.texts:
   Doubled: pairs
   values: content, file
@@ -1622,3 +1879,1410 @@ sources.supervising:
   TaskHealth: '*, state=, restarts=, detail='
   Health: ''
   supervise: name, run, *, stop, health, clock=
+bayplan.cli:
+  LazyCommand: module, attribute, help
+  LazyGroup: '*args, table, **kwargs'
+  run: ''
+bayplan.common:
+  LogLevel: '*, DEBUG=, INFO=, WARNING=, ERROR='
+  LogFormat: '*, TEXT=, JSON='
+  ProcessSettings: '*, kubeconfig=, policy=, log_level=, log_format=, namespace=, pod_name=, node_name='
+  duration: _ctx, _param, text
+  default_kubeconfig_path: ''
+  in_pod: ''
+  common_options: command
+  port_option: flag, *, default, meaning
+  in_writable_folder: _ctx, _param, file
+  refuse_overwriting: file, *, inputs
+  console: ''
+  set_up_logging: level, log_format, *, stream=
+  TextLines: fmt=, datefmt=, style=, validate=, *, defaults=
+  JsonLines: fmt=, datefmt=, style=, validate=, *, defaults=
+  Exit: '*, OK=, INTERNAL=, USAGE=, BAD_POLICY=, NO_LEASE=, UNREACHABLE=, BAD_SNAPSHOT=, NO_SIGNALS=, BAD_SIGNALS=, UNHEALTHY=, UNCHECKED=, INTERRUPTED='
+  BadPolicy: problems
+  exit_on_bad_policy: ''
+  NoLease: message
+  ClusterUnreachable: message
+  BadSnapshot: message
+  NotInstalled: message
+  stop_on_signals: stop=
+bayplan.demo:
+  render_progress: title, moment, told, *, height
+  demand_bar: demand
+  comparison_table: alone, ours
+  render_assertions: found
+  Screen: '*args, **kwargs'
+bayplan.doctor.command:
+  diagnose: site, *, skip=
+bayplan.doctor.crds:
+  outline: version
+  render: folder
+  check_crds: site
+bayplan.doctor.findings:
+  Severity: '*, ERROR=, UNCHECKED=, WARNING='
+  Finding: severity, seen, fix
+  error: seen, fix
+  warning: seen, fix
+  unchecked: seen, fix
+  CannotCheckError: seen, fix
+  DoctorResult: checks
+bayplan.doctor.installation:
+  MountedFile: '*, config_map, key, text'
+  InstalledContainer: '*, kind, workload, pod_spec, spec'
+  InstallationReader: api, namespace, *, get_page, scheduler_config=, prometheus_url=
+  check_installed: site
+  check_policy: site
+bayplan.doctor.pods:
+  check_scheduler_names: site
+  check_placed: site
+  check_bypassed: site
+  check_evictable: site
+bayplan.doctor.replicas:
+  ReplicaStatus: '*, name, readyz=, samples=, failure='
+  read_replicas: get_page, pods
+bayplan.doctor.rights:
+  NeededRight: verb, resource, namespace=, name=
+  extender_rights: policy, own
+  descheduler_rights: policy, own, *, once, optional=
+  check_rights: site, *, service
+bayplan.doctor.scheduler:
+  ExtenderEntry: '*, urlPrefix=, filterVerb=, prioritizeVerb=, preemptVerb=, bindVerb=, httpTimeout=, nodeCacheCapable=, ignorable=, managedResources='
+  ProfileEntry: '*, schedulerName=, percentageOfNodesToScore='
+  LeaderElectionEntry: '*, leaderElect=, resourceNamespace=, resourceName='
+  KubeSchedulerConfiguration: '*, origin, extenders=, profiles=, percentageOfNodesToScore=, leaderElection='
+  parse_configuration: text, origin
+  mounted_configuration: site, container
+  configurations: site
+  check_entries: site
+  check_timeout: site
+  nodes_searched: percentage, nodes
+  check_sampling: site
+  check_calls: site
+bayplan.doctor.services:
+  check_extender: site
+  check_extender_policy: site
+  check_descheduler: site
+  longest_gap: schedule
+  check_last_run: site
+bayplan.doctor.signals:
+  about_signals: remark, policy
+  check_signals: site
+  check_prometheus_clock: site
+  written_at: lease
+  check_node_clocks: site
+bayplan.explain.answers:
+  explain_pod: inputs, namespace, name
+  explain_node: inputs, name
+  explain_workload: inputs, namespace, name, *, kind
+  explain_eviction: inputs, uid
+  explain_plan: inputs, name
+bayplan.explain.inputs:
+  LiveInputs: api, pool, *, namespace, policy
+  SavedInputs: snapshot, *, namespace, policy
+bayplan.explain.printing:
+  render: answer, *, everything
+  sparkline: values, *, threshold, bad
+bayplan.page:
+  PageForwarder: client, namespace
+  create_forwarding_app: forwarder
+bayplan.plan_solve:
+  with_plan_overrides: policy, changes
+  require_solver: policy
+bayplan.policy:
+  preset_names: ''
+  preset_text: name
+  load_preset: name
+  checked_prometheus_url: url
+  with_prometheus: policy_, **changes
+bayplan.policy_live:
+  probe_cluster: policy, kubeconfig, *, direct=
+  open_prometheus: settings, api, *, at, namespace, direct
+  probe_signals: policy, api, listed, *, namespace=, direct=
+  exit_code: report
+  as_json: report
+  print_report: report
+bayplan.trials.printing:
+  TrialReport: '*, source, seed, duration, notes, start=, outcomes='
+  report_as_dict: report
+  print_report: report, out
+descheduler.events:
+  Notice: '*, kind, namespace, name, uid=, reason, message, key=, type='
+  about_pod: pod, *, reason, message, key=
+  about_workload: ref, uid, *, reason, message, key=
+  about_node: name, uid, *, reason, message, key=
+  EventWriter: api, *, instance, clock, repeat=, most=, on_failure=
+descheduler.evicting:
+  RetryBackoff: '*, first=, factor=, longest=, jitter='
+  EvictionAttempt: '*, victim, record=, answer=, refusal='
+  Revalidate: '*args, **kwargs'
+  EvictionOptions: '*, observing, evictor, retry_for, good_for, draft, waited_for='
+  EvictionDependencies: '*, keeper, leads, stopping, outdated, pause, clock, rng, pauses='
+  evict_victims: victims, *, orders, hands, revalidate
+  draft_record: victim, *, policy_hash
+  EvictionGate: ''
+descheduler.leader_election:
+  LeaseSettings: '*, namespace, holder, name=, duration=, deadline=, retry='
+  Elector: api, terms, *, clock, seed=
+descheduler.live_snapshot:
+  take_live_snapshot: api, policy, *, namespace, open_signals, clock
+descheduler.plans.cluster_view:
+  IncrementalPlanView: watch, plan, clock
+  WatchingClusterReader: watch, api, clock
+  ListingClusterReader: api, clock
+  ScalableOwnersReader: sight, scales, policy
+descheduler.plans.constraints:
+  Eligibility: sets, of
+  eligibility: layout, demand
+  host_port_constraints: layout
+  anti_affinity_constraints: layout
+  affinity_constraints: layout
+  spreads: layout
+  budgets: layout
+  most_disruptions: layout
+descheduler.plans.context:
+  PlanMetrics: registry
+  ClusterReader: '*args, **kwargs'
+  PlanDependencies: '*, api, namespace, sight, store, slot, replicas, keeper, events, reporter, metrics, gate, clock, leads, stopping, policy, pause, rng='
+descheduler.plans.dry_run:
+  PricePoint: '*, price, placed=, moved=, evicted=, proof=, seconds='
+  RoomDryRun: '*, now, after, computed, moves_left, waits'
+  DryRunner: '*, snapshot, policy, own_namespace, solver, clock, seed='
+  price_point: computed, price
+descheduler.plans.execution:
+  PlanProgressMonitor: guard, loaded, surroundings, validated=, since=, evicted_at=, _seen=
+  DisruptionRunner: watch, journal
+  enter_gate: tools, name
+  await_replica_liveness: tools
+  install: guard
+  take_slot: tools, plan
+  await_acknowledgement: guard
+  PlanExecutor: guard, loaded, *, resting=, repair=
+  Nominator: api, plan
+  pending_nominations: plan, cluster
+descheduler.plans.from_solution:
+  StepOrder: disruptions, placements
+  order_steps: problem, assignment
+  EntryReasons: '*, built, assignment, coming, going'
+  quotas_and_headcounts: built, assignment, kinds
+  to_plan: built, solution, template
+descheduler.plans.guard:
+  PlanGuard: tools, plan, policy_hash, good_until=
+  AbortWatcher: guard, _read_at=
+  RepairStop: watcher, reason=
+  BlockingSolveStop: asked, hearing
+  retry_transient: tools, attempt
+  GuardedEvictor: guard, stay=
+  PlanEvictions: tools, plan, loaded, *, guard, overtaken=
+  victim_of: step, pod, *, rule
+  rule_of: plan
+descheduler.plans.layout:
+  PodPartition: '*, movable=, leaving=, pending=, standing=, fixed=, left_out='
+  partition_pods: situation, *, relief=, resting=
+  ProblemLayout: '*, situation, fates, pods'
+  gangs: layout
+  incomplete_gangs: layout
+  grouped: pairs
+  Amounts: '*, resources, requests, allocatable, room'
+  requested: layout
+  CsiAttachSlots: '*, driver, needs, most, left'
+  attach_slots: layout
+  attachment_amounts: layout
+  ResourceDemand: '*, amounts, crowded'
+descheduler.plans.measurements:
+  LoadMeasurements: '*, standings=, use=, ratios='
+  collect_measurements: scene, *, pods, workloads
+descheduler.plans.outcome:
+  StopReason: '*, word, reason, passing=, overtaken='
+  PlanEnd: '*, phase, word=, reason=, overtaken='
+  ExecutionResult: '*, plan, end, evicted=, written=, ours='
+  aborted: stay
+  overtaken: progress
+  PlanStatusWriter: tools, plan
+  log_entries: plan
+  start_events: plan, namespace
+  report_repair: tools, before, after, *, cause
+  end_events: plan, namespace, evicted=
+  no_plan_events: pods, why
+descheduler.plans.planner:
+  PlanRun: inquiry
+  Planner: tools, computer
+descheduler.plans.printing:
+  ObjectiveRow: '*, name, meaning, plan, nothing, bound='
+  rows: built, solution
+  as_json: computed, curve, verdict=, *, room=
+  print_tables: computed, curve, console, verdict=
+  print_room: room, console
+  plans_as_json: plans
+  print_plans: plans, console
+  print_plan: plan, console
+  wrapping_column: header
+  plan_as_dict: plan
+descheduler.plans.problem:
+  load_amounts: layout, measured
+  accepting: layout, measured
+  BuiltProblem: '*, situation, problem, pods, nodes, priorities, fixed=, left_out=, ignored_resources='
+  build: situation, *, measured=, relief=, resting=, placeholders=
+descheduler.plans.recovery:
+  UnwrittenResult: '*, plan, word, counted='
+  PlanRecovery: tools, _recent=, _settled=, _looked_at=, _doubtful_until=, _owed=, _trouble=
+descheduler.plans.replicas:
+  ObservedLease: '*, name, version, plan, dropped, watched_since, changed_after, changed_at, left_out='
+  Replicas: api, *, namespace, clock
+descheduler.plans.requests:
+  PlanRequest: '*, trigger, relief=, otherwise=, measured=, at='
+  PlanRequestQueue: _lock=, _waiting=, _asked=, _cancelled=, _computing=, _measured=, _busy=
+  StopOnRequest: desk
+  relief_request: candidates, measured, *, at
+  pending: pods
+  unschedulable_uids: pods
+  Triggers: desk, policy, pods, clock, nudged=, _failed=, _failed_again=, _asked_at=, _waiting=, _stable_since=, _searched_at=, _room_asked_at=
+descheduler.plans.room:
+  build_for_room: situation, room, *, measured, resting
+descheduler.plans.service:
+  PlanLoop: desk, planner, policy, clock, _failures=, _ready_at=, _rests_until=, _overtaken_state=, pods=
+  PlanServiceSettings: '*, api, namespace, holder, policy, leads, sight, pods, registry, clock, stop, seed=, failed_solves=, open_solver=, on_failed_event='
+  PlanService: setting, gate
+descheduler.plans.solving:
+  SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, for_room=, only_if_quiet=, start='
+  ComputedPlan: '*, plan=, why_none=, refusal=, built=, solution=, state=, seconds=, question='
+  PlanSolver: '*, solver, clock, seed='
+  problem_to_solve: question
+  PendingExplanation: '*, pods=, moves=, evictions=, barriers='
+  PlanningResult: '*, outcome, detail=, plan=, computed=, for_nothing=, verdict='
+  PlannerState: tools
+  RequestSolver: '*, tools, computer, memory, asked, loaded, ledger, desk'
+  good_until: asked, policy
+descheduler.plans.store:
+  PlanStore: api, *, namespace, clock
+  closed: plan, phase, reason, *, at
+  SlotTaken: '*args'
+  SlotKeeper: api, *, namespace, holder, clock
+descheduler.plans.why_not:
+  waiting: computed
+  explain: computed, computer, stop
+  as_fields: verdict
+descheduler.probes:
+  ProbeCallbacks: '*, metrics, readiness'
+  ProbeServer: pages, *, host, port
+descheduler.solver.arrays:
+  ProblemArrays: '*, requests, room, scale, tier, weight, origin, left, home, running, leaving, keep_first, mask_of, masks, closed, tiers, exact'
+  tabulate: problem
+  covers: have, asked
+  shares: amounts, scale
+  PodClasses: '*, of, sample, size, run, order, start'
+  classify: problem, tables
+  binding_member_sets: problem, tables
+  hopeless: tables
+  least_unplaced: tables, lost
+  least_without_eviction: tables, lost
+  assign_within_classes: tables, classes, where
+  PlanScore: '*, unplaced, evicted, weights, disruptions'
+  score: tables, where
+  ordering: options
+descheduler.solver.baselines.default_scheduler:
+  SearchSpace: '*, rooms, reach, homes'
+  build_search_space: problem, *, ties
+  oversized: problem
+  constrained_pods: problem
+  least_allocated: problem, *, preempting
+descheduler.solver.baselines.released:
+  invalid_solution: problem, options, *, solver
+  TimeBudget: unused
+  total_solve_time: options
+  PhaseResult: '*, status, solver, used'
+  solve_phase: model, limit, options, stop, *, symmetry
+  ReleasedSolver: ''
+descheduler.solver.baselines.repaired:
+  Metric: terms, constant=
+  PodModel: problem, ground
+  RepairedSolver: ''
+descheduler.solver.checker.assignment:
+  ViolationKind: '*, FATE=, CAPACITY=, ELIGIBILITY=, EXCLUSIVE=, SEPARATION=, ATTRACTION=, SPREAD=, GANG=, BUDGET=, EVICTION=, VECTOR=, USAGE=, STEP='
+  Violation: '*, rule, where, seen, allowed'
+  ResolvedAssignment: '*, problem, assignment, options, steps, places, comers'
+  resolve_assignment: problem, assignment, options, steps
+  check_assignment: problem, assignment
+descheduler.solver.checker.placement:
+  check_capacity: judged
+  check_eligibility: judged
+  check_host_ports: judged
+  check_anti_affinity: judged
+  by_domain: judged, members, separation
+  check_affinity: judged
+  check_spreads: judged
+  check_gangs: judged
+descheduler.solver.checker.plan:
+  check_budgets: judged
+  check_evictions: judged
+  check_gains: judged
+  check_ordering: judged
+  check: problem, assignment, options, *, steps=
+descheduler.solver.columns.generation:
+  UnplacedAllowance: '*, tier, pending, unplaced'
+  MasterSolution: '*, cost, prices, nodes, missing'
+  MasterProblem: loads, allowance
+  LagrangianBound: '*, cost, prices, worth, tops'
+  ColumnGenerator: loads, allowance
+  ColumnSelection: frame, loads, allowance, found
+  GapCloser: search, frame
+descheduler.solver.columns.pricing:
+  Knapsacks: '*, size, weight, own, most, sizes, room, share, left, scale, kind, allowed, saved'
+  build_knapsacks: frame
+  multipliers: loads, values, start
+  UndecidedItems: '*, forced, item, is_open, first, reduced, rest'
+  undecided_items: loads, reduced, gap
+  PricingEffort: each, narrow=
+  PricedColumns: '*, node, value, counts, bound, complete'
+  PricingProblem: '*, values, worth, floor'
+  price_columns: loads, asked, effort, *, over
+descheduler.solver.command:
+  ExternalError: kind, message
+  CommandSolver: command
+descheduler.solver.constraints.affinity:
+  AffinityTracker: attraction, tables, regions, settled
+  add_affinity: draft, layout
+descheduler.solver.constraints.affinity_order:
+  independent_matches: attractions
+  has_affinity_cycle: attractions
+descheduler.solver.constraints.all:
+  build_trackers: problem, tables
+descheduler.solver.constraints.anti_affinity:
+  roles: separation
+  AntiAffinityTracker: separation, tables, regions
+  add_anti_affinity: draft, layout
+  add_host_ports: draft, layout
+descheduler.solver.constraints.budgets:
+  BudgetTracker: tables, members, allowed
+  add_budgets: draft, layout
+  disruptions: layout, members
+descheduler.solver.constraints.capacity:
+  add_capacity: draft, layout, *, exact
+  add_usage: draft, layout, *, unplaced, evicted
+descheduler.solver.constraints.common:
+  ConstraintTracker: '*args, **kwargs'
+  PodsPerDomain: '*args'
+  DomainNodes: domains
+  IdentityMemo: make
+  DomainSums: standing=, staying=, coming=, most=, arrived=
+  domain_sums: layout, members, domains
+  arrival_literal: draft, region
+  allow_arrivals_if: draft, region, condition
+  forbid_arrivals: draft, region
+descheduler.solver.constraints.spread:
+  MinimumDomains: domains, named
+  SpreadTracker: spread, tables, regions, over
+  add_spreads: draft, layout
+descheduler.solver.cpsat.model:
+  Model: frame, *, evict_for_count, exact=
+  total: sums
+descheduler.solver.cpsat.variables:
+  ByMember: constraints, members
+  ConstraintIndex: problem
+  Sum: variables=, coefficients=, constant=
+  ModelBuilder: ''
+  PreparedProblem: problem, tables, classes
+  Subproblem: '*, cast, where, pods, sites, kinds, count, kind, site, most, present, free'
+  full_subproblem: cast, where
+  subproblem_around: cast, where, sites, waiting
+  build_subproblem: cast, where, *, pods, sites
+  ModelVariables: '*, frame, put, stay, out, evict, spare'
+  add_variables: draft, frame
+descheduler.solver.exact:
+  placement_limits: model, held
+  price_limits: search, model, gained, now
+  frozen_tier_limits: search, model, tier
+  LowerBounds: least, without_eviction, weight=, beside=
+  TargetLadder: search, model, known
+  Prover: search, model, known
+descheduler.solver.heuristic.draining:
+  drain: state, pod, candidates, *, price, over=
+descheduler.solver.heuristic.ejections:
+  Movers: allowed, cost
+  movers: state, pod, *, frozen
+  eject_one: state, classes, pod, candidates
+  eject_two: state, classes, pod, candidates
+  eject_chain: state, classes, pod, candidates
+descheduler.solver.heuristic.moves:
+  FittingNodes: state, classes, pods
+  Insertions: who, before, after, node, cost, touched, asked
+  InsertionMoves: node, who, after
+  price_insertions: tables, where, pod, steps
+  merge_insertions: first, second
+  insertion_from_changes: tables, where, pod, changed
+  fit_matrix: left, right
+  InsertionQuery: pod, candidates, most
+  find_insertions: state, ends, search, random
+descheduler.solver.heuristic.placing:
+  evict_few: state, pod, most
+  HeuristicContext: '*, classes, options, hopeless, random'
+  make_room: state, classes, pod, candidates, *, price
+  disrupted_weight: state
+  fill: state, classes, options, *, hopeless, after
+  resume: state, start, rules
+  preempt: state, options, *, hopeless, over
+  waiting: state, hopeless
+  undo_unneeded_moves: state, *, over, among=
+descheduler.solver.heuristic.rework:
+  PodTrials: state, rules
+  ComponentTrials: state, rules
+  rework: state, rules, *, over, better
+descheduler.solver.heuristic.state:
+  WorkingPlan: tables, ties, limit, *, over=
+descheduler.solver.limits:
+  DisruptionLimits: problem, tables
+  rank_within: group, key
+  least_within_limits: tables, limits, lost
+descheduler.solver.neighbourhoods:
+  NeighbourhoodSearch: search, *, hopeless
+descheduler.solver.opening:
+  solve_with_gangs: solver, problem, options, stop
+  GuardedSolver: solver, *, folder=
+  has_failed: solution
+  open_solver: plan, *, resident, folder=
+  options_of: plan, *, seed=, workers=, deterministic=
+  in_process: name
+  replay: saved, solver, stop
+descheduler.solver.problem:
+  Site: '*, name, room, allocatable, accepts='
+  Item: '*, key, requests, tier, eligible, node=, owner=, weight=, must_leave=, keep_first='
+  Budget: '*, name, members, allowed'
+  HostPortConflict: '*, name, members'
+  PodAntiAffinity: '*, name, carriers, others, domains'
+  PodAffinity: '*, name, carriers, matching, domains, fixed=, first_exempt='
+  Spread: '*, name, carriers, counted, domains, least_over, max_skew, min_domains=, fixed='
+  Gang: '*, name, members, least'
+  Problem: '*, resources, sites, items, eligibility, tiers, primary=, budgets=, exclusives=, separations=, attractions=, spreads=, gangs=, max_disruptions='
+descheduler.solver.protocol:
+  MalformedError: faults
+  Request: '*, version=, problem, options'
+  Answer: '*, version=, assignment, proven='
+  Rejected: '*, version=, solver, problem, options, assignment, violations'
+  encode: document
+  decode_request: content
+  decode_answer: content, problem
+  last_complete_object: content
+  decode_rejected: content
+descheduler.solver.search:
+  SolveClock: options, stop, *, pods
+  Status: '*, OPTIMAL=, FEASIBLE=, INFEASIBLE=, UNKNOWN=, MODEL_INVALID='
+  CpSatResult: '*, status, values, bound, effort'
+  CpSatSettings: '*, limit, workers, seed, deterministic, first='
+  CpSatRunner: stop
+  Formulation: '*args, **kwargs'
+  IncumbentSearch: cast, options, clock, engine
+descheduler.solver.sizes.engine:
+  SizeSearch: search, limits, state, rules
+  apply_patterns: state, cluster, patterns
+descheduler.solver.sizes.patterns:
+  Pattern: group, leaving, slots
+  SlotPrices: '*, slot, departure, node'
+  distinct_rows: rows
+  SizedCluster: search, limits, *, pending, movable
+  PatternPricer: cluster, clock, random
+descheduler.solver.sizes.program:
+  PatternProgram: cluster, *, worth, wanted
+descheduler.solver.solution:
+  Proof: '*, IMPROVED_PROVEN=, IMPROVED=, NOTHING_BETTER=, NOTHING_FOUND='
+  Options: '*, time_limit=, order=, evict_for_count=, price=, seed=, workers=, deterministic=, start='
+  ProgressPoint: '*, at, placed, disruptions'
+  Solution: '*, assignment, proof, solver, vector=, baseline=, bounds=, disruptions_bound=, path=, timings=, counts=, troubles='
+  Stop: '*args, **kwargs'
+  Solver: '*args, **kwargs'
+  doing_nothing: problem
+  TierCounts: '*, placed, unplaced, moved, evicted, weights'
+  tally: problem, assignment
+  disturbed: item, node
+  effective_node: item, node
+  disruptions: problem, assignment
+  vector: problem, assignment, *, order, evict_for_count
+  vector_of: problem, assignment, options
+  smaller: left, right
+  better: problem, left, right, options
+  usage: problem, assignment
+  SolverReport: '*, solver, proven=, path=, timings=, counts=, troubles='
+  conclude: problem, assignment, options, findings
+  point: problem, assignment, *, at
+descheduler.solver.stages:
+  SolveState: problem, options, stop, engine, failures
+  BayplanSolver: failures=
+descheduler.solver.validation:
+  all_faults: problem, options
+  faults: problem
+  option_faults: options
+descheduler.solver.worker:
+  Task: number, problem, options
+  Ready: ''
+  Cancel: number
+  ResidentSolver: name, *, late_after=
+descheduler.solver.worker_main:
+  serve: line, solver
+  main: ''
+extender.active_plan:
+  ActivePlan: ''
+  ClaimTracker: census, waiting, *, nudged
+  Omission: '*, pod, node, plan, at'
+  OmissionTracker: ''
+extender.decisions:
+  NodeScoreSource: '*args, **kwargs'
+  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room='
+  ExtenderHandler: state
+  explain: pod, names, *, judge, nodes, objects=
+extender.holds:
+  Hold: since, until, asleep=, wakes=
+  BuoyancyHolds: ''
+  PlanWait: '*, at, pod=, held=, claimed=, kind='
+  PlanWaitList: ''
+  FirstPreemptCalls: ''
+extender.lease:
+  PlanAcknowledgement: plans, synced, clock
+  Replica: namespace, name
+  LeaseAnnotations: '*args, **kwargs'
+  ReplicaLease: api, replica, *, clock, word
+extender.node_scores:
+  Readings: '*, history, slacks='
+  ResourceSample: value=, age=
+  NodeScoreCache: census, rulings, *, freed
+extender.page.document:
+  render_document: title, recording=
+extender.page.frames:
+  FrameReader: memory, *, paced=
+  describe_pod: pod
+extender.page.live:
+  loopback_blueprint: ''
+  error_response: status, message
+  LivePage: reader, *, title, clock, warnings
+extender.page.timeline:
+  RefusalLog: ''
+  describe_rails: report
+  describe_record: record
+  describe_plan: plan
+  describe_budgets: policy, records, *, now
+extender.room:
+  RoomTracker: census, rulings
+extender.server:
+  DirectWebhooks: '*args, **kwargs'
+  ServedApplication: '*args, **kwargs'
+  ListenerConfig: '*, host=, port=, certificate=, key=, client_ca=, threads='
+  ExtenderServer: listening, make
+extender.signal_reader:
+  KnownNodes: ''
+  serve: line
+  main: ''
+extender.state:
+  PodAndNodeCache: '*, memory='
+  LedgerCache: ''
+  ReportStatus: '*, totals=, last_run=, last_run_at=, no_plan='
+  ReportTotals: ''
+  decode_report: raw
+  decode_totals: raw
+  CompiledPolicy: policy, digest, reach
+  CompiledPolicyCache: first
+policies.eviction.choosing:
+  choose: proposals, situation, standings, troubled
+  recheck: victim, situation, standings, troubled
+  promising_destinations: candidate, situation, ranked
+policies.eviction.context:
+  ClusterIndex: cluster, records
+  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, hypothetical=, view='
+policies.eviction.destinations:
+  ClusterForecast: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
+  forecast_cluster: situation, standings, troubled
+  awaiting_replacement: situation
+  representative_pod: record, situation
+  Destination: node, headroom
+  DestinationSearch: '*, ranked=, closed, useless, afterwards='
+  destinations: candidate, situation, *, standings, troubled
+  search_destinations: candidate, outlook, *, only=
+policies.eviction.rails.cluster:
+  check_paused: _candidate, situation
+  check_readable: candidate, situation
+  check_ledger: _candidate, situation
+  check_unusable_nodes: _candidate, situation
+policies.eviction.rails.history:
+  check_recorded: candidate, situation
+  check_refused_lately: candidate, situation
+  check_in_flight: candidate, situation
+  in_flight: ref, situation
+  is_in_flight: record, situation
+  check_starting: candidate, situation
+  starting_siblings: candidate, situation
+  check_cool_down: candidate, situation
+  unhelpful_streak: records
+  helped: record
+  is_unhelpful: record
+  cool_down_seconds: cool_down, *, times
+  check_just_moved: candidate, situation
+  describe_move_count: moves
+policies.eviction.rails.limits:
+  check_per_cycle: candidate, situation
+  evictions_in_window: candidate, limit, situation
+  check_limits: candidate, situation
+  check_pdb: candidate, situation
+  budgets_of: pod, situation
+  exempt_from_pdb: pod, pdb
+policies.eviction.rails.order:
+  Rail: name, check, prose
+  first_refusal: candidate, situation
+  under_plan_rules: policy
+  under_plan: situation
+  first_plan_refusal: candidate, situation, *, resting=
+policies.eviction.rails.pod:
+  check_static: candidate, _situation
+  check_daemon_set: candidate, situation
+  check_critical: candidate, _situation
+  check_protected: candidate, situation
+  check_scope: candidate, situation
+  check_bare: candidate, situation
+  check_pod_group: candidate, situation
+  check_job: candidate, situation
+  check_completed: candidate, _situation
+  check_terminating: candidate, _situation
+  check_pending: candidate, _situation
+  check_vetoes: candidate, situation
+  veto_since_decision: before, now
+policies.eviction.rails.reference:
+  render: ''
+policies.eviction.rails.storage:
+  check_local_storage: candidate, situation
+  check_claims: candidate, situation
+  check_node_bound_volume: candidate, situation
+  check_device_claims: candidate, _situation
+policies.eviction.rails.workload:
+  check_source_node: candidate, situation
+  check_rollout: candidate, situation
+  check_revision: candidate, situation
+  check_stateful_set_order: candidate, situation
+  check_ready_floor: candidate, situation
+  check_min_age: candidate, situation
+policies.eviction.rules.analysis:
+  SignalAnalysis: '*, cluster, policy, inhabitants, saturation, contention, evictions, objectives, pod_scores='
+  analyse_signals: cluster, history, *, records, policy
+  undecided: recent, *, cluster, records, policy
+  nodes_of_concern: world
+  without_departed_load: seen, history, traces
+  buoyancy_trigger: policy, *, step
+  arithmetic: signals
+  troubled_source_nodes: world
+  resources_to_query: world
+  pods_to_compare: world
+  with_pod_use: world, use
+  pod_scores: world, grid, *, resource
+  build_candidate: world, pod, *, rule, reason, slack
+  apply_fall_back: pods, *, fall_back
+  is_evictable_kind: pod
+policies.eviction.rules.buoyancy:
+  propose: world
+policies.eviction.rules.departures:
+  evidence: '*, node, pod, **figures'
+  grace_in: recorded
+  pod_scores_in: recorded
+  requests_of: requests
+  requests_in: recorded
+  PastEvictions: '*, departures=, left_at=, last_by_node=, last_by_workload='
+  read_ledger: records, cluster
+  PossibleDepartures: staying=
+  possible_departures: cluster, *, since
+  DepartedSince: bound, since
+  leaving_pods: cluster, nodes
+  departed_loads: traces, cluster, *, resource, signal
+policies.eviction.rules.objectives:
+  LiveBoundPods: '*, by_node, by_name, workload_of'
+  SloSubject: row, pods, workload
+  SloReading: '*, pods, average, trouble, breaching'
+  Objective: '*, slo, subjects, verdicts, verified, remembers'
+  evaluate_objectives: history, inhabitants, *, policy, evictions
+  soft_limit: slo, *, consecutive
+  evaluations_averaged: policy
+  possibly_breaching: slo, history
+  slack_by_pod: objectives
+  node_slacks: objectives
+  slo_matcher: slo, policy
+policies.eviction.rules.registry:
+  RuleInput: cluster, policy, analysis
+  Rule: '*, name, propose, needs_signals=, gain='
+policies.eviction.rules.soft_slo:
+  propose: world
+policies.eviction.what_if:
+  EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown='
+  EvictionVerdict: '*, proposed, wanted, declined, refusals, destination'
+  judge_eviction: case, uid
+  EvictionChange: '*, changes, lifts, leaves'
+  nearest_changes: case, uid
+policies.feasibility.node_filters:
+  RejectedNodes: reason, rows
+  Predicate: name, closures
+  filter_node_usable: _pod, occupancy
+  filter_node_affinity: pod, occupancy
+  node_affinity_mask: constraints, occupancy
+  filter_taints: pod, occupancy
+  tolerated: taints, tolerations
+  filter_resources: pod, occupancy
+  ignored_resources: cluster, scheduler
+  filter_extended_resources: pod, occupancy
+  filter_host_ports: pod, occupancy
+  host_ports_conflict: mine, theirs
+policies.feasibility.pod_filters:
+  filter_volumes: pod, occupancy
+  filter_csi_drivers: pod, occupancy
+  filter_attach_limits: pod, occupancy
+  filter_anti_affinity: pod, occupancy
+  filter_affinity: pod, occupancy
+  held_by_terminating: pod, occupancy, *, waiting=
+  filter_spread: pod, occupancy
+  eligible_nodes: pod, constraint, occupancy
+  RemainingNodes: open, reasons
+  run_predicates: pod, occupancy, *, among
+  why_infeasible: pod, node, occupancy
+policies.model.document:
+  PolicyProblem: '*, file, line, path, message'
+  PolicyErrors: problems
+  path_text: at
+  use_core_schema: kind
+  YamlDocument: file, data=, lines=, problems=
+  value_at: data, at
+  parse_yaml_document: text, *, file, kind=
+policies.model.queries:
+  expand: query, texts
+  fixed_ranges: query
+  placeholders_in: query
+  find_syntax_error: query
+policies.placement.filter:
+  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM='
+  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, kept_room='
+  CandidateNodes: asked, left, safe
+  most_refusals: asked, *, share
+  may_empty: '*, share, hold_over'
+  hold_left: '*, max_hold, held_for, unschedulable_for'
+  check_destination: _pod, field, view
+  check_hold: _pod, field, view
+  check_reservations: _pod, field, view
+  check_plan_anti_affinity: _pod, field, view
+  check_congestion: _pod, field, view
+  check_steering: _pod, field, view
+  check_kept_room: pod, field, view
+  FilterDecision: '*, passed, refused=, exempt='
+  decide_filter: pod, names, view
+policies.placement.preempt:
+  VictimRelief: standing=, relief=
+  PreemptionOption: node, priorities=, violations=, look=, most=, victims=
+  PreemptDecision: '*, kept=, dropped=, exempt=, veto=, held='
+  decide_preempt: pod, options, view
+  buoyancy_without: sight, *, include_slack
+policies.placement.prioritize:
+  decide_prioritize: pod, names, view
+  neutral: scores
+policies.placement.verdicts:
+  FilterAnswer: pod, view, decision, opened
+  ask_filter: pod, names, view, standing
+  view_of_snapshot: pod, context, standings
+  describe_placement: answer, nodes, standing
+  describe_nodes: nodes, ratings, standing
+policies.plans.barriers:
+  BarrierKind: '*, PDB=, FLOOR=, GRACE=, AGE=, PRICE=, SIZE=, TOGETHER=, CLUSTER=, NAMESPACE=, NODE=, WORKLOAD='
+  Barrier: '*, name, allowed, enough, says='
+  lift: situation, bounds
+  barriers: situation, entries
+policies.plans.in_force:
+  SlotObservation: slot, at
+  ObeyedPlan: plan, since, told_at=
+  obey: before, heard, plan, *, dropped, now
+  PlanInForce: plan, nodes, pods=
+policies.plans.lifecycle:
+  orphaned_plan_outcome: plan, cluster
+  passed_validation: plan
+  failed_plan_cool_downs: plans, policy, *, now
+  disruption_pairs: plan
+  plans_to_prune: plans, policy, *, now
+  SolveConditions: '*, policy_hash=, hot=, young=, fixed=, allowed='
+  state_hash: cluster, circumstances
+  SolvedStates: tries=
+policies.plans.pod_tracker:
+  PlanPodTracker: plan
+  same_for_progress: before, after
+  node_of: pod
+policies.plans.pod_view:
+  barred_by_anti_affinity: pod, names, force, nodes
+  HeldPodCount: '*, others, most, already='
+  is_held: plan, crowd, *, everybody
+  plan_may_come: policy, *, leader_silent_for
+  PodPlanView: '*, pod, force, claims, nodes=, whom=, awaited=, open=, held=, rivals='
+  pod_plan_view: pod, force, claims, *, nodes, held=
+policies.plans.progress:
+  broken_reservation: plan, before, now
+  Progress: '*, counts, standing=, ending=, waiting=, abort='
+  progress: plan, now, *, before=
+  deadline: plan, evicted_at, *, since, realise_within
+policies.plans.room:
+  Placeholder: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=,
+    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, requests=, constraints=,
+    local_storage=, node_volumes=, claims=, disks=, devices=, groups='
+  placeholder: entry
+  KeptRoom: '*, entries=, places=, largest=, spare='
+  RoomIndex: entries, nodes, pods
+  kept_room: situation, pods=
+  newly_unschedulable: situation, *, besides=
+  why_not_quiet: situation, room
+  moves_left: situation
+  moved_lately: pod, situation
+policies.plans.validation:
+  validate_plan: plan, situation, *, resting=
+  validate_step: plan, entry, situation
+  validate_later_steps: plan, entry, situation
+  check_room_plan: plan, situation
+  check_room_gain: plan, situation, *, waiting=
+policies.scoring.assumed_load:
+  LoadChange: at, use
+  SampleWindow: '*, newest, rate_window'
+  LoadChanges: '*, rows, at, use'
+  unseen_share: at, sampling
+  use_ratio: use, requested
+  assumed_node_load: changes, *, sampling, full_capacity
+  assumed_loads: changes, *, newest, rate_window, full_capacity
+  with_load: scores, loads
+  as_requested: _pod, _resource
+  PodPopulation: '*, nodes, pods=, gone=, ratio='
+  full_capacity: node, resource, anchors
+  newest_samples: saturation, k
+  loads_of: saturation, signals, population
+  PodTransition: at, pod, workload, ended=
+  use_ratios: history, *, signals, requested, turns
+  WorkloadPod: pod, workload
+  LoadEstimator: '*, saturation, signals, nodes, ratios='
+policies.scoring.contention:
+  largest_score: scores
+  headroom: scores
+  contested: scores
+  pod_buoyancy: slack, scores
+  Trigger: '*, below, clear_above, needed'
+  evaluations_over: duration, step
+  in_trouble: values, trigger
+  ends_trouble: values, trigger
+  breaches_now: values, trigger
+  Departure: '*, node, at, scores='
+  ResourceArithmetic: '*, additive, rate_windows'
+  DepartedLoad: '*, node, resource, scores'
+  without_departed: saturation, departures, *, arithmetic, gone=
+  NodeContention: '*, saturation, scores, headroom, contested, trouble, yes, remembers'
+  detect_contention: saturation, trigger
+policies.scoring.moves:
+  MoveScores: '*, source, destination, pod, additive, contested, ratios='
+  MoveEffect: '*, source, destination, headroom, fits, gains'
+  taken_off: score, pod
+  put_on: score, pod, *, ratio=
+  move_effect: move, *, keep
+  BatchMoveScores: '*, source, pod, contested, destinations, ratios'
+  BatchMoveEffects: '*, headroom, fits, gains'
+  move_effects: moves, *, keep
+policies.scoring.node_scores:
+  filter_buoyancy: headroom, slack, include
+  score_buoyancy: headroom, slack, include
+  node_score: buoyancy
+  node_scores: buoyancy
+  neutral_score: known
+  median_of_counts: counts
+  SloCompliance: slack, compliance
+  WorkloadSlack: '*args'
+  NodeSlacks: '*, any=, verified=, objectives=, workloads='
+  Standings: '*, nodes, row, headroom, filter_buoyancy, score_buoyancy, scores, full, known, loads, newest'
+  score_nodes: saturation, *, include_slack, slacks=, loads=
+  Ratings: '*, below=, scores=, capped='
+  Rating: below=, score=, capped=
+  rate_node: standing, *, filter_below
+  rate_all: standings, *, filter_below
+  aged: history, *, at, stale_after
+  with_last_known: latest, last, *, stale_after
+  next_expiry: history, *, stale_after
+policies.scoring.resource_scores:
+  below: value, threshold
+  above: value, threshold
+  round_to_tolerance: value
+  amount: resources, resource
+  per_unit: resource
+  capacity: allocatable, resource
+  capacity_ratio: source, destination, resource
+  Anchors: zero=, full=
+  normalise: raw, anchors
+  gated: use, pressure, gate
+  pressure_lacking: use, pressure, gate
+  shares_of: use, capacity, anchors
+  trim_history: history, *, span
+  Saturation: '*, times, step, nodes, row, resources, scores, states, whole, verified, newest_sample, pressure, gates'
+  compute_saturation: history, signals, *, nodes
+  fresh_values: grid
+  coverage: saturation, *, among
+policies.scoring.slack:
+  slack_at_most: measured, objective
+  slack_at_least: measured, objective
+  samples_wanted: window, step
+  samples_kept: window, step
+  average_slack: slack, *, wanted, kept
+  SoftLimit: '*, objective, more_is_better, window, trigger'
+  IndicatorSamples: '*, values, times, step, since, judged_from'
+  SoftLimitResults: '*, average, trouble, breaching'
+  slacks_of: values, limit
+  evaluate_soft_limit: samples, limit
+policies.values.cluster:
+  Taint: key, value, effect
+  Node: '*, name, uid=, labels=, annotations=, addresses=, taints=, allocatable=, cordoned=, ready=, terminating=, created_at=, ready_since=, declared_features='
+  why_unusable: node
+  ready_for: node, now
+  WorkloadRef: kind, namespace, name
+  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations='
+  Pdb: '*, namespace, name, selector, disruptions_allowed, healthy=, desired_healthy=, always_allows_unhealthy=, failure='
+  Cluster: '*, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=, namespace_labels=,
+    groups=, dra_resources=, unreadable='
+  newly_ready: cluster, min_age
+  list_of: workload, controller
+policies.values.evictions:
+  Scope: '*, POD=, WORKLOAD=, NODE=, NAMESPACE=, CLUSTER='
+  Refusal: rail, message, scope=
+  PlacementGain: otherwise, holds
+  Candidate: '*, pod, node, rule, reason, workload=, evidence=, scores=, hypothetical=, gain='
+  Proposal: '*, rule, trouble, node=, workload=, candidates=, refusal='
+  Victim: '*, candidate, destination, destination_headroom=, alternatives='
+  Outcome: '*, proposal, victim=, refused='
+  RecordState: '*, INTENT=, ACCEPTED=, REFUSED=, UNKNOWN=, OBSERVED='
+  Landing: '*, PENDING=, MOVED=, RETURNED=, SCALED_DOWN=, TIMED_OUT='
+  Verification: '*, landing=, replacement=, replacement_uid=, node=, ready_at=, before=, after='
+  EvictionRecord: '*, name, pod_uid, pod, namespace, node, rule, reason, at, ended_at=, state=, workload=, controller=, destination=, alternatives=, writer=, policy_hash=,
+    answer=, evidence=, verification=, resource_version='
+simulator.cluster:
+  node: name, *, cores=, gigabytes=
+  deployment: name, *, namespace, replicas, cores, annotations=, spec=
+  budget: name, *, namespace, unavailable=
+  spread_over_nodes: name, *, strictly=
+  SimulatedCluster: seed=, machine=, loads=, start_after=, preemption=, solve_pace=
+simulator.controllers.workloads:
+  kind_named: plural, group=
+  owned: store, kind, owner
+  owner_in: store, kind, raw
+  object_to_reconcile: store, kind, change, *, makes
+  reference_to: owner
+  active: pods
+  pod_from: template, owner, **meta
+  GarbageCollectorController: ''
+  ReplicaSets: ''
+  Deployments: ''
+  StatefulSets: ''
+simulator.kube.connection:
+  ApiBackend: '*args, **kwargs'
+  Connection: server, user, rights=
+simulator.kube.encoding:
+  manifest: plural, **metadata
+  encode_node: node, *, now
+  encode_pod: pod, *, now
+  encode_owner: owner
+  encode_selector: selector
+  encode_pod_group: group
+  encode_storage: cluster
+simulator.kube.faults:
+  RecordedCall: '*, user, method, path, target, query=, body=, at='
+  ApiCallLog: ''
+  InjectedFault: '*args, **kwargs'
+  Fail: failure
+  Unconnected: ''
+  LostAnswer: ''
+  LostRequest: ''
+  Delayed: seconds
+  Before: happen
+  After: happen
+  Faults: ''
+simulator.kube.objects:
+  copied: value
+  merged: target, patch
+  timestamp: seconds
+  seconds: text
+  FailureCause: type, message
+  Failure: status, reason, message, causes=, retry_after=, details=
+  not_found: plural, name
+  conflict: plural, name, why
+  invalid: plural, name, why
+  bad_request: why
+  too_many_requests: ''
+  expired: why
+  ServedKind: '*, group, version, plural, name, namespaced=, status=, conditional='
+  Target: '*, kind, namespace=, name=, subresource='
+  kind_named: plural
+  kind_of: raw
+  parse_path: path
+simulator.kube.rbac:
+  Grant: '*, groups, resources, verbs, names=, namespace='
+  Rights: grants
+  rights_of: objects, account, *, namespace
+simulator.kube.server:
+  RequestRouter: '*, lister, writer'
+  SimulatedController: '*args, **kwargs'
+  ApiServer: clock=, *, controllers=, reaction_time=
+  NonBlockingApi: server, user
+simulator.kube.store:
+  StoreChange: '*, version, kind, type, now, before='
+  key_of: raw
+  controller_of: raw
+  Store: clock
+  parse_labels: text
+  selector_of: raw
+  field_value: raw, path
+  parse_fields: text, kind
+  request_predicate: query, kind, namespace
+  ListContinuation: version, left
+  Lister: store, _open=, _tokens=
+simulator.kube.watches:
+  Stream: '*, path, target, query, position, frozen=, ended=, broken=, pending=, idle_at='
+  Watches: '*, store, clock, changed, _open='
+  bookmark: kind, version
+simulator.kube.writes:
+  admit: kind, raw, store
+  DeleteOptions: '*, grace=, uid=, resource_version=, dry_run='
+  Writer: '*, store, clock, later, lost_nodes='
+  with_condition: status, kind, value, *, at, **more
+  evict: writer, key, body, query
+  is_ready: pod
+  matching_pdbs: writer, pod
+simulator.loads:
+  Profile: '*, cores, cache=, bandwidth=, latency=, sways='
+  Machine: '*, cores=, cache=, bandwidth='
+  NodeDemand: cpu=, cache=, bandwidth=
+  DemandModel: profiles=, surges=, idle=
+  demand_oscillation: pod, moment, *, share=
+  contention: demands, machine
+simulator.page:
+  PageRecorder: cluster, *, name, policy=
+  write_page: file, runs, *, title, notes=
+simulator.prometheus:
+  SimulatedScrape: '*, at, values, places'
+  RunningPod: name, app, node
+  ReplaySource: '*args, **kwargs'
+  Scraper: '*, server, loads, machine=, interval=, lag=, noise=, seed=, silent=, scrapes=, replayed='
+  running: pods
+  contentions: pods, demands, machine
+  SimulatedPrometheus: policy, scraper, down=
+  series_of: labels, times, found
+  SequentialQueries: ''
+  simulated_reader: policy, scraper, inventory, clock
+  InProcessSlacks: policy, scraper, pods, clock
+simulator.replay.controller:
+  DisplacedPod: recorded, name, node
+  ReplayController: server, recording
+simulator.replay.objects:
+  recorded_states: recording
+  supporting_objects: cluster
+  pdb_object: pdb
+simulator.replay.signals:
+  ReplayedSignals: policy, series, *, times, step, pods
+simulator.replay.trial:
+  ReplayTrial: recording, policy, *, seed=
+  recording_notes: recording
+simulator.scenarios.model:
+  NodePool: '**data'
+  PodRequests: '**data'
+  PodUsage: '**data'
+  ServiceLatency: '**data'
+  WorkloadSpec: '**data'
+  ScaleAction: '**data'
+  SurgeAction: '**data'
+  ScenarioEvent: '**data'
+  ScenarioSpec: '**data'
+  shipped_scenarios: ''
+  read_scenario: path
+simulator.scenarios.trial:
+  ScenarioTrial: scenario, policy, *, seed=, installed=
+simulator.scheduling.cache:
+  ClusterEventKind: '*, NODE_ADDED=, NODE_CHANGED=, NODE_REMOVED=, POD_BOUND=, POD_CHANGED=, POD_GONE=, POD_TOUCHED=, ITSELF=, STORAGE='
+  Event: '*, what, node=, old_node=, pod=, old_pod=, most='
+  SchedulerOccupancy: cluster
+  Cache: _standing, raw_nodes=, bound=, _nodes=, _pods=, _others=, _services=, _owners=, _budgets=, _renewed=
+  read_bound: change, known
+  has_ended: raw
+simulator.scheduling.extenders:
+  ExtenderError: text, *, seconds=
+  Extender: '*args, **kwargs'
+  WsgiExtender: '*, app, name=, path=, verbs=, weight=, managed_resources=, ignorable=, node_cache_capable=, latency=, timeout=, down='
+  ExtenderChain: extenders, cache
+simulator.scheduling.filters:
+  fit_error: nodes, reasons, more=
+  Plugin: name, predicate, says, lasting
+  insufficient_message: resource
+  Diagnosis: '*, open, unresolvable, reasons=, plugins='
+  diagnose: pod, standing, *, among
+  FilterRejection: reasons, plugins, lasting
+  NodeTrial: '*args, **kwargs'
+  node_trial: info, node, standing, nominated
+  ResourcesTrial: info, node, standing, nominated
+  AllFiltersTrial: info, node, standing, nominated
+simulator.scheduling.pods:
+  SoftConstraints: '*, spread=, nodes=, pods='
+  PodInfo: pod, raw, counted, wishes
+  read_pod: raw
+  PreemptionPdb: namespace, selector, allowed, disrupted
+  read_budget: raw
+  split_by_pdb_violation: pods, budgets
+  Nominations: _on=, _node_of=
+simulator.scheduling.preemption:
+  DryRunCandidate: node, victims, violations
+  PostFilterResult: says, nominate=, victims=
+  Preemption: '*, standing, nominations, budgets, consult, random'
+simulator.scheduling.queue:
+  worth_requeuing: event, pod, refused_by
+  Pool: '*, ACTIVE=, BACKOFF=, ERRORS=, ASLEEP='
+  QueuedPodInfo: info, since, pool=, ticket=, refusals=, errors=, refused_by=, tried_at=, tries=
+  Queue: _all=, _heaps=, _asleep=, _tickets=
+simulator.scheduling.scheduler:
+  KubeScheduler: server, *, name=, extenders=, preemption=, seed=
+simulator.scheduling.scores:
+  spread_scores: info, standing, chosen, siblings
+  affinity_scores: info, standing, chosen
+  score: info, standing, chosen, siblings
+  least_allocated: info, standing, chosen
+  balanced_allocation: info, standing, chosen
+  taint_scores: info, standing, chosen
+  node_affinity_scores: info, standing, chosen
+simulator.services:
+  SolvePace: '*, seconds=, effort=, resident='
+  policy_file: text
+  own_pod: name
+  WatchPollTrigger: server
+  SimulatedExtender: server, scraper, policy, *, name=
+  SimulatedDescheduler: server, scraper, policy, *, seed=, pace=
+  PacedSolver: solver, wait, seconds=, effort=
+simulator.story.observations:
+  ReportedDecision: '*, kind, rule, node, pod, rail, why'
+  RecordedMove: '*, pod, workload, rule, reason, source, state, landing, replacement, node'
+  decisions: report
+  move: record
+  GroundTruth: '*, at, waiting, demand, pods, slowest, slow_on, free'
+  read_ground_truth: cluster, *, began
+simulator.story.results:
+  ScenarioAssertion: sentence, true
+  scenario_assertions: alone, ours
+  minutes: story, what
+  picture: alone, ours
+simulator.story.run:
+  ScenarioFrame: '*, moment, news'
+  Refused: at, decision
+  ScenarioRun: policy, seed=, frames=, refused=, evicted=, moves=, plans=, beginning=, ending=, granted=, open_recorder=, recorder=
+simulator.story.scenario:
+  ScenarioWorkload: '*, name, replicas, request, profile, vetoed=, beside='
+  PodSurge: pod, cores
+  latency_surge: pods
+  overload_surge: pods
+  policy: preset
+simulator.traces.files:
+  TraceWorkload: '*, name, arrival, departure, replicas=, milliCpu, memoryBytes, priority='
+  WorkloadTrace: '*, kind, seconds, nodes, nodeMilliCpu=, nodeMemoryBytes=, workloads'
+  TraceFileError: path, *errors
+  generate_trace: shape, seed
+  encode_trace: content
+  read_trace: path
+simulator.traces.generator:
+  Pareto: low, high, exponent
+  pareto_with_mean: low, high, mean
+  FleetWorkload: '*, name, requests, tier, replicas'
+  geometric: count, *, ratio=
+  WorkloadGenerator: chance, *, tiers
+  Shape: '*, nodes=, tiers=, gap=, lasts='
+  WorkloadLifetime: '*, workload, comes, goes'
+  trace: shape, seed
+  average_demand: stays, shape
+simulator.traces.monitor:
+  PodHistory: '*, workload, created, started=, deleted=, node=, disruption='
+  TraceMetrics: '*, usage, usage_bound, pods, never_ran, latency, wait_per_replica, sampled_latency, natural_ends, preemptions, evictions, sampled_deletions, placed_by_plans,
+    plans, plans_completed, plans_repaired, solves'
+  TraceMonitor: trace
+simulator.traces.playback:
+  TracePlayback: trace, policy=, *, preemption=, pace=
+simulator.trials.comparison:
+  PodDifference: at, pod, kind, sides
+  format_elapsed: seconds
+  changed_settings: first, second
+  pod_differences: outcomes
+  landing_node: record
+  eviction_text: record, outcome
+  wait_text: wait
+simulator.trials.outcome:
+  Trial: '*args, **kwargs'
+  RefusalSpan: '*, subject, rail, message, first, last, cycles='
+  PodWait: '*, pod, since, message, seconds=, pending=, node='
+  TrialOutcome: '*, name, policy, start, records=, refusals=, plans=, waits=, preempted=, cycles=, troubles=, no_plan=, measures=, missing_queries=, warnings='
+  OutcomeCollector: trial, *, name, policy
+  selection_warnings: policy, pods
+sources.kube.custom_resources:
+  custom_path: namespace, plural, name
+  decode_enum: kind, text, otherwise
+  encode_ref: ref
+  decode_ref: raw
+  finite: figures
+  records_path: namespace, name=
+  reports_path: namespace, name=
+  encode_record: record, namespace
+  encode_record_status: record
+  decode_record: raw
+  plans_path: namespace, name=
+  slots_path: namespace, name=
+  oversize: plan, namespace
+  encode_plan: plan, namespace
+  encode_plan_status: plan
+  decode_plan: raw
+  encode_slot: slot, namespace
+  decode_slot: raw
+sources.kube.decode:
+  decode_node: raw
+  decode_device_class: raw
+  decode_pdb: raw
+  decode_claim: raw
+  decode_volume: raw
+  decode_storage_class: raw
+  decode_csi_node: raw
+  decode_csi_driver: raw
+  decode_volume_attachment: raw
+  groups_of: spec, *, namespace, labels, annotations, owner
+  decode_pod_group: raw
+  decode_coscheduled: raw
+sources.kube.decode_fields:
+  MalformedObject: '*args'
+  decode_checked: decode, raw
+  name_of: raw
+  DecodeCache: decode, *, limit=
+  intern_text: text
+  intern_or_none: text
+  labels_of: raw
+  unix_seconds: text
+  unix_seconds_or_none: text
+  rfc3339: seconds
+  resources: raw
+  label_selector: raw
+  node_terms: raw
+  topology_terms: raw
+  driver_of: provisioner
+  disk_of: source
+  in_tree_source: disk
+sources.kube.decode_pods:
+  pod_requests: spec, status
+  pod_constraints: spec, *, namespace, labels
+  repelling_constraints: spec, *, namespace
+  decode_pod: raw
+  decode_lean_pod: raw
+  controller_of: metadata
+sources.kube.extender_proxy:
+  ExtenderPod: '*, namespace, name, port, node=, phase=, ready=, loopback='
+  AdminPage: status, body
+  find_replicas: api, namespace
+  get_page: client, replica, path, *, query=, timeout=
+sources.kube.informers:
+  OnChange: '*args, **kwargs'
+  ReflectorTiming: '*, clock=, seed='
+  Reflector: api, kind, on_change, *, pace=
+  ObjectChange: kind, before, after
+  WatchSettings: '*, kinds=, server_time=, health=, clock=, stale_after=, seed='
+  ClusterWatch: api, *, settings=, on_change=
+sources.kube.related:
+  ObjectQuery: kind, namespace=, fields=, labels=
+  named: kind, name, namespace=
+  RelatedObjects: api, pool
+sources.kube.workloads:
+  PodController: '*, workload, owner=, selector='
+  decode_deployment: raw
+  decode_replica_set: raw
+  decode_stateful_set: raw
+  decode_daemon_set: raw
+  decode_job: raw
+  assemble_cluster: stores, *, now, unreadable, skipped
+  workload_of: pod, find
+  workloads_of: stores
+  ScaleReader: api, clock
+  controller_refs: pod
+sources.prometheus.client:
+  PrometheusSource: settings, *, clock=
+  require_complete: answer
+sources.prometheus.responses:
+  QueryError: '*args'
+  SourceUnreachable: '*args'
+  SourceTimedOut: '*args'
+  QueryRefused: status, message
+  AnswerMalformed: '*args'
+  AnswerPartial: '*args'
+  DateHeader: date, received
+  Series: labels, times=, values=, fault=
+  Span: '*, start, end, step'
+  PackedSamples: times, values
+  format_series_labels: labels
+  vector: result
+  matrix: result
+  compact: answer
+  decode: body
+sources.recordings.format:
+  RecordingLine: ''
+  RecordingHeader: '*, kind=, version=, start, step, masked=, namespace=, queries=, rate_windows='
+  SamplesLine: '*, kind=, start, count, values=, failed='
+  ClusterChange: '*, changed, removed'
+  exceeded_limit: '*, nodes=, pods=, samples=, size='
+  with_queries: policy
+  query_digests: policy
+  change_between: before, after
+  apply_change: before, change
+  for_recording: snapshot
+sources.recordings.reading:
+  RecordedSeries: '*, row, values, failed_steps='
+  Recording: '*, header, snapshot, times, changes=, series=, truncated=, from_snapshot='
+  read_recording: path
+sources.recordings.recorder:
+  RecordingTooLargeError: '*args'
+  NoSignalsError: '*args'
+  SignalSampler: '*args, **kwargs'
+  PrometheusSampler: policy, source, clock
+  MetricsServerSampler: policy, api
+  ClusterRecorder: '*, path, api, clock, namespace, samplers, stop, warn, masked='
+sources.runtime:
+  Clock: '*args, **kwargs'
+  SystemClock: ''
+  TaskState: '*, STARTING=, RUNNING=, FAILING=, STOPPED='
+  TaskHealth: '*, state=, restarts=, detail='
+  Health: ''
+  supervise: name, run, *, stop, health, clock=
+  spawn_with_pipe: module, *arguments
+  spawn_with_stdio: module
+  wait_or_kill: child
+  GcControl: ''
+sources.signals.grids:
+  NameResolver: '*args, **kwargs'
+  NodeNameResolver: nodes, labels
+  PodNameResolver: live, *, namespaces, pods
+  WorkloadNameResolver: '*, namespaces, workloads'
+  without_port: value
+  SampleTable: '*, objects, values, present, trouble='
+  Ages: '*, table, stale_after'
+  tabulate: series, naming, times
+  ages_of: moments, times
+  grid_of: table, ages
+  align_to_step: at, step
+sources.signals.metrics_server:
+  UsageSample: '*, name, at, amounts='
+  MetricsServerReader: policy, api, inventory
+sources.signals.narrowing:
+  narrow: query, labels, pattern
+  NarrowingReader: policy, source, inventory, *, clock=, asker=
+  NarrowedQueryRunner: policy, inventory, *, residents, replicas
+  ProxiedPrometheus: api, path, *, name, timeout
+sources.signals.prober:
+  Prober: run_probes, *, policy, targets, clock
+  probe_in_child: policy, targets, stop
+  main: ''
+sources.signals.slack:
+  SlackWorker: '*args, **kwargs'
+  SlackPoller: policy, pods, *, clock=, decoding=, open_child=, by_workload=
+  placement_messages: told, places
+sources.signals.slack_worker:
+  PipeClosed: '*args'
+  write_frame: pipe, message
+  read_frame: pipe
+  SlackColumns: limit, *, step
+  pod_slos: policy
+  polled_slos: policy, *, by_workload
+  SlackAggregator: policy, source, *, by_workload=
+  serve: folder, incoming, outgoing
+  main: ''
+sources.text_files:
+  read_utf8: path, *, most=
+  read_secret: path
+  read_token: path
+  as_utf8: content
+  reject_bom: file

@@ -26,6 +26,13 @@ extender:
   bayplan_descheduler_total: {type: counter, labels: of result what}
   bayplan_extender_policies_total: {type: counter, labels: result}
   bayplan_extender_policy: {type: gauge, labels: hash}
+  bayplan_extender_node_buoyancy: {type: gauge, labels: node verb}
+  bayplan_extender_node_headroom: {type: gauge, labels: node}
+  bayplan_extender_node_score: {type: gauge, labels: node}
+  bayplan_extender_node_contention: {type: gauge, labels: node resource}
+  bayplan_extender_slo_slack: {type: gauge, labels: slo}
+  bayplan_extender_slo_compliance: {type: gauge, labels: slo}
+  bayplan_extender_room_places: {type: gauge, labels: entry requests state}
 descheduler:
   bayplan_descheduler_cycles_total: {type: counter, labels: result}
   bayplan_descheduler_decisions_total: {type: counter, labels: decision rule}
@@ -60,3 +67,4 @@ descheduler:
   bayplan_descheduler_plan_pending_pods: {type: gauge, labels: none}
   bayplan_descheduler_plan_solve_seconds: {type: histogram, labels: none}
   bayplan_descheduler_plan_seconds: {type: histogram, labels: outcome}
+  bayplan_descheduler_plan_repairs_total: {type: counter, labels: none}

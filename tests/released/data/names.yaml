@@ -1,6 +1,6 @@
 on objects:
   app.kubernetes.io/component: {}
-  app.kubernetes.io/name: {}
+  app.kubernetes.io/name: {documented: true}
   apps.kubernetes.io/pod-index: {}
   bayplan.dev/no-evict: {documented: true}
   bayplan.dev/plan: {documented: true}
@@ -8,10 +8,10 @@ on objects:
   bayplan.dev/plan-left-out: {documented: true}
   bayplan.dev/woken-at: {documented: true}
   cluster-autoscaler.kubernetes.io/safe-to-evict: {documented: true}
-  cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: {}
+  cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: {documented: true}
   deployment.kubernetes.io/revision: {}
   descheduler.alpha.kubernetes.io/evict: {documented: true}
-  descheduler.alpha.kubernetes.io/prefer-no-eviction: {}
+  descheduler.alpha.kubernetes.io/prefer-no-eviction: {documented: true}
   failure-domain.beta.kubernetes.io/region: {}
   failure-domain.beta.kubernetes.io/zone: {}
   karpenter.sh/disrupted: {}
@@ -32,7 +32,7 @@ on objects:
   kubernetes.io/no-provisioner: {}
   kubernetes.io/os: {}
   kubernetes.io/portworx-volume: {}
-  node-role.kubernetes.io/control-plane: {}
+  node-role.kubernetes.io/control-plane: {documented: true}
   node.kubernetes.io/instance-type: {}
   node.kubernetes.io/not-ready: {}
   node.kubernetes.io/out-of-service: {}
@@ -42,6 +42,17 @@ on objects:
   topology.kubernetes.io/region: {}
   topology.kubernetes.io/zone: {}
   volume.kubernetes.io/selected-node: {}
+  gang.scheduling.koordinator.sh/min-available: {}
+  gang.scheduling.koordinator.sh/name: {}
+  jobset.sigs.k8s.io/jobset-name: {}
+  kueue.x-k8s.io/pod-group-name: {}
+  kueue.x-k8s.io/pod-group-total-count: {}
+  pod-group.scheduling.sigs.k8s.io/min-available: {}
+  pod-group.scheduling.sigs.k8s.io/name: {}
+  scheduling.k8s.io/group-name: {}
+  scheduling.volcano.sh/group-min-member: {}
+  scheduling.volcano.sh/group-name: {}
+  scheduling.x-k8s.io/pod-group: {}
 in the environment:
   COLUMNS: {documented: true}
   HOME: {}

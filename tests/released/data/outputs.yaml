@@ -39,6 +39,7 @@ policy check policy.yaml --output json:
         resources:
           cpu: {node: node_cpu, gate: a number, pod: pod_cpu, podPer: allocatable, age: age_by_node, podAge: age_by_pod, zero: a number, full: a number, rateWindow: 1m,
             additive: true}
+        pinned: []
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       eviction:
@@ -66,6 +67,8 @@ policy check policy.yaml --output json:
         retryFor: 30s
         landingTimeout: 10m
         maxRecords: 5000
+        discardEmptyDirs: {all: false, memory: false, maxSizeLimit: 'off'}
+        scalableOwners: []
       steering: {avoidSource: 10m}
       plan:
         trigger: 'off'
@@ -95,6 +98,14 @@ policy check policy.yaml --output json:
           minReadyReplicas: 0
           minPodAge: 0s
           coolDown: {initial: 10m, factor: a number, max: 1d}
+          victimsPerWorkload: 1
+        repairs: 2
+        blockFor: 2s
+        keepRoom: []
+        room: {quietFor: 5m, maxMoves: 4, maxMovesPerDay: 12}
+      scheduler:
+        ignoredResources: []
+        ignoredResourceGroups: []
 policy check invalid.yaml: {exit: 3}
 policy check invalid.yaml --output json:
   exit: 3
@@ -131,7 +142,7 @@ plan solve snapshot.json --policy policy.yaml --output json:
     - {name: 'V[0]', meaning: a text, plan: 0, nothing: 0, bound: 0, gap: a number}
     - {name: 'U[0]', meaning: a text, plan: 0, nothing: 1, bound: 0, gap: a number}
     - {name: D, meaning: a text, plan: 1, nothing: 0, bound: 1, gap: a number}
-    timings: {build: a number, solve: a number, check: a number}
+    timings: {build: a number, solve: a number, check: a number, search: a number}
     counts: a number
     troubles: []
     curve:
@@ -143,6 +154,7 @@ plan solve snapshot.json --policy policy.yaml --output json:
     leftOut: []
     fixed: {}
     fixedExample: {}
+    forbidden: null
 plan solve saved.json --policy policy.yaml --output json --no-curve:
   exit: 0
   json:
@@ -156,7 +168,7 @@ plan solve saved.json --policy policy.yaml --output json --no-curve:
     - {name: 'V[0]', meaning: a text, plan: 0, nothing: 0, bound: 0, gap: a number}
     - {name: 'U[0]', meaning: a text, plan: 0, nothing: 1, bound: 0, gap: a number}
     - {name: D, meaning: a text, plan: 0, nothing: 0, bound: 0, gap: a number}
-    timings: {build: a number, solve: a number, check: a number}
+    timings: {build: a number, solve: a number, check: a number, search: a number}
     counts: a number
     troubles: []
     curve: []
@@ -164,6 +176,7 @@ plan solve saved.json --policy policy.yaml --output json --no-curve:
     leftOut: [a text]
     fixed: {}
     fixedExample: {}
+    forbidden: null
 plan solve --live --policy policy.yaml --output json --no-curve --solver released:
   exit: 0
   json:
@@ -177,7 +190,7 @@ plan solve --live --policy policy.yaml --output json --no-curve --solver release
     - {name: 'V[0]', meaning: a text, plan: 0, nothing: 0, bound: 0, gap: a number}
     - {name: 'U[0]', meaning: a text, plan: 0, nothing: 1, bound: 0, gap: a number}
     - {name: D, meaning: a text, plan: 0, nothing: 0, bound: 0, gap: a number}
-    timings: {build: a number, solve: a number, check: a number}
+    timings: {build: a number, solve: a number, check: a number, search: a number}
     counts: a number
     troubles: []
     curve: []
@@ -185,6 +198,7 @@ plan solve --live --policy policy.yaml --output json --no-curve --solver release
     leftOut: [a text]
     fixed: {}
     fixedExample: {}
+    forbidden: null
 plan replay problem.json --solver repaired: {exit: 0}
 plan replay snapshot.json: {exit: 6}
 plan show --output json:

@@ -509,3 +509,117 @@ plan.eviction.coolDown.max:
   type: [duration]
   allowed: any
   default: 1d
+scheduler:
+  type: [object]
+  allowed: any
+scheduler.ignoredResources:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.ignoredResourceGroups:
+  type: [array]
+  allowed: any
+  default: '[]'
+signals.prometheus.selector:
+  type: [label matchers, 'null']
+  allowed: any
+signals.pinned:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.discardEmptyDirs:
+  type: [object]
+  allowed: any
+eviction.discardEmptyDirs.all:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+eviction.discardEmptyDirs.memory:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+eviction.discardEmptyDirs.maxSizeLimit:
+  type: [string]
+  allowed: any
+  default: 'off'
+eviction.scalableOwners:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.scalableOwners[].apiVersion:
+  type: [string]
+  allowed: any
+  required: true
+eviction.scalableOwners[].kind:
+  type: [string]
+  allowed: any
+  required: true
+eviction.scalableOwners[].resource:
+  type: [string]
+  allowed: any
+  required: true
+plan.repairs:
+  type: [integer]
+  allowed: maximum 10, minimum 0
+  default: '2'
+plan.blockFor:
+  type: [duration]
+  allowed: any
+  default: 2s
+plan.keepRoom:
+  type: [array]
+  allowed: any
+  default: '[]'
+plan.keepRoom[].requests:
+  type: [object]
+  allowed: any
+  required: true
+plan.keepRoom[].count:
+  type: [integer]
+  allowed: maximum 100, minimum 0
+  default: '1'
+plan.keepRoom[].nodeSelector:
+  type: [object]
+  allowed: any
+  default: '{}'
+plan.keepRoom[].tolerations:
+  type: [array]
+  allowed: any
+  default: '[]'
+plan.keepRoom[].tolerations[].key:
+  type: [string]
+  allowed: any
+  default: ''
+plan.keepRoom[].tolerations[].operator:
+  type: [string]
+  allowed: choices
+  choices: [Equal, Exists]
+  default: Equal
+plan.keepRoom[].tolerations[].value:
+  type: [string]
+  allowed: any
+  default: ''
+plan.keepRoom[].tolerations[].effect:
+  type: [string]
+  allowed: choices
+  choices: ['', NoSchedule, PreferNoSchedule, NoExecute]
+  default: ''
+plan.room:
+  type: [object]
+  allowed: any
+plan.room.quietFor:
+  type: [duration]
+  allowed: any
+  default: 5m
+plan.room.maxMoves:
+  type: [integer]
+  allowed: minimum 0
+  default: '4'
+plan.room.maxMovesPerDay:
+  type: [integer]
+  allowed: minimum 0
+  default: '12'
+plan.eviction.victimsPerWorkload:
+  type: [integer, string]
+  allowed: any
+  default: '1'

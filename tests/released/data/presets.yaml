@@ -381,3 +381,6 @@ paper:
 - plan.eviction.coolDown.initial
 - plan.eviction.coolDown.factor
 - plan.eviction.coolDown.max
+- plan.repairs
+- plan.blockFor
+- plan.eviction.victimsPerWorkload

@@ -84,6 +84,8 @@ extender admin:
           left: {}
           claimed: {}
       policyHash: text
+      whatIf:
+      - {change: text, opens: list}
   GET /explain?pod=default/unknown:
     status: 404
     json: {error: text}
@@ -105,7 +107,8 @@ descheduler:
       mode: text
       unreadable: {}
       signals: {}
-      plans: {trigger: text, solving: text, plan: 'null', slot: 'null', replicas: list}
+      plans: {trigger: text, solving: text, plan: 'null', slot: 'null', replicas: list, whyNone: 'null'}
       tasks: list
+      remarks: list
   GET /metrics: {status: 200}
   GET /unknown: {status: 404}
