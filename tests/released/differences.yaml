@@ -7,19 +7,3 @@
   old: candidate, _situation
   new: candidate, situation
   why: The rail looks at claims now. All rails are called by position.
-- item: policy > eviction.scalableOwners[].apiVersion
-  old: nothing
-  new: '{"type": ["string"], "allowed": "any", "required": true}'
-  why: Required only within an entry of a new list, which may be left out.
-- item: policy > eviction.scalableOwners[].kind
-  old: nothing
-  new: '{"type": ["string"], "allowed": "any", "required": true}'
-  why: Required only within an entry of a new list, which may be left out.
-- item: policy > eviction.scalableOwners[].resource
-  old: nothing
-  new: '{"type": ["string"], "allowed": "any", "required": true}'
-  why: Required only within an entry of a new list, which may be left out.
-- item: policy > plan.keepRoom[].requests
-  old: nothing
-  new: '{"type": ["object"], "allowed": "any", "required": true}'
-  why: It is required only within an entry of a new, optional list, so every released policy stays valid.
