@@ -40,7 +40,7 @@ class ReplayController:
         self.state = Cluster(now=0.0)
         self.nodes_by_pod: dict[str, str] = {}
         self._server = server
-        self._initial = recording.snapshot.cluster
+        self._already_bound = {uid for uid, pod in recording.snapshot.cluster.pods.items() if pod.node}
         later = (pod for change in recording.changes for pod in change.changed.cluster.pods.values())
         self._recorded_nodes = {pod.uid: pod.node for pod in later if pod.node}
         self._supporting: _Manifests = {}
@@ -61,7 +61,7 @@ class ReplayController:
                     self._remove(uid, writer)
             for uid, pod in state.pods.items():
                 if uid not in before.pods:
-                    scheduled = pod.node is None or (state.now > self._initial.now and not pod.static)
+                    scheduled = pod.node is None or not (uid in self._already_bound or pod.static)
                     self._put(uid, _pending(pod, writer.clock.now()) if scheduled else pod, writer)
                 elif pod != before.pods[uid]:
                     self._update(pod, writer)

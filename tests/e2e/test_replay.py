@@ -56,8 +56,8 @@ def test_a_planted_difference_is_found_in_real_recordings(placing, tmp_path, mon
     with subprocess.Popen([BAYPLAN, "record", watched, "--policy=old.yaml", "--watch=1h"]) as recorder:
         try:
             wait_until(watched.exists, "the recording to begin", timeout=60)
-            placing.scene.pod("large", PodShape(cpu="1000"))
-            wait_until(lambda: watched.read_text().partition('"large"')[2].count("Samples") > 3, "the new pod")
+            placing.scene.pod("latecomer", PodShape(cpu="1000"))
+            wait_until(lambda: watched.read_text().partition('"latecomer"')[2].count("Samples") > 5, "the new pod")
         finally:
             recorder.send_signal(signal.SIGINT)
     assert recorder.returncode == 0
@@ -72,7 +72,7 @@ def test_a_planted_difference_is_found_in_real_recordings(placing, tmp_path, mon
     (difference,) = report["differences"]
     assert difference["pod"] == pod
     assert difference["sides"][1].startswith("stays: refused by ready-floor")
-    assert f"{placing.scene.namespace}/large" in [one["pod"] for one in new["waiting"]]
+    assert f"{placing.scene.namespace}/latecomer" in [one["pod"] for one in new["waiting"]]
 
     bayplan("record past.jsonl --policy old.yaml --past 30s --mask")
     assert placing.scene.namespace not in Path("past.jsonl").read_text()

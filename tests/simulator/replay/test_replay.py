@@ -19,9 +19,10 @@ from simulator.replay.trial import ReplayTrial
 from simulator.trials.outcome import OutcomeCollector
 from sources.kube.decode_pods import decode_pod
 from sources.kube.listing import list_cluster
+from sources.recordings.reading import read_recording
 from tests.builders import NOW, make_pod, make_workload
 from tests.descheduler.builders import make_record
-from tests.recordings import PODS, SLO, VALUES, cluster, policy, record
+from tests.recordings import PODS, SLO, VALUES, cluster, policy, record, recorder
 from tests.sources.snapshots.test_masking import secretive
 
 NO_EVICTIONS = {"eviction": {"paused": True}}
@@ -190,3 +191,14 @@ def test_a_pod_decodes_to_what_was_recorded(kind):
     )
 
     assert decode_pod(encode_pod(pod, now=NOW)) == pod
+
+
+def test_a_change_within_the_first_step_leaves_running_pods_where_they_are(file):
+    made = recorder(file)
+    made.begin(cluster(), past=0)
+    later, times = cluster([*PODS, make_pod("web-3", node="n2")]), iter([NOW + 0.5])
+    made.watch(lambda: replace(later, now=next(times, made.clock.now())), seconds=15)
+    recording = read_recording(file)
+    assert recording.changes[0].at < recording.start + recording.header.step
+
+    assert replay(recording, **NO_EVICTIONS).nodes == {"web-0": "n1", "web-1": "n2", "web-2": "n3", "web-3": "n2"}
