@@ -12,8 +12,7 @@ import numpy.typing as npt
 
 from descheduler.solver.arrays import NOWHERE, Bools, Ints
 from descheduler.solver.heuristic.ejections import Movers
-from descheduler.solver.heuristic.moves import fit_matrix
-from descheduler.solver.heuristic.state import WorkingPlan
+from descheduler.solver.heuristic.state import DrainStep, WorkingPlan
 
 _NODES, _OF_MANY = 16, 8  # nodes tried, smallest shortfall first: in a small cluster, and in a large one
 _MANY = 200
@@ -30,11 +29,15 @@ Floats = npt.NDArray[np.float64]
 
 @dataclass(frozen=True, slots=True)
 class _Steps:
-    """Candidate steps: `leaver` moves to `node` and is replaced by `comer`, unless that is `NOWHERE`."""
+    """Candidate steps: `leaver` moves to `node` and is replaced by `comer`, unless that is `NOWHERE`.
+
+    `freed` is the room that the drained node gains, with a row for each resource.
+    """
 
     leaver: Ints
     comer: Ints
     node: Ints
+    freed: Ints
 
 
 def _never() -> bool:
@@ -70,20 +73,21 @@ def _nearest(state: WorkingPlan, pod: int) -> Ints:
     tables = state.tables
     nodes: Ints = np.flatnonzero(tables.masks[tables.mask_of[pod]] & ~state.blocked(pod))
     count = _OF_MANY if len(state.free) > _MANY else _NODES
-    return nodes[np.argsort(_missing(state, pod, state.free[nodes]), kind="stable")][:count]
+    lacking = (tables.requests[pod] - state.free[nodes]).T
+    return nodes[np.argsort(_share(state, np.maximum(lacking, 0)), kind="stable")][:count]
 
 
-def _missing(state: WorkingPlan, pod: int, free: Ints) -> Floats:
-    """Return by how much each room is too small for a pod, as a share of the largest node."""
-    lacking = np.maximum(state.tables.requests[pod] - free, 0) * state.tables.scale
-    return np.asarray(lacking.sum(axis=-1))
+def _share(state: WorkingPlan, amounts: Ints) -> Floats:
+    """Return each column of amounts as a share of the largest node."""
+    return np.asarray((amounts * state.tables.scale[:, None]).sum(axis=0))
 
 
 def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most: int) -> int | None:
     """Make room on a node and place the pod there; return what that costs, None (and nothing changed) if it fails."""
     mark, spent = state.mark(), 0
     for _ in range(_STEPS):
-        step = None if state.over() else _cached_best(state, pod, node, candidates, most=most - spent)
+        steps = () if state.over() else _cached_best(state, pod, node, candidates)
+        step = next((one for one in steps if one.cost <= most - spent), None)
         if step is None:
             break
         leaver, comer, place, cost = step
@@ -102,61 +106,63 @@ def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most:
     return None
 
 
-def _cached_best(
-    state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most: int
-) -> tuple[int, int, int, int] | None:
+def _cached_best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[DrainStep]:
     """Return `_best`, cached in small problems: each round of rising cost repeats the steps of the one before."""
     if len(state.where) > _CACHED_PODS:
-        return _best(state, pod, node, candidates, most=most)
-    most = min(most, 2 * int(state.tables.weight.max()))  # no step costs more
-    key = pod, node, most, state.where.tobytes(), candidates.allowed.tobytes()
+        return _best(state, pod, node, candidates)
+    key = state.tables.requests[pod].tobytes(), node, state.where.tobytes(), candidates.allowed.tobytes()
     if key not in state.drain_steps:
-        state.drain_steps[key] = _best(state, pod, node, candidates, most=most)
+        state.drain_steps[key] = _best(state, pod, node, candidates)
     return state.drain_steps[key]
 
 
-def _best(
-    state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most: int
-) -> tuple[int, int, int, int] | None:
-    """Return the step that makes most room for its cost: leaver, comer, where to, and the cost."""
-    steps = _possible(state, node, candidates)
-    if not len(steps.leaver):
-        return None
-    requests, scale = state.tables.requests, state.tables.scale
-    given = np.where((steps.comer >= 0)[:, None], requests[steps.comer], 0)
-    free = state.free[node] + requests[steps.leaver] - given
-    missing = _missing(state, pod, free)
-    gain = _missing(state, pod, state.free[node]) - missing
-    cost = _cost(state, steps, node)
-    useful = (free >= 0).all(axis=1) & (gain > 0) & (cost <= most)
+def _best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[DrainStep]:
+    """Return the step that makes most room for its cost, then the best of the cheaper ones, and so on."""
+    lacking = (state.tables.requests[pod] - state.free[node])[:, None]
+    steps = _possible(state, node, candidates, lacking > 0)
+    if steps is None:
+        return []
+    missing = _share(state, np.maximum(lacking - steps.freed, 0))
+    gain = _share(state, np.maximum(lacking, 0)) - missing
+    useful = (gain > 0) & _may_go(state, steps.leaver, steps.node)
     if not useful.any():
-        return None
-    unused = ((state.free[steps.node] + given - requests[steps.leaver]) * scale).sum(axis=1)
+        return []
+    useful &= (steps.comer < 0) | _may_go(state, steps.comer, node)
+    cost = _cost(state, steps, node)
+    unused = _share(state, state.free.T.take(steps.node, axis=1) - steps.freed)
     value = gain / np.maximum(cost, _FREE_STEP) - _TIDY * unused
     value = np.where(missing <= 0, _CLOSING - cost + value / _CLOSING, value)
-    at = int(np.where(useful, value, -np.inf).argmax())
-    return int(steps.leaver[at]), int(steps.comer[at]), int(steps.node[at]), int(cost[at])
+    best = []
+    while useful[at := np.where(useful, value, -np.inf).argmax()]:
+        best.append(DrainStep(int(steps.leaver[at]), int(steps.comer[at]), int(steps.node[at]), int(cost[at])))
+        useful &= cost < cost[at]
+    return best
 
 
-def _possible(state: WorkingPlan, node: int, candidates: Movers) -> _Steps:
-    """Return every single move and every exchange with a pod of a node that has room for the difference."""
-    tables, where = state.tables, state.where
-    leavers = np.flatnonzero((where == node) & candidates.allowed)
-    open_nodes = _partners(state, node)
-    comers = np.flatnonzero(open_nodes[where] & (where >= 0) & candidates.allowed)
-    empty = np.flatnonzero(open_nodes)
+def _possible(state: WorkingPlan, node: int, candidates: Movers, scarce: Bools) -> _Steps | None:
+    """Return the single moves and exchanges that fit on both nodes and free some of a `scarce` resource."""
+    where, open_nodes = state.where, _partners(state, node)
+    (leavers,) = ((where == node) & candidates.allowed).nonzero()
+    (comers,) = (open_nodes[where] & (where >= 0) & candidates.allowed).nonzero()
+    (empty,) = open_nodes.nonzero()
     places = np.concatenate([where[comers], empty])
     who = np.concatenate([comers, np.full(len(empty), NOWHERE)])
-    given = np.where((who >= 0)[:, None], tables.requests[who], 0)
-    fits = fit_matrix(tables.requests[leavers], state.free[places] + given)
-    fits &= ~fit_matrix(tables.requests[leavers], given)  # an exchange for a pod at least as large frees nothing
-    fits &= _may_go(state, leavers[:, None], places[None, :])
-    fits &= (who < 0) | _may_go(state, who, np.full(len(who), node))
-    one, other = np.nonzero(fits)
-    return _Steps(leavers[one], who[other], places[other])
+    fits = np.ones((len(leavers), len(who)), dtype=np.bool_)
+    helps = ~fits
+    for asked, free, wanted in zip(state.by_resource, state.free.T, scarce.flat, strict=True):
+        difference = asked[leavers][:, None] - asked[who]
+        fits &= (difference <= free[places]) & (difference >= -free[node])
+        if wanted:
+            helps |= difference > 0
+    one, other = (fits & helps).nonzero()
+    if not len(one):
+        return None
+    leaver, comer = leavers[one], who[other]
+    freed = state.by_resource.take(leaver, axis=1) - state.by_resource.take(comer, axis=1)
+    return _Steps(leaver, comer, places[other], freed)
 
 
-def _may_go(state: WorkingPlan, pods: Ints, nodes: Ints) -> Bools:
+def _may_go(state: WorkingPlan, pods: Ints, nodes: Ints | int) -> Bools:
     tables = state.tables
     allowed: Bools = tables.masks[tables.mask_of[pods], nodes] | (tables.origin[pods] == nodes)
     return allowed
@@ -175,10 +181,9 @@ def _partners(state: WorkingPlan, node: int) -> Bools:
 def _cost(state: WorkingPlan, steps: _Steps, node: int) -> Ints:
     """Return each step's change in disrupted weight; a pod that returns to its original node is a refund."""
     tables = state.tables
-    home, weight = tables.origin, tables.weight
-    out = np.where(home[steps.leaver] == node, weight[steps.leaver], 0)
-    back = np.where(home[steps.leaver] == steps.node, weight[steps.leaver], 0)
-    comes = steps.comer >= 0
-    left = np.where(comes & (home[steps.comer] == steps.node), weight[steps.comer], 0)
-    came = np.where(comes & (home[steps.comer] == node), weight[steps.comer], 0)
-    return np.asarray(out - back + left - came, dtype=np.int64)
+
+    def outward(pods: Ints) -> Ints:
+        home, weight = tables.origin[pods], tables.weight[pods]
+        return np.asarray(weight * np.subtract(home == node, home == steps.node, dtype=np.int64))
+
+    return outward(steps.leaver) - outward(steps.comer) * (steps.comer >= 0)

@@ -1,11 +1,21 @@
 """The heuristic's mutable plan, with free room, constraint trackers and an undo log."""
 
 from collections.abc import Callable, Hashable, Mapping, Sequence
+from typing import NamedTuple
 
 import numpy as np
 
 from descheduler.solver.arrays import NOWHERE, Bools, Ints, ProblemArrays, covers, shares
 from descheduler.solver.constraints.common import ConstraintTracker
+
+
+class DrainStep(NamedTuple):
+    """`leaver` moves to `node` in exchange for `comer`, which may be `NOWHERE`; this adds `cost` in disruptions."""
+
+    leaver: int
+    comer: int
+    node: int
+    cost: int
 
 
 class WorkingPlan:
@@ -27,13 +37,15 @@ class WorkingPlan:
         np.subtract.at(self.free, self.where[placed], tables.requests[placed])
         self.size = (tables.requests * tables.scale).sum(axis=1)
         self.by_size: Ints = np.argsort(self.size, kind="stable")
+        # Requests with a row for each resource; the last column, which `NOWHERE` selects, is zero.
+        self.by_resource: Ints = np.pad(tables.requests, ((0, 1), (0, 0))).T.copy()
         self._ties = ties
         self._limit = limit
         self._home = tables.home
         self._left = tables.left.tolist()
         self._disruptions = 0
         self._journal: list[tuple[int, int]] = []
-        self.drain_steps: dict[Hashable, tuple[int, int, int, int] | None] = {}  # a cache, see `draining`
+        self.drain_steps: dict[Hashable, list[DrainStep]] = {}  # a cache, see `draining`
         for pod, tied in ties.items():
             for tie in tied:
                 tie.change(pod, NOWHERE, self._home[pod])
