@@ -18,7 +18,7 @@ from policies.model.policy import Policy
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode_fields import ListDecoder, MalformedObject
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger(__name__)
@@ -46,7 +46,8 @@ def name_for(pod_uid: str, records: Iterable[EvictionRecord], *, observing: bool
     attempt was refused for certain.
     """
     name = f"{OBSERVED_PREFIX}{pod_uid}" if observing else pod_uid
-    attempts = {_number(record.name, name): record for record in records if _number(record.name, name)}
+    similar = [record for record in records if name in record.name]
+    attempts = {number: record for record in similar if (number := _number(record.name, name))}
     if not attempts:
         return name
     last = attempts[max(attempts)]
@@ -138,6 +139,7 @@ class LedgerKeeper:
         self._namespace = namespace
         self._clock = clock
         self._written: dict[str, tuple[float, float]] = {}  # the server's time of the record, and ours (monotonic)
+        self._decode = ListDecoder(custom_resources.decode_record)
         self._called: dict[str, float] = {}
         self._unwritten: dict[str, EvictionAnswer] = {}
 
@@ -149,10 +151,12 @@ class LedgerKeeper:
         """
         try:
             page = listing.list_raw(self._api, custom_resources.records_path(self._namespace))
-            records = tuple(decode_checked(custom_resources.decode_record, item) for item in page.items)
+            records, malformed = self._decode(page.items)
+            if malformed:
+                raise malformed[0]
         except (api.ApiError, MalformedObject) as error:
             raise LedgerUnreadable(f"the eviction records of {self._namespace} cannot be read: {error}") from error
-        return Ledger(records=records, now=self._clock.now() if page.date is None else page.date)
+        return Ledger(records=tuple(records), now=self._clock.now() if page.date is None else page.date)
 
     def write(self, draft: EvictionRecord, *, name: str, state: RecordState) -> EvictionRecord:
         """Create a record and return it with the server's time; it counts from here.

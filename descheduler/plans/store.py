@@ -10,7 +10,7 @@ from typing import Final
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
-from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode_fields import ListDecoder, MalformedObject, decode_checked
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.planning.store")
@@ -35,6 +35,7 @@ class PlanStore:
         self._api = api
         self._namespace = namespace
         self._clock = clock
+        self._decode = ListDecoder(custom_resources.decode_plan)
         self._written: Plan | None = None
         self._tried: tuple[float, PlanPhase] | None = None
         self._versions: dict[str, str] = {}
@@ -147,12 +148,9 @@ class PlanStore:
         Raises:
             ApiError: they cannot be listed.
         """
-        plans = []
-        for raw in listing.list_raw(self._api, custom_resources.plans_path(self._namespace)).items:
-            try:
-                plans.append(decode_checked(custom_resources.decode_plan, raw))
-            except MalformedObject as problem:
-                _LOG.warning("a plan cannot be read and is left alone: %s", problem)
+        plans, malformed = self._decode(listing.list_raw(self._api, custom_resources.plans_path(self._namespace)).items)
+        for problem in malformed:
+            _LOG.warning("a plan cannot be read and is left alone: %s", problem)
         return tuple(sorted(plans, key=lambda plan: (plan.started_at, plan.name)))
 
     def delete(self, plan: Plan) -> bool:

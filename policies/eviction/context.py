@@ -114,27 +114,27 @@ class ClusterIndex:
     @cached_property
     def ledger(self) -> tuple[EvictionRecord, ...]:
         """All records, oldest first."""
-        return tuple(sorted(self.records, key=lambda record: (record.at, record.name)))
+        return tuple(sorted(self.records, key=attrgetter("at", "name")))
 
     @cached_property
     def records_of(self) -> Mapping[WorkloadRef | None, tuple[EvictionRecord, ...]]:
         """The records of each workload, oldest first."""
-        return _grouped(self.ledger, lambda record: record.workload)
+        return _grouped(self.ledger, attrgetter("workload"))
 
     @cached_property
     def records_in(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each namespace, oldest first."""
-        return _grouped(self.ledger, lambda record: record.namespace)
+        return _grouped(self.ledger, attrgetter("namespace"))
 
     @cached_property
     def records_on(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each source node, oldest first."""
-        return _grouped(self.ledger, lambda record: record.node)
+        return _grouped(self.ledger, attrgetter("node"))
 
     @cached_property
     def records_of_pod(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each pod UID, oldest first."""
-        return _grouped(self.ledger, lambda record: record.pod_uid)
+        return _grouped(self.ledger, attrgetter("pod_uid"))
 
     @cached_property
     def record_that_made(self) -> Mapping[str, EvictionRecord]:
@@ -233,9 +233,8 @@ class EvictionContext:
 
     def unrecorded_victims(self) -> tuple[Victim, ...]:
         """Return this cycle's victims that have no record yet, so that none counts twice."""
-        seen = self.view.records_of_pod
         return tuple(
             victim
             for victim in self.victims
-            if not any(self.counts(record) for record in seen.get(victim.candidate.pod.uid, ()))
+            if not any(self.counts(record) for record in self.view.records_of_pod.get(victim.candidate.pod.uid, ()))
         )

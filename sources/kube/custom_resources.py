@@ -46,7 +46,10 @@ def custom_path(namespace: str, plural: str, name: str | None) -> str:
 
 def decode_enum(kind: type[E], text: str | None, otherwise: E) -> E:
     """Decode an enum value; return `otherwise` for an unknown one, which a newer version may have written."""
-    return kind(text) if text in {known.value for known in kind} else otherwise
+    try:
+        return otherwise if text is None else kind(text)
+    except ValueError:
+        return otherwise
 
 
 def encode_ref(ref: WorkloadRef | None) -> dict[str, str] | None:

@@ -1,7 +1,7 @@
 """Helpers shared by the decoders: error handling, caching, timestamps, quantities, selectors and in-tree volumes."""
 
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
 from typing import Any, Final, Generic, NamedTuple, TypeVar
@@ -83,6 +83,32 @@ class DecodeCache(Generic[T]):
                 self._known.clear()
             self._known[key] = found
         return found
+
+
+class ListDecoder(Generic[T]):
+    """Decodes repeated lists of one kind, reusing the objects whose resource version is that of the last list."""
+
+    def __init__(self, decode: Callable[[Mapping[str, Any]], T]) -> None:
+        self._decode = decode
+        self._known: dict[tuple[str, str] | None, T] = {}
+
+    def __call__(self, items: Iterable[Mapping[str, Any]]) -> tuple[list[T], list[MalformedObject]]:
+        """Return the decoded objects, and an error for each malformed one. Thread-safe."""
+        before, known = self._known, dict[tuple[str, str] | None, T]()
+        values, errors = [], []
+        for raw in items:
+            try:
+                key = raw["metadata"]["uid"], raw["metadata"]["resourceVersion"]
+                value = before.get(key)
+            except _MALFORMED:
+                key = value = None
+            try:
+                known[key] = value = decode_checked(self._decode, raw) if value is None else value
+                values.append(value)
+            except MalformedObject as error:
+                errors.append(error)
+        self._known = known
+        return values, errors
 
 
 def _labels(raw: dict[str, str]) -> dict[str, str]:
