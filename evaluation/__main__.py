@@ -90,4 +90,5 @@ def _commit(count: int, paths: Sequence[Path]) -> None:
 
 if __name__ == "__main__":
     gc.freeze()  # full collections need not walk the imported modules
+    gc.set_threshold(100_000)  # runs allocate many objects and few cycles
     main()

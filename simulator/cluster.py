@@ -96,7 +96,7 @@ class SimulatedCluster:
         """Assemble the components; the clock does not move until `run`."""
         self.clock = ManualClock()
         controllers = standard_controllers(kubelets=Kubelets(start_after=self.start_after))
-        self.server = ApiServer(self.clock, controllers=controllers)
+        self.server = ApiServer(self.clock, controllers=controllers, share_lists={"descheduler"})
         self.scraper = Scraper(server=self.server, loads=self.loads, machine=self.machine, seed=self.seed)
         self.kube_scheduler = KubeScheduler(self.server, preemption=self.preemption, seed=self.seed)
         self.webhooks: WsgiExtender | None = None

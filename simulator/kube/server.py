@@ -5,7 +5,7 @@ It behaves like kube-apiserver wherever Bayplan could notice, but has no authent
 
 import threading
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Protocol
@@ -134,6 +134,7 @@ class ApiServer:
 
     `controllers` see every change in order, before the call that made it is answered, or `reaction_time` seconds
     of the clock later. `skew` sets the server's wall clock (Date, creation times) apart from `clock`.
+    The users in `share_lists` list the stored objects instead of copies, and must not change them.
     """
 
     def __init__(
@@ -142,6 +143,7 @@ class ApiServer:
         *,
         controllers: tuple[SimulatedController, ...] = (),
         reaction_time: float = 0.0,
+        share_lists: Container[str] = (),
     ) -> None:
         self.clock = clock or ManualClock()
         self.calls = ApiCallLog()
@@ -158,6 +160,7 @@ class ApiServer:
         self._unseen: deque[StoreChange] = deque()
         self._store.listeners.append(self._unseen.append)
         self._closed = False
+        self._share_lists = share_lists
         self.clock.on_move(self._wake)
         for name in ("default", "kube-system", "bayplan-system"):
             self._writer.add_namespace(name)
@@ -315,7 +318,8 @@ class ApiServer:
             if self._closed:
                 raise Unreachable(f"{call.method} {call.path}: connection refused")
             status, body = self._router.handle(call, target, content_type)
-            result = ApiResponse(status, copied(body), float(int(self.now())))
+            shared = call.user in self._share_lists and call.method == "GET" and target.name is None
+            result = ApiResponse(status, body if shared else copied(body), float(int(self.now())))
             self._settle()
             return result
 

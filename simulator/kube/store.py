@@ -3,8 +3,10 @@
 import itertools
 import re
 import uuid
+from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from operator import itemgetter
 from typing import Any, Final
 
 from policies.values.resources import LabelSelector, Operator, Requirement
@@ -19,6 +21,7 @@ ObjectPredicate = Callable[[Raw], bool]
 _COMMAS: Final = re.compile(r",(?![^(]*\))")
 _SET: Final = re.compile(r"^(\S+)\s+(in|notin)\s+\(([^)]*)\)$")
 _EQUALITY: Final = re.compile(r"^([^=!]+?)\s*(==|!=|=)\s*(.*)$")
+_NAMED: Final = re.compile(r"metadata\.name=([\w.-]+)")
 _FIELDS: Final = {
     "pods": ("spec.nodeName", "spec.schedulerName", "status.phase", "status.nominatedNodeName"),
     "events": (
@@ -72,7 +75,7 @@ class Store:
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
         self._objects: dict[ServedKind, dict[Key, Raw]] = {kind: {} for kind in KINDS}
-        self._order: dict[ServedKind, list[Key]] = {}  # sorted keys, cached until one is added or removed
+        self._order: dict[ServedKind, list[Key]] = {kind: [] for kind in KINDS}  # sorted keys
         self._owned: dict[tuple[ServedKind, str], set[Key]] = {}  # by the UID of their controller
         self._dependents: dict[str, set[tuple[ServedKind, Key]]] = {}  # by the UID of any owner
         self._uids = 0
@@ -89,12 +92,19 @@ class Store:
     def all(self, kind: ServedKind, namespace: str | None = None) -> Iterator[Raw]:
         """Yield the objects of a kind in the order of their keys, as the API server lists them."""
         objects = self._objects[kind]
-        if kind not in self._order:
-            self._order[kind] = sorted(objects)
-        for key in self._order[kind]:
-            raw = objects.get(key)  # the caller may write while iterating
-            if raw is not None and (namespace is None or key[0] == namespace):
+        for key in self._keys(kind, namespace):
+            if (raw := objects.get(key)) is not None:  # the caller may write while iterating
                 yield raw
+
+    def listed(self, kind: ServedKind, namespace: str | None = None) -> list[Raw]:
+        """Return what `all` yields, at once."""
+        return [*map(self._objects[kind].__getitem__, self._keys(kind, namespace))]
+
+    def _keys(self, kind: ServedKind, namespace: str | None) -> list[Key]:
+        keys = self._order[kind]
+        if namespace is None:
+            return keys.copy()
+        return keys[bisect_left(keys, namespace, key=itemgetter(0)) : bisect_right(keys, namespace, key=itemgetter(0))]
 
     def owned(self, kind: ServedKind, uid: str) -> list[Raw]:
         """Return the objects of a kind whose controller has this UID, in the order of their keys."""
@@ -148,8 +158,10 @@ class Store:
 
     def _arrange(self, kind: ServedKind, key: Key, before: Raw | None, now: Raw | None) -> None:
         """Update the key order and the owner indexes for a write."""
-        if before is None or now is None:
-            self._order.pop(kind, None)
+        if now is None:
+            del self._order[kind][bisect_left(self._order[kind], key)]
+        elif key not in self._objects[kind]:
+            insort(self._order[kind], key)
         for uid in _owners(before):
             self._dependents[uid].discard((kind, key))
         for uid in _owners(now):
@@ -214,19 +226,28 @@ def field_value(raw: Raw, path: str) -> Any:  # noqa: ANN401  # any JSON value
 def parse_fields(text: str, kind: ServedKind) -> ObjectPredicate:
     """Read `spec.nodeName=n1,status.phase!=Failed`, as far as the kind supports the fields."""
     known = ("metadata.name", "metadata.namespace", *_FIELDS.get(kind.plural, ()))
-    wanted: list[tuple[str, bool, str]] = []
+    wanted: list[tuple[tuple[str, str], bool, str]] = []
     for part in filter(None, text.split(",")):
         match = _EQUALITY.match(part)
         if match is None or match[1] not in known:
             raise bad_request(f"field label not supported: {part!r}; supported for {kind.plural}: {', '.join(known)}")
-        wanted.append((match[1], match[2] != "!=", match[3]))
-    return lambda raw: all(((field_value(raw, path) or "") == value) == equal for path, equal, value in wanted)
+        wanted.append((match[1].rpartition(".")[::2], match[2] != "!=", match[3]))
+
+    def passes(raw: Raw) -> bool:
+        for (section, name), equal, value in wanted:
+            if ((((raw.get(section) or {}) if section else raw).get(name) or "") == value) != equal:
+                return False
+        return True
+
+    return passes
 
 
 def request_predicate(query: dict[str, str], kind: ServedKind, namespace: str | None) -> ObjectPredicate:
     """Return a predicate for the namespace and selectors of a list or watch request."""
     labels = parse_labels(query.get("labelSelector", ""))
     fields = parse_fields(query.get("fieldSelector", ""), kind)
+    if namespace is None and not labels.requirements:
+        return fields
 
     def passes(raw: Raw) -> bool:
         meta = raw["metadata"]
@@ -262,15 +283,22 @@ class Lister:
             meta |= {"continue": f"token-{next(self._tokens)}", "remainingItemCount": len(rest.left)}
             self._open[meta["continue"]] = rest
         head = {"kind": f"{target.kind.name}List", "apiVersion": target.kind.api_version, "metadata": meta}
-        return head | {"items": [_item(raw, bare=not target.kind.custom) for raw in found.left[:limit]]}
+        items = found.left[:limit]
+        return head | {"items": items if target.kind.custom else [*map(_bare, items)]}
 
     def compact(self) -> None:
         """Expire all continue tokens, which get 410 from now on."""
         self._open = dict.fromkeys(self._open, ListContinuation(0, []))
 
     def _fresh(self, target: Target, query: dict[str, str]) -> ListContinuation:
-        passes = request_predicate(query, target.kind, target.namespace)
-        return ListContinuation(self.store.version, [raw for raw in self.store.all(target.kind) if passes(raw)])
+        kind, fields = target.kind, query.get("fieldSelector", "")
+        if (named := _NAMED.fullmatch(fields)) and (target.namespace or not kind.namespaced):
+            found = [*filter(None, [self.store.get(kind, (target.namespace or "", named[1]))])]
+        else:
+            found = self.store.listed(kind, target.namespace)
+        if fields or query.get("labelSelector"):
+            found = [*filter(request_predicate(query, kind, None), found)]
+        return ListContinuation(self.store.version, found)
 
     def _resumed(self, token: str) -> ListContinuation:
         if token not in self._open:
@@ -280,6 +308,9 @@ class Lister:
         return self._open[token]
 
 
-def _item(raw: Raw, *, bare: bool) -> Raw:
+def _bare(raw: Raw) -> Raw:
     """Return an object as a list item, where built-in kinds omit `kind` and `apiVersion`."""
-    return {name: value for name, value in raw.items() if name not in {"kind", "apiVersion"}} if bare else raw
+    item = raw.copy()
+    item.pop("kind", None)
+    item.pop("apiVersion", None)
+    return item
