@@ -22,6 +22,7 @@ BASE: Final = "as in the matrix"
 TRIGGERS: Final = ("stable-queue", "periodic", "scheduling-failure")
 NODES, PRIORITIES, GAPS = (16, 32), (1, 4), (4, 8, 16)
 CELLS: Final = tuple(product(NODES, PRIORITIES, GAPS))
+WAITS: Final = (2, 10)  # seconds that a plan takes, alone and after a trigger of 8 s
 _SAMPLE: Final = ((16, 1, 16), (16, 4, 16))
 _INTERVAL: Final = 8
 _WHOLE: Final = 7200
@@ -97,7 +98,9 @@ def measure(run: ExperimentRun) -> Figures:
     ceiling = None
     if policy is None and trace.seconds == _WHOLE:
         ceiling = metrics.usage + recoverable_share(playback.monitor) * (metrics.usage_bound - metrics.usage)
-    return asdict(metrics) | {"usage_ceiling": ceiling}
+    within = playback.monitor.usage_if_started_within
+    capped = {f"usage_within_{wait}s": None if policy is None else within(wait) for wait in WAITS}
+    return asdict(metrics) | {"usage_ceiling": ceiling} | capped
 
 
 def _experiment(

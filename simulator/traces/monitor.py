@@ -106,6 +106,11 @@ class TraceMonitor:
             solves=solves,
         )
 
+    def usage_if_started_within(self, seconds: float) -> float:
+        """Return the usage if no pod had waited longer than `seconds`, whether or not there was room for it."""
+        pods = self.pods.values()
+        return self._mean_share([(min(pod.started, pod.created + seconds), pod.deleted, pod.workload) for pod in pods])
+
     def _mean_share(self, spans: list[tuple[float, float, TraceWorkload]]) -> float:
         """Return the time average of min(1, max(CPU, memory) / capacity) for pods that count during their spans."""
         end = self.trace.seconds
