@@ -3,7 +3,7 @@
 import csv
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from itertools import product
 from pathlib import Path
 from statistics import fmean
@@ -12,7 +12,7 @@ from typing import Final
 from evaluation.experiments import ResultSet, RunResult, Setting
 from evaluation.intervals import MeanInterval, mean_interval
 from evaluation.pages import ResultsByName, Study, table
-from evaluation.placement.runs import CELLS, DEFAULT, EXPERIMENTS, NODES, PRIORITIES, TRIGGERS
+from evaluation.placement.runs import CELLS, DEFAULT, EXPERIMENTS, GAPS, NODES, PRIORITIES, TRIGGERS, WAITS
 
 USAGE_GOAL: Final = 0.9
 _CELL: Final = ("nodes", "priorities", "gap")
@@ -37,6 +37,10 @@ class PairedRuns:
         """Select by nodes, priorities and gap; those not given are pooled."""
         return PairedRuns([pair for pair in self.pairs if _trace_of(pair[0])[: len(values)] == values])
 
+    def with_gap(self, gap: int) -> "PairedRuns":
+        """Select by the time between arrivals."""
+        return PairedRuns([pair for pair in self.pairs if pair[0].run.settings["gap"] == gap])
+
     def ours(self, figure: str) -> float:
         """Return Bayplan's mean."""
         return fmean(ResultSet([one for one, _ in self.pairs]).values(figure))
@@ -58,6 +62,14 @@ class PairedRuns:
     def share(self, limit: str = "usage_ceiling") -> float:
         """Return the share of the possible gain in usage that was reached."""
         return self.difference("usage").mean / self.possible(limit)
+
+    def lost_within(self, seconds: int) -> str:
+        """Return the share of the possible gain that would be lost even if no pod waited longer than `seconds`."""
+        figure = f"usage_within_{seconds}s"
+        known = PairedRuns([pair for pair in self.pairs if pair[0].figures.get(figure) is not None])
+        if not known:
+            return "n/a"
+        return f"{(known.ours('usage_bound') - known.ours(figure)) / known.possible('usage_bound'):.0%}"
 
     def evictions_per_pod(self) -> str:
         """Return the evictions for each pending pod that plans placed."""
@@ -152,6 +164,20 @@ _SAMPLE: Final[_Columns] = {
     **_COST,
     **_PLANS,
 }
+_LOSSES: Final[_Columns] = {
+    "not recovered": lambda runs: f"{1 - runs.share('usage_bound'):.0%}",
+    **{f"lost in the first {wait} s of waits": partial(PairedRuns.lost_within, seconds=wait) for wait in WAITS},
+}
+_TRADE_OFF: Final[_Columns] = {
+    name: _SUMMARY[name]
+    for name in (
+        "share of the solver's ceiling",
+        "**goal: 90 % of the ceiling**",
+        "evictions by plans",
+        "evictions per pod placed",
+        "**goal: at most one**",
+    )
+}
 
 
 def _row(runs: PairedRuns, columns: _Columns) -> list[str]:
@@ -183,6 +209,22 @@ def _sample(found: ResultSet, default: ResultSet) -> str:
     return table(["", *_SAMPLE], ([name, *_row(runs, _SAMPLE)] for _, name, runs in _modes(found, default)))
 
 
+def _losses(matrix: dict[str, PairedRuns]) -> str:
+    rows = ([name, gap, *_row(runs.with_gap(gap), _LOSSES)] for name, runs in matrix.items() for gap in GAPS)
+    return table(["trigger", "gap", *_LOSSES], rows)
+
+
+def _prices(cheap: ResultSet, usual: ResultSet, default: ResultSet) -> str:
+    found = {"`price: 8`": ResultSet(_on_traces_of(cheap, usual)), "`price: 1`": cheap}
+    rows = ([name, *_row(PairedRuns.of(runs, default), _TRADE_OFF)] for name, runs in found.items())
+    return table(["", *_TRADE_OFF], rows)
+
+
+def _on_traces_of(sample: ResultSet, found: ResultSet) -> list[RunResult]:
+    sampled = {*map(_trace_of, sample)}
+    return [one for one in found if _trace_of(one) in sampled]
+
+
 def _optional(results: ResultsByName, default: ResultSet) -> str:
     modes = (mode for name in ("all-modes", "full-effort") for mode in _modes(results[f"placement-{name}"], default))
     rows = [[trigger, variant, len(runs), *_row(runs, _SAMPLE)] for trigger, variant, runs in modes if runs]
@@ -193,12 +235,13 @@ def blocks(results: ResultsByName) -> dict[str, str]:
     """Return the tables by the names of their markers."""
     matrix, pooled = _matrix(results), [*product(NODES, PRIORITIES)]
     default, variants, solvers = (results[f"placement-{name}"] for name in (DEFAULT, "variants", "solvers"))
-    sampled = {*map(_trace_of, variants)}
-    base = [one for one in results["placement-periodic"] if _trace_of(one) in sampled]
+    base = _on_traces_of(variants, results["placement-periodic"])
     summary = zip(_SUMMARY, *(_row(runs, _SUMMARY) for runs in matrix.values()), strict=True)
     return {
         "placement-summary": table(["", *matrix], summary),
         "placement-cells": _by_cell(matrix, CELLS, _BY_CELL),
+        "placement-losses": _losses(matrix),
+        "placement-prices": _prices(results["placement-price"], results["placement-scheduling-failure"], default),
         "placement-latency": _by_cell(matrix, pooled, _WAITING),
         "placement-deletions": _by_cell(matrix, pooled, _DELETIONS),
         "placement-variants": _sample(ResultSet([*base, *variants], variants.remaining), default),

@@ -136,6 +136,7 @@ CHECK: Final = _experiment(
 EXPERIMENTS: Final = (
     CHECK,
     *(_experiment(trigger, [(trigger, BASE)]) for trigger in (DEFAULT, *TRIGGERS)),
+    _experiment("price", [("scheduling-failure", "price 1")], seeds=SEEDS[:1]),
     _experiment(
         "variants",
         _periodic("blocking", "no preemption", "4 s", "16 s", *_OWN_MODES, "full effort"),

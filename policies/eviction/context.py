@@ -233,6 +233,8 @@ class EvictionContext:
 
     def unrecorded_victims(self) -> tuple[Victim, ...]:
         """Return this cycle's victims that have no record yet, so that none counts twice."""
+        if not self.victims:
+            return ()
         return tuple(
             victim
             for victim in self.victims

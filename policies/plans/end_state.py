@@ -16,8 +16,8 @@ from policies.feasibility.pod_filters import AFFINITY, ATTACH_LIMITS, PREDICATES
 from policies.plans.reservations import (
     PodKind,
     kind,
-    kind_among,
     kind_of,
+    kinds_among,
     place_for,
     plan_victim_uids,
     ports_clash,
@@ -57,10 +57,7 @@ class _PlanPods:
     def of(plan: Plan, cluster: Cluster) -> "_PlanPods":
         controllers = {entry.controller for entry in plan.entries if entry.controller is not None}
         waiting, samples = dict[str, Pod](), dict[PodKind, Pod]()
-        for pod in cluster.pods.values():
-            of = kind_among(pod, controllers)
-            if of is None:
-                continue
+        for pod, of in kinds_among(cluster.pods.values(), controllers):
             samples.setdefault(of, pod)
             if pod.node is None and not pod.ended and not pod.terminating:
                 waiting[str(pod)] = pod

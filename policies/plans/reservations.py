@@ -10,7 +10,7 @@ count only against pods of equal or lower priority. Claims are subtracted separa
 """
 
 from collections import Counter
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple, TypeAlias
 
@@ -48,6 +48,13 @@ def kind_among(pod: Pod, controllers: Container[WorkloadRef]) -> PodKind | None:
         return None
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
     return kind(controller, pod.requests) if controller in controllers else None
+
+
+def kinds_among(pods: Iterable[Pod], controllers: Collection[WorkloadRef]) -> list[tuple[Pod, PodKind]]:
+    """Return the pods that these controllers own, each with its kind. Comparing names first skips most pods quickly."""
+    names = {controller.name for controller in controllers}
+    likely = [pod for pod in pods if pod.owner is not None and pod.owner.name in names]
+    return [(pod, of) for pod in likely if (of := kind_among(pod, controllers)) is not None]
 
 
 def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
@@ -102,11 +109,10 @@ def bound_counts(
     places, gone = wanted_counts(plan) if places is None else places, plan_victim_uids(plan)
     controllers = {place.kind.controller for place in places}
     counts = dict.fromkeys(places, 0)
-    for pod in pods:
+    for pod, found in kinds_among(pods, controllers):
         if pod.node is None or pod.uid in gone or not live(pod):
             continue
-        found = kind_among(pod, controllers)
-        if found is not None and (place := KindOnNode(found, pod.node)) in counts:
+        if (place := KindOnNode(found, pod.node)) in counts:
             counts[place] += 1
     return counts
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
-from policies.plans.reservations import KindOnNode, PodKind, kind_among, kinds_of, plan_victim_uids, wanted_counts
+from policies.plans.reservations import KindOnNode, PodKind, kinds_among, kinds_of, plan_victim_uids, wanted_counts
 from policies.values import cluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.plans import Headcount, Plan
@@ -152,9 +152,8 @@ def _count(
 ) -> tuple[Mapping[WorkloadRef, Counter[KindOnNode]], Counter[WorkloadRef]]:
     controllers = {of.controller for of in known}
     bound, pending = dict[WorkloadRef, Counter[KindOnNode]](), Counter[WorkloadRef]()
-    for pod in now.pods.values():
-        of = None if pod.ended or pod.terminating or pod.uid in gone else kind_among(pod, controllers)
-        if of is None or of not in known:
+    for pod, of in kinds_among(now.pods.values(), controllers):
+        if pod.ended or pod.terminating or pod.uid in gone or of not in known:
             continue
         if pod.node is None:
             pending[of.controller] += 1

@@ -16,7 +16,7 @@ from policies.plans.reservations import (
     KindOnNode,
     PodKind,
     kind,
-    kind_among,
+    kinds_among,
     kinds_of,
     place_for,
     plan_victim_uids,
@@ -186,9 +186,8 @@ def _actual_counts(plan: Plan, cluster: Cluster) -> tuple[Counter[KindOnNode], C
     known = kinds_of(plan)
     controllers, gone = {of.controller for of in known}, plan_victim_uids(plan)
     standing, waiting = Counter[KindOnNode](), Counter[PodKind]()
-    for pod in cluster.pods.values():
-        of = None if pod.ended or pod.terminating or pod.uid in gone else kind_among(pod, controllers)
-        if of is None or of not in known:
+    for pod, of in kinds_among(cluster.pods.values(), controllers):
+        if pod.ended or pod.terminating or pod.uid in gone or of not in known:
             continue
         node = pod.node or pod.nominated_node
         if node is None:

@@ -156,7 +156,10 @@ RAILS: Final[tuple[Rail, ...]] = (
 
 def first_refusal(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
     """Return the refusal of the first rail that protects the candidate, None where none does."""
-    return next((refusal for rail in RAILS if (refusal := rail.check(candidate, situation)) is not None), None)
+    for rail in RAILS:
+        if (refusal := rail.check(candidate, situation)) is not None:
+            return refusal
+    return None
 
 
 MAX_GRACE: Final = "max-grace"
