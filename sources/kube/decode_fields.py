@@ -99,7 +99,7 @@ class ListDecoder(Generic[T]):
         for raw in items:
             try:
                 key = raw["metadata"]["uid"], raw["metadata"]["resourceVersion"]
-                value = before.get(key)
+                value = before.get(key) if all(key) else None
             except _MALFORMED:
                 key = value = None
             try:

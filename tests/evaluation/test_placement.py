@@ -84,3 +84,21 @@ def test_the_summary_uses_whole_seeds_and_counts_the_cells_that_meet_each_goal()
         "difference, s": "-2.5 ± 6.4",
         "**goal: at most one**": "6 of 12 cells",
     }.items()
+
+
+def test_losses_are_shares_of_the_possible_gain_and_prices_are_compared_on_the_same_traces():
+    def ours(run):
+        capped = {"usage_within_2s": 0.845, "usage_within_10s": 0.84}
+        return capped | {"usage": 0.83, "usage_bound": 0.85, "evictions": 2 + SEEDS.index(run.seed)}
+
+    results = {one.name: ResultSet([], one.runs) for one in runs.EXPERIMENTS}
+    results |= finished("default", 60, lambda _: {"usage": 0.8, "usage_ceiling": 0.84, "usage_bound": 0.85})
+    results |= finished("scheduling-failure", 60, ours) | finished("price", 12, lambda _: {"usage": 0.82})
+
+    blocks = report.blocks(results)
+
+    assert "| scheduling-failure | 4 | 40% | 10% | 20% |" in blocks["placement-losses"]
+    assert blocks["placement-prices"].splitlines()[2:] == [
+        "| `price: 8` | 75% | 0 of 12 cells | 2 | 2.00 | 0 of 12 cells |",
+        "| `price: 1` | 50% | 0 of 12 cells | 1 | 1.00 | 12 of 12 cells |",
+    ]

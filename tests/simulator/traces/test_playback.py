@@ -26,6 +26,14 @@ def test_a_pod_that_never_runs_counts_until_its_deletion_but_not_for_the_paper()
     assert (found.never_ran, found.sampled_latency, found.natural_ends) == (1, None, 0)
 
 
+@pytest.mark.parametrize(("wait", "runs_for"), [(2, 38), (10, 30), (45, 0)])
+def test_usage_if_no_pod_had_waited_longer(wait, runs_for):
+    playback = TracePlayback(fragmented())
+    usage = playback.run().usage
+
+    assert playback.monitor.usage_if_started_within(wait) == pytest.approx(usage + 0.35 * runs_for / 60)
+
+
 def test_demand_is_capped_and_waiting_ends_with_the_trace():
     found = TracePlayback(fragmented(replicas=2, departure=500)).run()
 
