@@ -4,8 +4,9 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from itertools import filterfalse
 from operator import attrgetter
-from typing import TypeVar
+from typing import Final, TypeVar
 
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef, why_unusable
@@ -16,6 +17,7 @@ from policies.values.volumes import Claim
 
 Key = TypeVar("Key", bound=Hashable)
 Item = TypeVar("Item")
+_SCANS: Final = 12  # lookups that scan the ledger before it is indexed: enough to revalidate one victim
 
 
 class ClusterIndex:
@@ -25,6 +27,7 @@ class ClusterIndex:
         self.cluster = cluster
         self.records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
+        self._lookups = 0
 
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
         """Return whether this index was built from these same objects and can be reused."""
@@ -114,7 +117,7 @@ class ClusterIndex:
     @cached_property
     def ledger(self) -> tuple[EvictionRecord, ...]:
         """All records, oldest first."""
-        return tuple(sorted(self.records, key=attrgetter("at", "name")))
+        return _oldest_first(self.records)
 
     @cached_property
     def records_of(self) -> Mapping[WorkloadRef | None, tuple[EvictionRecord, ...]]:
@@ -141,6 +144,34 @@ class ClusterIndex:
         """The record whose eviction led to this pod (by UID of the replacement)."""
         made = {record.verification.replacement_uid: record for record in self.ledger}
         return {uid: record for uid, record in made.items() if uid is not None}
+
+    def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
+        """Return one entry of `records_of_pod`."""
+        if self._worth_indexing():
+            return self.records_of_pod.get(uid, ())
+        return _oldest_first(record for record in self.records if record.pod_uid == uid)
+
+    def workload_records(self, ref: WorkloadRef | None) -> tuple[EvictionRecord, ...]:
+        """Return one entry of `records_of`."""
+        if ref is None or self._worth_indexing():
+            return self.records_of.get(ref, ())
+        namesakes = (record for record in self.records if record.workload and record.workload.name == ref.name)
+        return _oldest_first(record for record in namesakes if record.workload == ref)
+
+    def origin_of(self, uid: str) -> EvictionRecord | None:
+        """Return one entry of `record_that_made`."""
+        if self._worth_indexing():
+            return self.record_that_made.get(uid)
+        found = _oldest_first(record for record in self.records if record.verification.replacement_uid == uid)
+        return found[-1] if found else None
+
+    def _worth_indexing(self) -> bool:
+        self._lookups += 1
+        return self._lookups > _SCANS
+
+
+def _oldest_first(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
+    return tuple(sorted(records, key=attrgetter("at", "name")))
 
 
 def _as_if_bound(pod: Pod) -> Pod:
@@ -233,10 +264,8 @@ class EvictionContext:
 
     def unrecorded_victims(self) -> tuple[Victim, ...]:
         """Return this cycle's victims that have no record yet, so that none counts twice."""
-        if not self.victims:
-            return ()
-        return tuple(
-            victim
-            for victim in self.victims
-            if not any(self.counts(record) for record in self.view.records_of_pod.get(victim.candidate.pod.uid, ()))
-        )
+        return tuple(filterfalse(self.is_recorded, self.victims))
+
+    def is_recorded(self, victim: Victim) -> bool:
+        """Tell whether a record that counts stands for a victim."""
+        return any(map(self.counts, self.view.pod_records(victim.candidate.pod.uid)))

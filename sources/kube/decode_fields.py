@@ -90,23 +90,27 @@ class ListDecoder(Generic[T]):
 
     def __init__(self, decode: Callable[[Mapping[str, Any]], T]) -> None:
         self._decode = decode
-        self._known: dict[tuple[str, str] | None, T] = {}
+        self._known: dict[str, tuple[str, T]] = {}  # resource version and object, by UID
 
     def __call__(self, items: Iterable[Mapping[str, Any]]) -> tuple[list[T], list[MalformedObject]]:
         """Return the decoded objects, and an error for each malformed one. Thread-safe."""
-        before, known = self._known, dict[tuple[str, str] | None, T]()
+        before, known = self._known, dict[str, tuple[str, T]]()
         values, errors = [], []
         for raw in items:
             try:
-                key = raw["metadata"]["uid"], raw["metadata"]["resourceVersion"]
-                value = before.get(key) if all(key) else None
+                metadata = raw["metadata"]
+                uid, version = metadata["uid"], metadata["resourceVersion"]
+                entry = before.get(uid)
             except _MALFORMED:
-                key = value = None
-            try:
-                known[key] = value = decode_checked(self._decode, raw) if value is None else value
-                values.append(value)
-            except MalformedObject as error:
-                errors.append(error)
+                uid, version, entry = "", "", None
+            if entry is None or entry[0] != version or not version:
+                try:
+                    entry = version, decode_checked(self._decode, raw)
+                except MalformedObject as error:
+                    errors.append(error)
+                    continue
+            known[uid] = entry
+            values.append(entry[1])
         self._known = known
         return values, errors
 

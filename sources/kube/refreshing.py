@@ -184,7 +184,7 @@ def _in_namespace(namespace: str) -> Callable[[Pdb], bool]:
 
 
 def _is(ref: WorkloadRef) -> Callable[[PodController], bool]:
-    return lambda controller: controller.workload.ref == ref
+    return lambda controller: controller.workload.ref.name == ref.name and controller.workload.ref == ref
 
 
 def _made_in(namespace: str) -> Callable[[PodController], bool]:

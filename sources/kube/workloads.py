@@ -244,7 +244,7 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
     for name in _CONTROLLERS:
         for controller in stores.get(name, {}).values():
             ref = _top(controller)
-            if ref == controller.workload.ref:
+            if ref is controller.workload.ref or ref == controller.workload.ref:
                 found[ref] = controller.workload
             else:
                 below.setdefault(ref, []).append(controller.workload)

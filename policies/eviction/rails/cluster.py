@@ -65,6 +65,8 @@ def check_ledger(_candidate: Candidate, situation: EvictionContext) -> Refusal |
     ledger. Observations about pods of other schedulers count only against further such observations.
     """
     most = situation.policy.eviction.max_records
+    if len(situation.records) + len(situation.victims) < most:
+        return None
     kept = len(situation.records) - (0 if situation.hypothetical else situation.view.hypothetical_records)
     if kept + len(situation.unrecorded_victims()) < most:
         return None

@@ -20,7 +20,7 @@ def check_recorded(candidate: Candidate, situation: EvictionContext) -> Refusal 
     uid = candidate.pod.uid
     if any(victim.candidate.pod.uid == uid for victim in situation.victims):
         return Refusal(RECORDED, f"{candidate.pod} is chosen already in this cycle")
-    for record in situation.view.records_of_pod.get(uid, ()):
+    for record in situation.view.pod_records(uid):
         if situation.counts(record) or (situation.observing and record.hypothetical):
             return Refusal(RECORDED, f"record {record.name} stands for this pod already: {record.state}")
     return None
@@ -37,7 +37,7 @@ def check_refused_lately(candidate: Candidate, situation: EvictionContext) -> Re
     Retrying at once would not fix a missing permission or another system's veto, and would fill the ledger. Meanwhile
     another pod may be evicted.
     """
-    records = situation.view.records_of_pod.get(candidate.pod.uid, ())
+    records = situation.view.pod_records(candidate.pod.uid)
     refused = [record for record in records if record.state is RecordState.REFUSED]
     if not refused:
         return None
@@ -69,10 +69,10 @@ def check_in_flight(candidate: Candidate, situation: EvictionContext) -> Refusal
 
 def in_flight(ref: WorkloadRef | None, situation: EvictionContext) -> Iterator[str]:
     """Yield a description of each in-flight eviction of a workload."""
-    for victim in situation.unrecorded_victims():
-        if situation.ref(victim.candidate) == ref:
+    for victim in situation.victims:
+        if situation.ref(victim.candidate) == ref and not situation.is_recorded(victim):
             yield f"{victim.candidate.pod} of {ref} was chosen in this cycle"
-    for record in situation.view.records_of.get(ref, ()):
+    for record in situation.view.workload_records(ref):
         if is_in_flight(record, situation):
             yield f"{record.pod} of {ref} was evicted {situation.now - record.at:.0f} s ago, not settled"
 
@@ -143,7 +143,7 @@ def check_cool_down(candidate: Candidate, situation: EvictionContext) -> Refusal
     no node or did no better multiplies it by `factor`, up to `max`. A move that helped resets it. It is computed from
     the ledger, so it survives restarts, and it applies to the workload, not to a pod name.
     """
-    records = situation.view.records_of.get(situation.ref(candidate), ())
+    records = situation.view.workload_records(situation.ref(candidate))
     together = {victim.candidate.pod.uid for victim in situation.victims}  # one plan's victims don't block each other
     pair = [
         record
@@ -230,8 +230,7 @@ def describe_move_count(moves: int) -> str:
 def _moves(uid: str, situation: EvictionContext) -> list[EvictionRecord]:
     """Return the moves that led to a pod, newest first."""
     moves: list[EvictionRecord] = []
-    made = situation.view.record_that_made
-    while (record := made.get(uid)) is not None and record not in moves:
+    while (record := situation.view.origin_of(uid)) is not None and record not in moves:
         moves.append(record)
         uid = record.pod_uid
     return moves

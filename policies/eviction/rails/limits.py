@@ -41,7 +41,7 @@ def _records(candidate: Candidate, scope: str, situation: EvictionContext) -> tu
     view = situation.view
     match scope:
         case "workload":
-            return view.records_of.get(situation.ref(candidate), ())
+            return view.workload_records(situation.ref(candidate))
         case "namespace":
             return view.records_in.get(candidate.pod.namespace, ())
         case "node":
