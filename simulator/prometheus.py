@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
-from itertools import groupby
+from itertools import groupby, pairwise, starmap
 from operator import itemgetter
 from sys import intern
 from typing import Any, Final, Protocol
@@ -349,10 +349,10 @@ def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats)
     """Return one series for each column of `found`, without its gaps."""
     rows = np.ascontiguousarray(found.T)
     known = np.isfinite(rows)
-    return [
-        Series(one, times, rows[at]) if whole else Series(one, times[known[at]], rows[at, known[at]])
-        for at, (one, whole) in enumerate(zip(labels, np.ravel(known.all(axis=1)).tolist(), strict=True))
-    ]
+    # Packing all samples at once and slicing is quicker than masking each row.
+    moments, samples = np.broadcast_to(times, rows.shape)[known], rows[known]
+    spans = starmap(slice, pairwise([0, *known.sum(axis=1).cumsum().tolist()]))
+    return [Series(one, moments[span], samples[span]) for one, span in zip(labels, spans, strict=True)]
 
 
 class SequentialQueries:

@@ -3,7 +3,7 @@
 import itertools
 import re
 import uuid
-from bisect import bisect_left, bisect_right, insort
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from operator import itemgetter
@@ -76,6 +76,7 @@ class Store:
         self._clock = clock
         self._objects: dict[ServedKind, dict[Key, Raw]] = {kind: {} for kind in KINDS}
         self._order: dict[ServedKind, list[Key]] = {kind: [] for kind in KINDS}  # sorted keys
+        self._listed: dict[ServedKind, list[Raw]] = {kind: [] for kind in KINDS}  # the objects in that order
         self._owned: dict[tuple[ServedKind, str], set[Key]] = {}  # by the UID of their controller
         self._dependents: dict[str, set[tuple[ServedKind, Key]]] = {}  # by the UID of any owner
         self._uids = 0
@@ -92,19 +93,19 @@ class Store:
     def all(self, kind: ServedKind, namespace: str | None = None) -> Iterator[Raw]:
         """Yield the objects of a kind in the order of their keys, as the API server lists them."""
         objects = self._objects[kind]
-        for key in self._keys(kind, namespace):
+        for key in self._order[kind][self._span(kind, namespace)]:
             if (raw := objects.get(key)) is not None:  # the caller may write while iterating
                 yield raw
 
     def listed(self, kind: ServedKind, namespace: str | None = None) -> list[Raw]:
         """Return what `all` yields, at once."""
-        return [*map(self._objects[kind].__getitem__, self._keys(kind, namespace))]
+        return self._listed[kind][self._span(kind, namespace)]
 
-    def _keys(self, kind: ServedKind, namespace: str | None) -> list[Key]:
-        keys = self._order[kind]
+    def _span(self, kind: ServedKind, namespace: str | None) -> slice:
         if namespace is None:
-            return keys.copy()
-        return keys[bisect_left(keys, namespace, key=itemgetter(0)) : bisect_right(keys, namespace, key=itemgetter(0))]
+            return slice(None)
+        keys = self._order[kind]
+        return slice(bisect_left(keys, namespace, key=itemgetter(0)), bisect_right(keys, namespace, key=itemgetter(0)))
 
     def owned(self, kind: ServedKind, uid: str) -> list[Raw]:
         """Return the objects of a kind whose controller has this UID, in the order of their keys."""
@@ -158,10 +159,9 @@ class Store:
 
     def _arrange(self, kind: ServedKind, key: Key, before: Raw | None, now: Raw | None) -> None:
         """Update the key order and the owner indexes for a write."""
-        if now is None:
-            del self._order[kind][bisect_left(self._order[kind], key)]
-        elif key not in self._objects[kind]:
-            insort(self._order[kind], key)
+        place = slice(bisect_left(self._order[kind], key), bisect_right(self._order[kind], key))
+        self._order[kind][place] = [] if now is None else [key]
+        self._listed[kind][place] = [] if now is None else [now]
         for uid in _owners(before):
             self._dependents[uid].discard((kind, key))
         for uid in _owners(now):
@@ -175,8 +175,8 @@ class Store:
     def _write(self, kind: ServedKind, change_type: str, raw: Raw, before: Raw | None) -> Raw:
         self.version += 1
         self.newest[kind] = self.version
-        self._arrange(kind, key_of(raw), before, None if change_type == "DELETED" else raw)
         written: Raw = copied(raw)
+        self._arrange(kind, key_of(raw), before, None if change_type == "DELETED" else written)
         written["metadata"]["resourceVersion"] = str(self.version)
         if change_type != "DELETED":
             self._objects[kind][key_of(written)] = written
