@@ -59,22 +59,22 @@ def _cost(name: str, nodes: int) -> float:
         return 0.03 * nodes
     if variant.preset != "paper" or name == "buoyancy":
         return 1 + 0.1 * nodes
-    return (0.5 + 0.15 * nodes + 0.008 * nodes**2) * (2 if variant.patience else 1)
+    return (0.5 + 0.1 * nodes + 0.0007 * nodes**2) * (2 if variant.patience else 1)
 
 
-def _experiment(name: str, scenario: str, nodes: int, variants: Iterable[str], *, optional: bool = False) -> Experiment:
+def _experiment(name: str, scenario: str, nodes: int, variants: Iterable[str]) -> Experiment:
     costs = {variant: _cost(variant, nodes) for variant in variants}
     runs = [
         ExperimentRun(settings={"scenario": scenario, "nodes": nodes, "variant": variant}, seed=seed, cost=cost)
         for seed in SEEDS
         for variant, cost in costs.items()
     ]
-    return Experiment(name=name, runs=runs, measure=measure, optional=optional)
+    return Experiment(name=name, runs=runs, measure=measure)
 
 
-def _overload(*sizes: int, optional: bool = False) -> list[Experiment]:
+def _overload(*sizes: int) -> list[Experiment]:
     return [
-        _experiment(f"limits-{nodes}-{group}", "overload", nodes, variants, optional=optional and group != "buoyancy")
+        _experiment(f"limits-{nodes}-{group}", "overload", nodes, variants)
         for nodes in sizes
         for group, variants in GROUPS.items()
         if (nodes, group) != (1, "plans")  # a plan moves pods between nodes
@@ -101,5 +101,5 @@ EXPERIMENTS: Final = (
         measure=measure_hold,
     ),
     UPSTREAM,
-    *_overload(32, 100, optional=True),
+    *_overload(32, 100),
 )
