@@ -102,7 +102,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     with exit_on_bad_policy():
         policy = PolicyFile(process.policy)
     try:
-        api = connect(process.kubeconfig)
+        api = connect(process.kubeconfig, trim=True)
     except ApiError as problem:
         raise ClusterUnreachable(str(problem)) from problem
     setting = _setting(process, api, policy, stop=stop, interval=interval)

@@ -124,7 +124,7 @@ def _service(
     process: ProcessSettings, policy_file: PolicyFile, listening: ListenerConfig, admin: AdminAddress
 ) -> ExtenderService:
     policy_file.poll()  # a restarted worker must start with the current policy
-    api = connect(process.kubeconfig)
+    api = connect(process.kubeconfig, trim=True)
     return ExtenderService(
         ExtenderDependencies(
             api=api,

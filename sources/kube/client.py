@@ -9,6 +9,7 @@ import logging
 import re
 import threading
 import time
+import zlib
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -22,7 +23,14 @@ import orjson
 import urllib3
 from kubernetes.client import Configuration
 from kubernetes.client.rest import RESTClientObject
-from urllib3.exceptions import ConnectTimeoutError, HTTPError, LocationValueError, NewConnectionError, ProtocolError
+from urllib3.exceptions import (
+    ConnectTimeoutError,
+    DecodeError,
+    HTTPError,
+    LocationValueError,
+    NewConnectionError,
+    ProtocolError,
+)
 from urllib3.exceptions import TimeoutError as LibraryTimeoutError
 
 from sources import deadlines
@@ -38,6 +46,7 @@ from sources.kube.api import (
     Unreachable,
     status_error,
 )
+from sources.kube.trimming import trimmed_list
 from sources.runtime import COLLECTOR
 
 _LOG = logging.getLogger(__name__)
@@ -48,6 +57,8 @@ _VENDOR_OBJECT: Final = re.compile(r"^\w+\(host='[^']*', port=\d+\): ")  # urlli
 _NO_TLS: Final = "WRONG_VERSION_NUMBER"  # OpenSSL's error for a response that is not TLS
 _LONG_LIST: Final = re.compile(rb'\{"kind":"(?:Pod|Node|Deployment|ReplicaSet)List"')
 _CHUNK: Final = 2**16
+_GZIP: Final = 16 + zlib.MAX_WBITS
+_LARGEST_BUFFER: Final = 2**26  # to begin with, as the size comes from the peer
 
 _CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again
 _CONNECT_WITHIN: Final = 10.0  # for a watch, which has no deadline as a whole
@@ -65,13 +76,18 @@ class PreparedApiRequest:
     body: bytes | None = None
 
 
-def exchange(pool: urllib3.PoolManager, call: PreparedApiRequest, timeout: urllib3.Timeout) -> ApiResponse:
-    """Send a request and read the whole answer.
+def exchange(
+    pool: urllib3.PoolManager, call: PreparedApiRequest, timeout: urllib3.Timeout, *, trim: bool = False
+) -> ApiResponse:
+    """Send a request and read the whole answer; with `trim`, a long list has only the fields that decoders read.
 
     Raises:
         Unreachable, Unanswered, StatusError: the request failed.
     """
-    return _answer(*_read_whole(pool, call, timeout))
+    response, payload = _read_whole(pool, call, timeout)
+    if response.status not in _OK:
+        raise _refusal(response, payload)
+    return ApiResponse(response.status, _json_object(payload, trim=trim), _http_date(response.headers.get("Date")))
 
 
 def _read_whole(
@@ -80,12 +96,24 @@ def _read_whole(
     with _translate_errors(call):
         response = _send(pool, call, timeout)
         try:
-            payload = response.read()
+            payload = _body(response)
         except BaseException:
             response.close()
             raise
         response.release_conn()
     return response, payload
+
+
+def _body(response: urllib3.BaseHTTPResponse) -> bytes:
+    """Read a body. gzip is inflated into a buffer of its stated size; urllib3 would copy a page's 3 MB twice more."""
+    if response.headers.get("Content-Encoding") != "gzip":
+        return response.read()
+    packed = response.read(decode_content=False)
+    size = min(int.from_bytes(packed[-4:], "little"), _LARGEST_BUFFER)
+    try:
+        return zlib.decompress(packed, wbits=_GZIP, bufsize=size)
+    except zlib.error as problem:
+        raise DecodeError(f"the body is not gzip: {problem}") from problem
 
 
 def open_stream(
@@ -185,12 +213,6 @@ def _describe_interruption(call: PreparedApiRequest, problem: Exception) -> str:
     return f"the connection broke: {problem.args[-1]}{likely}"
 
 
-def _answer(response: urllib3.BaseHTTPResponse, payload: bytes) -> ApiResponse:
-    if response.status not in _OK:
-        raise _refusal(response, payload)
-    return ApiResponse(response.status, _json_object(payload), _http_date(response.headers.get("Date")))
-
-
 def _refusal(response: urllib3.BaseHTTPResponse, payload: bytes) -> StatusError:
     body = _json_object(payload)
     if not body:
@@ -198,9 +220,11 @@ def _refusal(response: urllib3.BaseHTTPResponse, payload: bytes) -> StatusError:
     return status_error(response.status, body, retry_after=_delay(response.headers.get("Retry-After")))
 
 
-def _json_object(payload: bytes) -> dict[str, Any]:
+def _json_object(payload: bytes, *, trim: bool = False) -> dict[str, Any]:
     try:
         with COLLECTOR.paused():  # a page of a list is 3 MB
+            if trim and (page := trimmed_list(payload)) is not None:
+                return page
             body = _parse_list(payload) if _LONG_LIST.match(payload) else orjson.loads(payload)
     except orjson.JSONDecodeError:
         return {}
@@ -231,13 +255,15 @@ def _delay(text: str | None) -> float | None:
     return float(text) if text and text.isascii() and text.isdigit() else None
 
 
-def connect(kubeconfig: Path | None = None) -> "KubeClient":
+def connect(kubeconfig: Path | None = None, *, trim: bool = False) -> "KubeClient":
     """Return a client for the cluster of a kubeconfig file, or of the pod we run in. Makes no request yet.
+
+    `trim` is for callers that pass listed pods, nodes and controllers to the decoders and read no other field of them.
 
     Raises:
         Misconfigured: neither is usable.
     """
-    return KubeClient(kubeconfig)
+    return KubeClient(kubeconfig, trim=trim)
 
 
 class _ApiSession:
@@ -267,8 +293,9 @@ class _ApiSession:
 class KubeClient:
     """Implements `KubeApi`; safe to use from several threads."""
 
-    def __init__(self, kubeconfig: Path | None) -> None:
+    def __init__(self, kubeconfig: Path | None, *, trim: bool = False) -> None:
         self._kubeconfig = kubeconfig
+        self._trim = trim
         self._link = _ApiSession(credentials.load(kubeconfig))
         self._lock = threading.Lock()
         self._streams: set[urllib3.BaseHTTPResponse] = set()
@@ -293,7 +320,7 @@ class KubeClient:
             headers = bare.headers if payload is None else {**bare.headers, "Content-Type": content_type}
             call = PreparedApiRequest(method=method, url=bare.url, headers=headers, body=payload)
             left = max(_MIN_TIMEOUT, until - time.monotonic())
-            return exchange(link.calls, call, urllib3.Timeout(total=left))
+            return exchange(link.calls, call, urllib3.Timeout(total=left), trim=self._trim)
 
         return self._with_fresh_credentials(once, repeatable=method == "GET")
 

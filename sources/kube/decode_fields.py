@@ -247,14 +247,14 @@ class _Migrated(NamedTuple):
 
 # In-tree volumes that are migrated to CSI, keyed by the volume source's field name. Lists only those whose number
 # kube-scheduler 1.37 limits; other in-tree volumes count as having no driver.
-_IN_TREE_SOURCES: Final[Mapping[str, _Migrated]] = {
+IN_TREE_SOURCES: Final[Mapping[str, _Migrated]] = {
     "awsElasticBlockStore": _Migrated("kubernetes.io/aws-ebs", "ebs.csi.aws.com", "volumeID"),
     "gcePersistentDisk": _Migrated("kubernetes.io/gce-pd", "pd.csi.storage.gke.io", "pdName"),
     "azureDisk": _Migrated("kubernetes.io/azure-disk", "disk.csi.azure.com", "diskURI"),
     "cinder": _Migrated("kubernetes.io/cinder", "cinder.csi.openstack.org", "volumeID"),
     "portworxVolume": _Migrated("kubernetes.io/portworx-volume", "pxd.portworx.com", "volumeID"),
 }
-_DRIVERS: Final = {each.provisioner: each.driver for each in _IN_TREE_SOURCES.values()}
+_DRIVERS: Final = {each.provisioner: each.driver for each in IN_TREE_SOURCES.values()}
 
 
 def driver_of(provisioner: str | None) -> str | None:
@@ -268,7 +268,7 @@ def disk_of(source: Mapping[str, Any]) -> Attachment | None:
     Raises:
         KeyError, TypeError: malformed.
     """
-    for member, migrated in _IN_TREE_SOURCES.items():
+    for member, migrated in IN_TREE_SOURCES.items():
         if member in source:
             return Attachment(migrated.driver, str(source[member][migrated.identity]))
     return None
@@ -276,4 +276,4 @@ def disk_of(source: Mapping[str, Any]) -> Attachment | None:
 
 def in_tree_source(disk: Attachment) -> dict[str, Any]:
     """Return the volume source that `disk_of` reads as this disk; empty for a driver without an in-tree one."""
-    return {name: {one.identity: disk.volume} for name, one in _IN_TREE_SOURCES.items() if one.driver == disk.driver}
+    return {name: {one.identity: disk.volume} for name, one in IN_TREE_SOURCES.items() if one.driver == disk.driver}

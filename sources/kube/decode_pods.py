@@ -1,9 +1,13 @@
 """Decode pods, including their effective resource requests and hard scheduling constraints.
 
-The descheduler decodes pods in full. The extender, which holds up to 150,000, uses a lean form.
+The descheduler decodes pods in full. The extender, which holds up to 150,000, uses a lean form. A single run decodes
+every pod of the cluster, so plain loops stand where `any` and a generator would cost three times as much.
 """
 
 from collections.abc import Iterable, Mapping
+from copy import copy
+from dataclasses import fields, make_dataclass
+from functools import cache
 from typing import Any, Final
 
 from policies.values.pods import (
@@ -23,6 +27,7 @@ from policies.values.pods import (
 from policies.values.resources import NOTHING, PODS, LabelSelector, Operator, Requirement, Resources, total, whole
 from sources.kube.decode import groups_of
 from sources.kube.decode_fields import (
+    IN_TREE_SOURCES,
     DecodeCache,
     disk_of,
     intern_or_none,
@@ -43,9 +48,16 @@ _MIRROR: Final = "kubernetes.io/config.mirror"
 _CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
 _LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
 _DEFAULT_GRACE: Final = 30
-_NO_ANNOTATIONS: Final[dict[str, str]] = {}
+_STORAGE: Final = _LEFT_BEHIND | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}  # most volumes are none of these
+_EMPTY: Final[_Raw] = {}
 
 _OWNERS: Final = DecodeCache(Owner)
+_phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
+# `Pod` with the same slots, but not frozen: a frozen class sets each of its 32 fields through a call, which was a
+# quarter of the time to decode a pod.
+_PodDraft: Final = make_dataclass(
+    "_PodDraft", [(one.name, one.type, copy(one)) for one in fields(Pod)], slots=True, eq=False, repr=False
+)
 
 
 def pod_requests(spec: _Raw, status: _Raw) -> Resources:
@@ -58,10 +70,10 @@ def pod_requests(spec: _Raw, status: _Raw) -> Resources:
         QuantityError, KeyError, TypeError, AttributeError: a part is malformed.
     """
     return _REQUESTS.of(
-        [_container(raw) for raw in spec["containers"]],
-        [_container(raw) for raw in spec.get("initContainers") or ()],
-        [_granted(raw) for raw in status.get("containerStatuses") or ()],
-        [_granted(raw) for raw in status.get("initContainerStatuses") or ()],
+        [*map(_container, spec["containers"])],
+        [*map(_container, spec.get("initContainers") or ())],
+        [*map(_granted, status.get("containerStatuses") or ())],
+        [*map(_granted, status.get("initContainerStatuses") or ())],
         [spec.get("overhead"), _resize_is_infeasible(status)],
         [(spec.get("resources") or {}).get("requests"), *_granted_whole(status)],
     )
@@ -81,10 +93,10 @@ def _granted_whole(status: _Raw) -> list[Any]:
 
 
 def _resize_is_infeasible(status: _Raw) -> bool:
-    return any(
-        condition.get("type") == "PodResizePending" and condition.get("reason") == "Infeasible"
-        for condition in status.get("conditions") or ()
-    )
+    for condition in status.get("conditions") or ():
+        if condition.get("type") == "PodResizePending" and condition.get("reason") == "Infeasible":
+            return True
+    return False
 
 
 def _total_requests(
@@ -170,13 +182,10 @@ def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
 
 def _host_ports(spec: _Raw) -> list[_Raw]:
     """Collect ports taken on the node; an init container holds one only when it keeps running (a sidecar)."""
-    sidecars = [one for one in spec.get("initContainers") or () if one.get("restartPolicy") == "Always"]
-    return [
-        port
-        for container in [*spec["containers"], *sidecars]
-        for port in container.get("ports") or ()
-        if port.get("hostPort")
-    ]
+    running = spec["containers"]
+    if init := spec.get("initContainers"):
+        running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+    return [port for container in running for port in container.get("ports") or () if port.get("hostPort")]
 
 
 def _node_features(spec: _Raw) -> list[str]:
@@ -188,10 +197,12 @@ def _node_features(spec: _Raw) -> list[str]:
     if spec.get("hostNetwork") and spec.get("hostUsers") is False:
         found.add("UserNamespacesHostNetworkSupport")
     for container in (*spec["containers"], *(spec.get("initContainers") or ())):
-        if any(rule.get("action") == "RestartAllContainers" for rule in container.get("restartPolicyRules") or ()):
-            found.add("RestartAllContainersOnContainerExits")
-        if any(mount.get("bindMountOptions") for mount in container.get("volumeMounts") or ()):
-            found.add("VolumeBindMountOptions")
+        for rule in container.get("restartPolicyRules") or ():
+            if rule.get("action") == "RestartAllContainers":
+                found.add("RestartAllContainersOnContainerExits")
+        for mount in container.get("volumeMounts") or ():
+            if mount.get("bindMountOptions"):
+                found.add("VolumeBindMountOptions")
     return sorted(found)
 
 
@@ -279,25 +290,22 @@ def decode_pod(raw: _Raw) -> Pod:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
     """
-    metadata, spec = raw["metadata"], raw["spec"]
-    namespace, labels = intern_text(metadata["namespace"]), labels_of(metadata.get("labels"))
-    annotations = metadata.get("annotations") or _NO_ANNOTATIONS
-    volumes = spec.get("volumes") or ()
-    common = _common_pod_fields(raw, namespace, labels)
-    return Pod(
-        annotations=relevant_annotations(annotations),
-        gated=bool(spec.get("schedulingGates")),
-        static=_is_static(annotations, metadata),
-        grace_seconds=float(_grace(metadata, spec)),
-        constraints=pod_constraints(spec, namespace=namespace, labels=labels),
-        local_storage=tuple(one["name"] for one in volumes if _is_left_behind(one)),
-        node_volumes=tuple(_node_volume(one) for one in volumes if "emptyDir" in one or "hostPath" in one),
-        claims=tuple(claim for one in volumes if (claim := _claim(one, metadata["name"])) is not None),
-        disks=tuple(disk for one in volumes if (disk := disk_of(one)) is not None),
-        devices=_devices(spec, raw.get("status") or {}),
-        groups=groups_of(spec, namespace=namespace, labels=labels, annotations=annotations, owner=common["owner"]),
-        **common,
-    )
+    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
+    annotations = metadata.get("annotations") or _EMPTY
+    pod = _draft(metadata, spec, status)
+    pod.annotations = relevant_annotations(annotations)
+    pod.gated = bool(spec.get("schedulingGates"))
+    pod.static = _is_static(annotations, metadata)
+    pod.grace_seconds = float(_grace(metadata, spec))
+    pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
+    pod.devices = _devices(spec, status)
+    pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
+    if volumes := [one for one in spec.get("volumes") or () if not _STORAGE.isdisjoint(one)]:
+        pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
+        pod.node_volumes = tuple(_node_volume(one) for one in volumes if "emptyDir" in one or "hostPath" in one)
+        pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)
+        pod.disks = tuple(disk for one in volumes if (disk := disk_of(one)) is not None)
+    return _frozen(pod)
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:
@@ -306,43 +314,43 @@ def decode_lean_pod(raw: _Raw) -> Pod:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
     """
-    metadata = raw["metadata"]
-    namespace = intern_text(metadata["namespace"])
-    constraints = repelling_constraints(raw["spec"], namespace=namespace)
-    return Pod(constraints=constraints, **_common_pod_fields(raw, namespace, labels_of(metadata.get("labels"))))
+    pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
+    pod.constraints = repelling_constraints(raw["spec"], namespace=pod.namespace)
+    return _frozen(pod)
 
 
-def _common_pod_fields(raw: _Raw, namespace: str, labels: dict[str, str]) -> dict[str, Any]:
-    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
+def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # a `_PodDraft`
+    """Return a pod that is not frozen yet, with the fields of both forms."""
     conditions = {one["type"]: one for one in status.get("conditions") or ()}
     scheduled, ready = conditions.get("PodScheduled"), conditions.get("Ready")
-    node, created = intern_or_none(spec.get("nodeName")), unix_seconds(metadata["creationTimestamp"])
-    bound = _since(scheduled, "True") if node else None
+    pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])
+    pod.labels = labels_of(metadata.get("labels"))
+    pod.owner = controller_of(metadata)
+    pod.node = intern_or_none(spec.get("nodeName"))
+    pod.nominated_node = intern_or_none(status.get("nominatedNodeName"))
+    pod.scheduler_name = intern_text(spec.get("schedulerName") or "default-scheduler")
+    pod.phase = _phase(status.get("phase") or Phase.PENDING)
+    pod.ready = ready is not None and ready.get("status") == "True"
+    pod.created_at = unix_seconds(metadata["creationTimestamp"])
+    pod.bound_at = _since(scheduled, "True") if pod.node else None
     # The kubelet's timestamps use the node's clock; a slow one must not make the pod look older than it can be.
-    earliest = max(created, bound or created)
-    return {
-        "namespace": namespace,
-        "name": metadata["name"],
-        "uid": metadata["uid"],
-        "labels": labels,
-        "owner": controller_of(metadata),
-        "node": node,
-        "nominated_node": intern_or_none(status.get("nominatedNodeName")),
-        "scheduler_name": intern_text(spec.get("schedulerName") or "default-scheduler"),
-        "phase": Phase(status.get("phase") or Phase.PENDING),
-        "ready": ready is not None and ready.get("status") == "True",
-        "created_at": created,
-        "bound_at": bound,
-        "started_at": _not_before(earliest, unix_seconds_or_none(status.get("startTime"))),
-        "ready_since": _not_before(earliest, _since(ready, "True")),
-        "unscheduled": _unscheduled_reason(scheduled),
-        "unschedulable_since": None if _waits_for_gates(scheduled) else _since(scheduled, "False"),
-        "terminating": metadata.get("deletionTimestamp") is not None,
-        "priority": int(spec.get("priority") or 0),
-        "priority_class": intern_text(spec.get("priorityClassName") or ""),
-        "preempts": spec.get("preemptionPolicy") != "Never",
-        "requests": pod_requests(spec, status),
-    }
+    earliest = max(pod.created_at, pod.bound_at or pod.created_at)
+    pod.started_at = _not_before(earliest, unix_seconds_or_none(status.get("startTime")))
+    pod.ready_since = _not_before(earliest, _since(ready, "True"))
+    if scheduled is not None and scheduled.get("status") != "True":
+        pod.unscheduled = f"{scheduled.get('reason') or ''}: {scheduled.get('message') or ''}"
+        pod.unschedulable_since = None if scheduled.get("reason") == GATED else _since(scheduled, "False")
+    pod.terminating = metadata.get("deletionTimestamp") is not None
+    pod.priority = int(spec.get("priority") or 0)
+    pod.priority_class = intern_text(spec.get("priorityClassName") or "")
+    pod.preempts = spec.get("preemptionPolicy") != "Never"
+    pod.requests = pod_requests(spec, status)
+    return pod
+
+
+def _frozen(draft: Any) -> Pod:  # noqa: ANN401  # a `_PodDraft`
+    draft.__class__ = Pod
+    return draft  # type: ignore[no-any-return]  # it is one now
 
 
 def controller_of(metadata: _Raw) -> Owner | None:
@@ -360,8 +368,10 @@ def controller_of(metadata: _Raw) -> Owner | None:
 def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:
     """Name the pod's own ResourceClaims, and the extended resources for which kube-scheduler made it one."""
     mappings = (status.get("extendedResourceClaimStatus") or {}).get("requestMappings") or ()
-    claimed = (one["name"] for one in spec.get("resourceClaims") or ())
-    return (*claimed, *sorted({one["resourceName"] for one in mappings}))
+    claims = spec.get("resourceClaims") or ()
+    if not claims and not mappings:
+        return ()
+    return (*(one["name"] for one in claims), *sorted({one["resourceName"] for one in mappings}))
 
 
 def _since(condition: _Raw | None, status: str) -> float | None:
@@ -370,24 +380,14 @@ def _since(condition: _Raw | None, status: str) -> float | None:
     return unix_seconds_or_none(condition.get("lastTransitionTime"))
 
 
-def _unscheduled_reason(scheduled: _Raw | None) -> str:
-    if scheduled is None or scheduled.get("status") == "True":
-        return ""
-    return f"{scheduled.get('reason') or ''}: {scheduled.get('message') or ''}"
-
-
 def _not_before(earliest: float, at: float | None) -> float | None:
     return None if at is None else max(earliest, at)
-
-
-def _waits_for_gates(scheduled: _Raw | None) -> bool:
-    return scheduled is not None and scheduled.get("reason") == GATED
 
 
 def _is_static(annotations: _Raw, metadata: _Raw) -> bool:
     if _MIRROR in annotations or annotations.get(_CONFIG_SOURCE, "api") != "api":
         return True
-    return any(one.get("kind") == "Node" for one in metadata.get("ownerReferences") or ())
+    return "Node" in [one.get("kind") for one in metadata.get("ownerReferences") or ()]
 
 
 def _grace(metadata: _Raw, spec: _Raw) -> float:

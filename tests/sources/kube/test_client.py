@@ -13,6 +13,7 @@ from sources.kube.api import (
     Forbidden,
     GatewayTimeout,
     Gone,
+    Interrupted,
     NotFound,
     ServerError,
     StatusCause,
@@ -51,6 +52,14 @@ def test_a_page_of_a_list_may_come_compressed(kube, server):
 
     assert kube.request("GET", PODS, query={"limit": "500"}).body == {"items": [1]}
     assert server.asked[0].headers["Accept-Encoding"] == "gzip"
+
+
+def test_a_damaged_compressed_page_is_a_broken_connection(kube, server):
+    damaged = Reply(body=gzip.compress(b'{"items":[1]}')[:-6], headers={"Content-Encoding": "gzip"})
+    server.script(PODS, damaged, damaged)
+
+    with pytest.raises(Interrupted, match="the body is not gzip"):
+        kube.request("GET", PODS, query={"limit": "500"})
 
 
 def test_content_type_is_passed_on_and_json_is_asked_for(kube: KubeClient, server: HttpFake) -> None:

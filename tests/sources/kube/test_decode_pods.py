@@ -1,7 +1,7 @@
 """Decoding pods, their effective requests (FC-062) and their required constraints."""
 
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import FrozenInstanceError, replace
 from typing import Any
 
 import pytest
@@ -14,6 +14,7 @@ from policies.values.pods import (
     HostPort,
     Owner,
     Phase,
+    Pod,
     PodTerm,
     SpreadConstraint,
     Toleration,
@@ -55,6 +56,16 @@ def cpu_of(containers: list[Any], *, init: list[Any] | None = None, status: Any 
 )
 def test_containers_add_up_and_init_containers_peak(init: list[Any], containers: list[Any], expected: int) -> None:
     assert cpu_of([container(cpu) for cpu in containers], init=init) == expected
+
+
+@pytest.mark.parametrize("decode", [decode_pod, decode_lean_pod])
+def test_a_decoded_pod_is_an_ordinary_frozen_pod(decode) -> None:
+    pod = decode(raw_pod())
+
+    assert type(pod) is Pod
+    assert pod == replace(pod)
+    with pytest.raises(FrozenInstanceError):
+        pod.node = "elsewhere"
 
 
 def test_fc_062_init_container_and_overhead_count() -> None:

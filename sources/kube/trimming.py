@@ -1,0 +1,101 @@
+"""Parses the long lists (pods, nodes, controllers) down to the fields that the decoders read.
+
+Nine tenths of such a list are `managedFields`, environments, probes and images. msgspec skips them without making an
+object. A decoder that reads another field needs it here too, which `test_trimming.py` checks.
+"""
+
+import re
+from collections.abc import Mapping
+from functools import cache
+from typing import Any, Final, TypeAlias, TypedDict
+
+import msgspec
+
+# The fields to keep of an object, or of each object in an array. None keeps a value whole.
+Fields: TypeAlias = "Mapping[str, Fields] | list[Fields] | None"
+
+_KIND: Final = re.compile(rb'\{"kind":"(\w+)List"')
+
+
+def _keep(whole: str, **parts: Fields) -> Fields:
+    return {**dict.fromkeys(whole.split()), **parts}
+
+
+_METADATA: Final = _keep(
+    "name namespace uid resourceVersion generation creationTimestamp deletionTimestamp deletionGracePeriodSeconds "
+    "labels annotations",
+    ownerReferences=[_keep("kind name uid controller")],
+)
+_REQUESTS: Final = _keep("requests")
+_CONTAINER: Final = _keep(
+    "name restartPolicy restartPolicyRules",
+    resources=_REQUESTS,
+    ports=[_keep("hostPort hostIP protocol")],
+    volumeMounts=[_keep("bindMountOptions")],
+)
+_CONTAINER_STATUS: Final = _keep("name allocatedResources", resources=_REQUESTS)
+_VOLUME: Final = _keep(
+    "name emptyDir hostPath ephemeral csi persistentVolumeClaim "
+    "awsElasticBlockStore gcePersistentDisk azureDisk cinder portworxVolume"
+)
+_POD: Final = {
+    "metadata": _METADATA,
+    "spec": _keep(
+        "nodeName schedulerName schedulingGates schedulingGroup workloadRef priority priorityClassName "
+        "preemptionPolicy terminationGracePeriodSeconds overhead resourceClaims hostNetwork hostUsers "
+        "nodeSelector affinity topologySpreadConstraints",
+        containers=[_CONTAINER],
+        initContainers=[_CONTAINER],
+        resources=_REQUESTS,
+        tolerations=[_keep("key operator value effect")],
+        volumes=[_VOLUME],
+    ),
+    "status": _keep(
+        "phase startTime nominatedNodeName allocatedResources extendedResourceClaimStatus",
+        conditions=[_keep("type status reason message lastTransitionTime")],
+        containerStatuses=[_CONTAINER_STATUS],
+        initContainerStatuses=[_CONTAINER_STATUS],
+        resources=_REQUESTS,
+    ),
+}
+_NODE: Final = {
+    "metadata": _METADATA,
+    "spec": _keep("taints unschedulable"),
+    "status": _keep("addresses allocatable declaredFeatures", conditions=[_keep("type status lastTransitionTime")]),
+}
+_CONTROLLER: Final = {
+    "metadata": _METADATA,
+    "spec": _keep("replicas selector updateStrategy"),
+    "status": _keep("observedGeneration replicas updatedReplicas currentRevision updateRevision"),
+}
+KEPT: Final[Mapping[str, Fields]] = {
+    "Pod": _POD,
+    "Node": _NODE,
+    **dict.fromkeys(("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job"), _CONTROLLER),
+}
+
+
+def trimmed_list(payload: bytes) -> dict[str, Any] | None:
+    """Return a page of a list with its items trimmed; None for another kind or shape, which is to be parsed whole."""
+    head = _KIND.match(payload)
+    kind = head[1].decode() if head else ""
+    if kind not in KEPT:
+        return None
+    try:
+        return _decoder(kind).decode(payload)
+    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+        return None
+
+
+@cache
+def _decoder(kind: str) -> "msgspec.json.Decoder[dict[str, Any]]":
+    return msgspec.json.Decoder(_type_of(_keep("kind apiVersion metadata", items=[KEPT[kind]])))
+
+
+def _type_of(fields: Fields) -> Any:  # noqa: ANN401  # a type that is made at run time
+    if fields is None:
+        return Any
+    if isinstance(fields, list):
+        return list[_type_of(fields[0])] | None  # type: ignore[misc]
+    members = {name: _type_of(part) for name, part in fields.items()}
+    return TypedDict("Trimmed", members, total=False) | None  # type: ignore[operator]
