@@ -360,6 +360,32 @@ def list_cluster(
     Raises:
         Unreachable, Misconfigured, Unauthorized: nothing at all can be read.
     """
+    return list_kinds(api, kinds, server_time=server_time).cluster()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ClusterLists:
+    """The list of each readable kind, why the others are not, and the server's time at the end."""
+
+    listed: Mapping[str, DecodedList[Any]]
+    unreadable: Mapping[str, str]
+    now: float
+
+    def cluster(self) -> Cluster:
+        """Put the lists together."""
+        values = {name: one.values for name, one in self.listed.items()}
+        skipped = {name: one.skipped for name, one in self.listed.items()}
+        return assemble_cluster(values, now=self.now, unreadable=self.unreadable, skipped=skipped)
+
+
+def list_kinds(
+    api: KubeApi, kinds: Iterable[WatchedKind[Any]], *, server_time: ServerTime | None = None
+) -> ClusterLists:
+    """List one kind after the other.
+
+    Raises:
+        Unreachable, Misconfigured, Unauthorized: nothing at all can be read.
+    """
     server_time = server_time or ServerTime()
     timed = TimedApi(api, server_time)
     listed: dict[str, DecodedList[Any]] = {}
@@ -371,6 +397,4 @@ def list_cluster(
             raise
         except ApiError as problem:
             unreadable[kind.name] = str(problem)
-    values = {name: one.values for name, one in listed.items()}
-    skipped = {name: one.skipped for name, one in listed.items()}
-    return assemble_cluster(values, now=server_time.now(), unreadable=unreadable, skipped=skipped)
+    return ClusterLists(listed=listed, unreadable=unreadable, now=server_time.now())

@@ -11,6 +11,9 @@ from controlplane.waiting import never, wait_until
 from descheduler import evictor
 from descheduler.evictor import AnswerKind
 from sources.kube.api import status_error
+from sources.kube.catching_up import catch_up
+from sources.kube.client import connect
+from sources.kube.listing import PODS, list_kind
 from tests.e2e.scenes import Scene
 
 
@@ -30,6 +33,23 @@ def test_evicted_pod_ends_in_its_time_is_replaced_and_both_records_tell_of_it(
     assert kept in {pod["metadata"]["uid"] for pod in scene.wait_ready("web", 2)}
     assert evicted(pod_observer.deleted()) == [name]
     assert [(request.name, request.code) for request in scene.evictions()] == [(name, 201)]
+
+
+def test_a_short_watch_brings_a_trimmed_list_of_pods_up_to_date(scene: Scene) -> None:
+    trimming, whole = (connect(scene.plane.admin_kubeconfig, trim=trim) for trim in (True, False))
+    scene.nodes(1)
+    scene.deployment("old", 1)
+    known = list_kind(trimming, PODS)
+    scene.deployment("new", 2)
+    scene.api.create(f"/api/v1/namespaces/{scene.namespace}/configmaps", {"metadata": {"name": "newer-than-any-pod"}})
+
+    found = wait_until(lambda: catch_up(trimming, PODS, known), "a bookmark at the present version")
+
+    ours, listed = (
+        {uid: pod for uid, pod in one.values.items() if pod.namespace == scene.namespace}
+        for one in (found, list_kind(whole, PODS))
+    )
+    assert (ours, len(ours)) == (listed, 3)
 
 
 def test_eviction_with_the_uid_of_another_pod_is_refused(scene: Scene) -> None:

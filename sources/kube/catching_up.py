@@ -1,0 +1,43 @@
+"""Brings an earlier list up to date by a short watch, which costs the changes instead of the whole kind.
+
+The result is as new as a list would be, or there is none: the watch must reach the server's present resource version.
+"""
+
+from dataclasses import replace
+from typing import Final, TypeVar
+
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.listing import DecodedList, WatchedKind, raw_pages
+
+T = TypeVar("T")
+# The server sends a bookmark 2 s before a watch times out, so this is the shortest watch that gets one.
+_WATCH: Final = {"watch": "1", "allowWatchBookmarks": "true", "timeoutSeconds": "3"}
+_SILENT_FOR: Final = 4.0
+
+
+def catch_up(api: KubeApi, kind: WatchedKind[T], known: DecodedList[T]) -> DecodedList[T] | None:
+    """Return the list with every change up to now, or None if it has to be listed again."""
+    try:
+        return _catch_up(api, kind, known)
+    except (ApiError, MalformedObject, LookupError, TypeError, ValueError):  # the list will report it, if it lasts
+        return None
+
+
+def _catch_up(api: KubeApi, kind: WatchedKind[T], known: DecodedList[T]) -> DecodedList[T] | None:
+    present = int(next(raw_pages(api, kind.path, limit=1)).resource_version)
+    if present <= (start := int(known.resource_version)):
+        return known if present == start else None  # a restore of etcd undoes changes without events
+    values = dict(known.values)
+    query = {**_WATCH, "resourceVersion": known.resource_version}
+    for event in api.stream(kind.path, query=query, timeout=_SILENT_FOR):
+        raw = event["object"]
+        if event["type"] in {"ADDED", "MODIFIED"}:
+            values[decode_checked(kind.key, raw)] = decode_checked(kind.decode, raw)
+        elif event["type"] == "DELETED":
+            values.pop(decode_checked(kind.key, raw), None)
+        elif event["type"] != "BOOKMARK":
+            return None
+        if int(version := raw["metadata"]["resourceVersion"]) >= present:
+            return replace(known, values=values, resource_version=version)
+    return None
