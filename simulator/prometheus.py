@@ -6,10 +6,10 @@ with per-pod latency.
 """
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
-from itertools import groupby, pairwise, starmap
+from itertools import groupby
 from operator import itemgetter
 from sys import intern
 from typing import Any, Final, Protocol
@@ -22,6 +22,7 @@ from policies.values.signals import Floats
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from simulator.loads import BANDWIDTH, CACHE, CPU, DemandModel, Machine, NodeDemand, Profile, contention
+from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.runtime import Clock
 from sources.signals.prometheus_reader import PrometheusReader
@@ -71,7 +72,7 @@ class RunningPod:
 class ReplaySource(Protocol):
     """Query results that come from a recording instead of scrapes."""
 
-    def evaluate(self, name: str, times: Floats) -> list[Series]:
+    def evaluate(self, name: str, times: Floats) -> Sequence[Series]:
         """Return the series of the query with this name."""
         ...
 
@@ -238,7 +239,7 @@ class SimulatedPrometheus:
         """Return None: there is no clock skew, as it shares the cluster's clock."""
         return None
 
-    def instant(self, query: str, at: float) -> list[Series]:
+    def instant(self, query: str, at: float) -> Sequence[Series]:
         """Evaluate at one moment."""
         lately = _LATELY.search(query)
         if lately is not None:
@@ -247,7 +248,7 @@ class SimulatedPrometheus:
             return []  # only one cluster is simulated
         return self._evaluate(query, np.array([at]))
 
-    def range(self, query: str, span: Span) -> list[Series]:
+    def range(self, query: str, span: Span) -> Sequence[Series]:
         """Evaluate at every step."""
         count = round((span.end - span.start) / span.step) + 1
         return self._evaluate(query, span.start + span.step * np.arange(count, dtype=np.float64))
@@ -255,7 +256,7 @@ class SimulatedPrometheus:
     def close(self) -> None:
         """Do nothing: there is no connection to close."""
 
-    def _evaluate(self, query: str, times: Floats) -> list[Series]:
+    def _evaluate(self, query: str, times: Floats) -> Sequence[Series]:
         if self.down:
             raise SourceUnreachable("the simulated Prometheus is down")
         name = self._names.get(query)
@@ -272,7 +273,7 @@ class SimulatedPrometheus:
             found = _means(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
 
-    def _places(self, at: float, window: float) -> list[Series]:
+    def _places(self, at: float, window: float) -> Sequence[Series]:
         """Return one series for each pod and node on which it was scraped within the window."""
         signals = self.policy.signals
         where = {
@@ -345,27 +346,25 @@ def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int,
     return enumerate(map(slice, first.tolist(), last.tolist()))
 
 
-def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats) -> list[Series]:
+def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats) -> Sequence[Series]:
     """Return one series for each column of `found`, without its gaps."""
     rows = np.ascontiguousarray(found.T)
     known = np.isfinite(rows)
-    # Packing all samples at once and slicing is quicker than masking each row.
-    moments, samples = np.broadcast_to(times, rows.shape)[known], rows[known]
-    spans = starmap(slice, pairwise([0, *known.sum(axis=1).cumsum().tolist()]))
-    return [Series(one, moments[span], samples[span]) for one, span in zip(labels, spans, strict=True)]
+    moments = np.broadcast_to(times, rows.shape)[known]
+    return ColumnarSeries.of(Columns([*labels], known.sum(axis=1), moments, rows[known]))
 
 
 class SequentialQueries:
     """Runs queries sequentially in the calling thread, as simulated queries take no time."""
 
-    def ask(self, queries: Mapping[str, str], ask: RunQuery, /) -> dict[str, list[Series] | QueryFailure]:
+    def ask(self, queries: Mapping[str, str], ask: RunQuery, /) -> dict[str, Sequence[Series] | QueryFailure]:
         """Return every answer by name."""
         return {name: self._one(text, ask) for name, text in queries.items()}
 
     def close(self) -> None:
         """Do nothing: there are no threads to stop."""
 
-    def _one(self, text: str, ask: RunQuery) -> list[Series] | QueryFailure:
+    def _one(self, text: str, ask: RunQuery) -> Sequence[Series] | QueryFailure:
         try:
             return ask(text)
         except QueryError as problem:

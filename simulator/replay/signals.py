@@ -126,7 +126,7 @@ class ReplayedSignals:
                     return use * (1000 if resource == CPU else 1) / allocatable
         return (pod.requests[resource] or math.nan) / allocatable
 
-    def evaluate(self, name: str, times: Floats) -> list[Series]:
+    def evaluate(self, name: str, times: Floats) -> Sequence[Series]:
         """Return a query's series, with the newest recorded step at each of the times."""
         if name not in self._series:
             raise QueryRefused(HTTPStatus.BAD_REQUEST, "this query was not recorded")

@@ -1,18 +1,19 @@
 """A wrapper around prometheus-api-client with per-query deadlines, rotating credentials and its own exceptions.
 
 The library parses responses with `json`, which holds the GIL for half a second on 150,000 series, so the session
-substitutes orjson. The library's retries are disabled: they stretch a timeout of 1 s to 10 s.
+decodes them itself. The library's retries are disabled: they stretch a timeout of 1 s to 10 s.
 """
 
 import logging
 import re
 import ssl
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from pathlib import Path
 from typing import Any, Final, Literal
+from urllib.parse import urlencode
 
 import orjson
 import requests
@@ -29,6 +30,7 @@ from policies.model.fields import without_login
 from policies.model.signals import Prometheus
 from sources import deadlines
 from sources.prometheus import responses
+from sources.prometheus.columns import ColumnarSeries, decode_columns
 from sources.prometheus.responses import (
     AnswerMalformed,
     AnswerPartial,
@@ -87,16 +89,17 @@ class PrometheusSource:
         """Return the most recent Date header, or None if no response has had one."""
         return self._transport.dated
 
-    def instant(self, query: str, at: float) -> list[Series]:
+    def instant(self, query: str, at: float) -> Sequence[Series]:
         """Evaluate a query at one moment.
 
         Raises:
             QueryError: the query failed.
         """
         exact = {"time": f"{at:.3f}", "timeout": _duration(self._seconds)}
-        return vector(self._asked(lambda patience: self._client.custom_query(query, exact, timeout=patience)))
+        result = self._asked(lambda patience: self._client.custom_query(query, exact, timeout=patience))
+        return result if isinstance(result, ColumnarSeries) else vector(result)
 
-    def range(self, query: str, span: Span) -> list[Series]:
+    def range(self, query: str, span: Span) -> Sequence[Series]:
         """Evaluate a query at every step of a span.
 
         Raises:
@@ -110,13 +113,10 @@ class PrometheusSource:
             "timeout": _duration(self._seconds),
         }
         start, end = (datetime.fromtimestamp(moment, UTC) for moment in (span.start, span.end))
-        return matrix(
-            self._asked(
-                lambda patience: self._client.custom_query_range(
-                    query, start, end, exact["step"], exact, timeout=patience
-                )
-            )
+        result = self._asked(
+            lambda patience: self._client.custom_query_range(query, start, end, exact["step"], exact, timeout=patience)
         )
+        return result if isinstance(result, ColumnarSeries) else matrix(result)
 
     def close(self) -> None:
         """Close every connection."""
@@ -143,7 +143,7 @@ class PrometheusSource:
 
 
 class _Transport(HTTPAdapter):
-    """An adapter that enforces deadlines, raises `QueryRefused` on any status but 200, and parses with orjson."""
+    """An adapter that enforces deadlines, raises `QueryRefused` on any status but 200, and decodes the body."""
 
     def __init__(self, clock: Clock) -> None:
         self.dated: DateHeader | None = None
@@ -156,7 +156,7 @@ class _Transport(HTTPAdapter):
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:  # noqa: ANN401  # passed on as they are
         """Reject a CA file with a byte order mark, which OpenSSL would read only in part."""
-        if isinstance(verify, str):
+        if isinstance(verify, str) and url.lower().startswith("https:"):
             try:
                 reject_bom(Path(verify))
             except ValueError as problem:
@@ -167,7 +167,8 @@ class _Transport(HTTPAdapter):
         response = super().build_response(req, resp)
         if response.status_code != _OK:
             raise QueryRefused(response.status_code, _reason(response))
-        response.json = lambda **_: _decoded(resp)  # type: ignore[method-assign]  # see the module
+        ranged = (req.url or "").partition("?")[0].endswith("/query_range")
+        response.json = lambda **_: _decoded(resp, ranged=ranged)  # type: ignore[method-assign]  # see the module
         date = _date(response.headers.get("Date", ""))
         if date is not None:
             self.dated = DateHeader(date, self._clock.monotonic())
@@ -186,14 +187,15 @@ def _date(header: str) -> float | None:
         return None
 
 
-def _decoded(response: urllib3.BaseHTTPResponse) -> object:
+def _decoded(response: urllib3.BaseHTTPResponse, *, ranged: bool) -> object:
     """Read a response in one piece, rather than in requests' 10 kB chunks, and decode it under a lock.
 
     Decoding concurrently would be no faster and would multiply peak memory.
     """
     body = response.read(decode_content=True)
     with _DECODING, COLLECTOR.paused():
-        answer = responses.decode(body)
+        series = decode_columns(body, "matrix" if ranged else "vector")
+        answer = responses.decode(body) if series is None else {"data": {"result": series}}
     require_complete(answer)
     return answer
 
@@ -257,8 +259,18 @@ def _auth(settings: Prometheus) -> AuthBase | None:
     return None
 
 
+class _Session(requests.Session):
+    """Appends a query's parameters to the finished URL, as requests would parse and quote their kilobytes thrice."""
+
+    def prepare_request(self, request: requests.Request) -> requests.PreparedRequest:
+        query, request.params = urlencode(request.params), {}
+        prepared = super().prepare_request(request)
+        prepared.url = f"{prepared.url}?{query}"
+        return prepared
+
+
 def _session(settings: Prometheus) -> requests.Session:
-    session = requests.Session()
+    session = _Session()
     session.stream = True  # `_Transport` reads the body itself
     session.trust_env = False  # proxy variables and ~/.netrc would override the policy
     session.verify = settings.ca_file or _system_authorities()

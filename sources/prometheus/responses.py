@@ -9,26 +9,16 @@ QueryError
 """
 
 from array import array
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
-from itertools import accumulate, pairwise
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple
 
-import numpy as np
 import orjson
 
 from policies.values.signals import Floats
 
 _SHOWN: Final = 160  # characters of a series in a message: enough to find it, not enough to flood a log
 
-# Quotes inside labels are escaped, so this sequence occurs only before samples.
-_VALUES: Final = b',"values":[['
-_CUT_OUT: Final = b',"values":null'
-_END: Final = b"]]"
-_NAN, _INF = b"NI"  # the first letters of NaN and Inf, as integers, which are the quickest to search for
-_IN_NUMBERS: Final = b"0123456789.eE+-"
-_Tuple = TypeVar("_Tuple", bound=tuple[object, ...])
 
 # ruff: noqa: N818  # each name says what happened; "Error" behind it would add nothing
 
@@ -121,11 +111,7 @@ def matrix(result: object) -> list[Series]:
     Raises:
         AnswerMalformed: it is not a matrix.
     """
-    entries = _entries(result)
-    packed = [
-        (raw["metric"], one[0], one[1], None) for raw in entries if type(one := raw.get("values")) is PackedSamples
-    ]
-    return _named_tuples(Series, packed) if len(packed) == len(entries) else [_range_series(raw) for raw in entries]
+    return [_range_series(raw) for raw in _entries(result)]
 
 
 def _entries(result: object) -> list[dict[str, Any]]:
@@ -181,72 +167,12 @@ def _fault(raw: Mapping[str, Any]) -> str:
 
 
 def decode(body: bytes) -> object:
-    """Decode a response body, packing the samples of each series into arrays.
-
-    Ordinary JSON decoding of 1,000 series of 61 samples creates 183,000 short-lived objects. Instead, the samples are
-    cut out of the text and parsed as one list of numbers. Series with NaN or infinite samples, and responses with
-    another layout, fall back to ordinary decoding; `matrix` accepts both.
+    """Decode any response body, packing the samples of each series into arrays.
 
     Raises:
         ValueError: it is not JSON.
     """
-    head, *pieces = body.split(_VALUES)
-    texts: list[bytes] = []
-    rest = [head]
-    for piece in pieces:
-        samples, end, after = piece.partition(_END)
-        if not end or _NAN in samples or _INF in samples:
-            rest[-1] += _VALUES + piece
-            continue
-        texts.append(samples)
-        rest.append(after)
-    numbers = _numbers(texts) if texts else None
-    if numbers is None:
-        return compact(orjson.loads(body))
-    answer = orjson.loads(_CUT_OUT.join(rest))
-    return answer if _filled(answer, numbers) else compact(orjson.loads(body))
-
-
-def _numbers(texts: list[bytes]) -> list[PackedSamples] | None:
-    """Return the samples of each text, such as `1.5,"0.2"],[2.5,"0.3"`; None where one is something else."""
-    counts = [text.count(b"[") + 1 for text in texts]
-    joined = b"],[".join(texts)
-    total = sum(counts)
-    # Each sample is a number, a comma and a number in quotes.
-    if joined.translate(None, _IN_NUMBERS) != b"],[".join([b',""'] * total):
-        return None
-    try:
-        listed = orjson.loads(b"[" + joined.translate(None, b'"[]') + b"]")
-        flat: Floats = np.fromiter(listed, np.float64, len(listed))
-    except (TypeError, ValueError):
-        return None
-    if len(flat) != 2 * total:
-        return None
-    times, values = flat[::2], flat[1::2]
-    if min(counts) == max(counts):
-        return _named_tuples(
-            PackedSamples, zip(times.reshape(len(texts), -1), values.reshape(len(texts), -1), strict=True)
-        )
-    return [
-        PackedSamples(times[start:end], values[start:end]) for start, end in pairwise(accumulate(counts, initial=0))
-    ]
-
-
-def _named_tuples(kind: type[_Tuple], fields: Iterable[tuple[object, ...]]) -> list[_Tuple]:
-    """Build named tuples without their constructor, which is written in Python and takes three times as long."""
-    return list(map(partial(tuple.__new__, kind), fields))
-
-
-def _filled(answer: object, numbers: list[PackedSamples]) -> bool:
-    """Put the samples back into their series; return False if the response's layout was not as assumed."""
-    waiting = iter(numbers)
-    for raw in _series(answer):
-        samples = raw.get("values", ...)
-        if samples is None:
-            raw["values"] = next(waiting, None)
-        elif isinstance(samples, list):
-            raw["values"] = _packed(samples)
-    return next(waiting, None) is None
+    return compact(orjson.loads(body))
 
 
 def _series(answer: object) -> list[dict[str, Any]]:

@@ -9,7 +9,7 @@ always tried last.
 
 from array import array
 from collections.abc import Container, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain
 from typing import Final, Protocol, TypeAlias, cast
@@ -19,6 +19,7 @@ from numpy.typing import NDArray
 
 from policies.values.cluster import Node
 from policies.values.signals import Floats, Freshness, Grid, States
+from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import Series
 
 UNKNOWN_OBJECT: Final = ""
@@ -58,12 +59,12 @@ class NodeNameResolver:
 
     def __init__(self, nodes: Mapping[str, Node], labels: Iterable[str]) -> None:
         self.labels = tuple(labels)
-        self._nodes = nodes
+        self.nodes = nodes
         self._resolved: dict[str, str] = {}  # by label value, as every query of a batch has the same ones
 
     @cached_property
     def _by_address(self) -> dict[str, str]:
-        return _by_address(self._nodes)
+        return _by_address(self.nodes)
 
     def known(self, labels: Labels) -> str | None:
         """Return the node named by the first label that matches one."""
@@ -192,21 +193,48 @@ class _Rows:
         self.of.setdefault(name, []).append(series)
 
 
-def tabulate(series: Iterable[Series], naming: NameResolver, times: Floats) -> SampleTable:
+@dataclass(slots=True)
+class ResolvedNames:
+    """The objects behind lists of labels. The queries of one batch mostly return the same list, which is read once."""
+
+    _known: list[tuple[NameResolver, Sequence[Labels], tuple[str, ...] | None]] = field(default_factory=list)
+
+    def distinct(self, labels: Sequence[Labels], naming: NameResolver) -> tuple[str, ...] | None:
+        """Return the object of each series; None unless each has one of its own."""
+        for resolver, seen, found in self._known:
+            if resolver is naming and seen == labels:
+                return found
+        names = tuple(map(naming.known, labels))
+        found = cast("tuple[str, ...]", names) if all(names) and len(set(names)) == len(names) else None
+        self._known.append((naming, labels, found))
+        return found
+
+
+def tabulate(
+    series: Iterable[Series], naming: NameResolver, times: Floats, *, resolved: ResolvedNames | None = None
+) -> SampleTable:
     """Sort series by the object they measure and their samples by evaluation time."""
-    listed = list(series)
-    labels, moments, numbers, faults = zip(*listed, strict=True) if listed else ((), (), (), ())
-    names = list(map(naming.known, labels))
-    if all(names) and not any(faults) and len(set(names)) == len(names):  # the usual case: one series for each object
-        values, counts = _cells(np.arange(len(names)), moments, numbers, times=times)
+    if isinstance(series, ColumnarSeries) and (columns := series.columns) is not None:
+        listed: Sequence[Series] = series
+        sound = True
+    else:
+        listed = list(series)
+        columns, sound = _columns_of(listed), not any(one.fault for one in listed)
+    names = (resolved or ResolvedNames()).distinct(columns.labels, naming) if sound else None
+    if names is not None:  # the usual case: one series for each object
+        values, counts = _cells(np.arange(len(names)), columns, times=times)
         if counts.max(initial=0) <= 1:
-            return SampleTable(objects=cast("tuple[str, ...]", tuple(names)), values=values, present=counts == 1)
+            return SampleTable(objects=names, values=values, present=counts == 1)
+    return _tabulate_irregular(listed, naming, times)
+
+
+def _tabulate_irregular(series: Iterable[Series], naming: NameResolver, times: Floats) -> SampleTable:
+    """Tabulate series of which some have no known object, share one, or hold no numbers."""
     rows = _Rows(naming)
-    for name, one in zip(names, listed, strict=True):
-        rows.add(name, one)
-    grouped = [one for group in rows.of.values() for one in group]
+    for one in series:
+        rows.add(naming.known(one.labels), one)
     row_of = np.array([at for at, group in enumerate(rows.of.values()) for _ in group], np.int64)
-    values, counts = _cells(row_of, [one.times for one in grouped], [one.values for one in grouped], times=times)
+    values, counts = _cells(row_of, _columns_of([*chain.from_iterable(rows.of.values())]), times=times)
     _note_doubles(rows, counts)
     return SampleTable(
         objects=tuple(rows.of),
@@ -221,15 +249,20 @@ def ages_of(moments: SampleTable, times: Floats) -> SampleTable:
     return replace(moments, values=times - moments.values)
 
 
-def _cells(row_of: Counts, moments: _Parts, numbers: _Parts, *, times: Floats) -> tuple[Floats, Counts]:
+def _columns_of(series: Sequence[Series]) -> Columns:
+    labels, moments, numbers, _ = zip(*series, strict=True) if series else ((), (), (), ())
+    return Columns(labels, np.fromiter(map(len, numbers), np.int64, len(numbers)), _joined(moments), _joined(numbers))
+
+
+def _cells(row_of: Counts, series: Columns, *, times: Floats) -> tuple[Floats, Counts]:
     """Return values and the number of samples by row and column, from the row and the samples of each series."""
-    row = np.repeat(row_of, np.fromiter(map(len, numbers), np.int64, len(numbers)))
-    column = _columns(_joined(moments), times)
+    row = np.repeat(row_of, series.counts)
+    column = _time_columns(series.times, times)
     inside = (column >= 0) & (column < len(times))
     cell = row[inside] * len(times) + column[inside]
     shape = (int(row_of.max(initial=-1)) + 1, len(times))
     values = np.full(shape[0] * shape[1], np.nan)
-    values[cell] = _joined(numbers)[inside]
+    values[cell] = series.values[inside]
     return values.reshape(shape), np.bincount(cell, minlength=values.size).reshape(shape)
 
 
@@ -240,7 +273,7 @@ def _joined(parts: _Parts) -> Floats:
     return np.fromiter(chain.from_iterable(parts), np.float64)
 
 
-def _columns(moments: Floats, times: Floats) -> Counts:
+def _time_columns(moments: Floats, times: Floats) -> Counts:
     """Return the column of each sample; an instant query has but one, whatever time its samples carry."""
     if len(times) == 1:
         return np.zeros(len(moments), np.int64)

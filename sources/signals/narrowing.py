@@ -2,7 +2,7 @@
 
 import json
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
@@ -226,7 +226,7 @@ class NarrowingReader(PrometheusReader):
                 return _node_pattern(nodes[one] for one in names if one in nodes)
             return _pod_pattern(names)
 
-        def narrowed(query: str) -> list[Series]:
+        def narrowed(query: str) -> Sequence[Series]:
             labels = [one for one in resolver.labels if one not in self._policy.signals.namespace_label]
             if texts := _batches(query, labels, objects, pattern):
                 with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
@@ -236,7 +236,7 @@ class NarrowingReader(PrometheusReader):
         return narrowed
 
 
-def _distinct(answers: Iterable[list[Series]]) -> list[Series]:
+def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:
     """Join the answers of batches, leaving out the series that an earlier batch has matched too."""
     found: list[Series] = []
     for answer in answers:
@@ -296,7 +296,7 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
         self._residents, self._replicas = _pod_pattern(residents), _pod_pattern(replicas)
         self._namespace_labels = policy.signals.namespace_label
 
-    def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, list[Series] | QueryFailure]:
+    def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, Sequence[Series] | QueryFailure]:
         """Ask each query in its narrowed form."""
         if "traces.node" in queries:  # where departed pods ran: only running ones are read here
             return {"traces.node": []}
@@ -340,11 +340,11 @@ class ProxiedPrometheus:
         path = f"{services}/{url.scheme}:{name}:{port}/proxy{url.path.rstrip('/')}"
         return ProxiedPrometheus(api, path, name=f"{namespace}/{name}", timeout=settings.timeout)
 
-    def instant(self, query: str, at: float) -> list[Series]:
+    def instant(self, query: str, at: float) -> Sequence[Series]:
         """Evaluate at one moment."""
         return vector(self._result("query", query=query, time=f"{at:.3f}"))
 
-    def range(self, query: str, span: Span) -> list[Series]:
+    def range(self, query: str, span: Span) -> Sequence[Series]:
         """Evaluate at every step."""
         times = {"start": f"{span.start:.3f}", "end": f"{span.end:.3f}", "step": f"{span.step:g}"}
         return matrix(self._result("query_range", query=query, **times))

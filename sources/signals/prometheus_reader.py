@@ -3,7 +3,7 @@
 A failed query affects only its own signal and raises no exception.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, Protocol
 
@@ -19,6 +19,7 @@ from sources.signals.grids import (
     NameResolver,
     NodeNameResolver,
     PodNameResolver,
+    ResolvedNames,
     SampleTable,
     WorkloadNameResolver,
     ages_of,
@@ -56,11 +57,11 @@ class QuerySource(Protocol):
         """Return the most recent Date header."""
         ...
 
-    def instant(self, query: str, at: float) -> list[Series]:
+    def instant(self, query: str, at: float) -> Sequence[Series]:
         """Evaluate at one moment."""
         ...
 
-    def range(self, query: str, span: Span) -> list[Series]:
+    def range(self, query: str, span: Span) -> Sequence[Series]:
         """Evaluate at every step."""
         ...
 
@@ -99,6 +100,7 @@ class PrometheusReader:
         self._troubles = QueryErrorLog()
         self._sampling = ScrapeIntervals(policy, source, self._clock)
         self._windows: Mapping[str, float] = {}
+        self._node_names = NodeNameResolver({}, ())
 
     def latest(self, at: float) -> SignalHistory:
         """Return one column of nodes and workloads."""
@@ -148,7 +150,7 @@ class PrometheusReader:
 
     def _pod_nodes(self, query: str, span: float, ask: RunQuery) -> Mapping[str, frozenset[str]] | None:
         """Return the nodes of each pod in a query's series; empty if the lookup is invalid, None if it fails."""
-        namings, name = NameResolvers(self._policy, self._inventory()), "traces.node"
+        namings, name = self._resolvers(), "traces.node"
         pods, nodes = namings.of("traces.pod"), namings.of(name)
         text = recent_labels_query(query, (*pods.labels, *nodes.labels), window=span + self._policy.signals.step)
         answer = self._asker.ask({name: text}, ask)[name]
@@ -164,7 +166,7 @@ class PrometheusReader:
 
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
         """Return the first node or pod that has series of several clusters, with the label that tells them apart."""
-        namings = NameResolvers(self._policy, self._inventory())
+        namings = self._resolvers()
         asked = {
             f"{name} {one}": duplicate_objects_query(one, namings.of(name).labels, by=CLUSTER_LABELS)
             for resource in resources
@@ -197,6 +199,13 @@ class PrometheusReader:
         self._asker.close()
         self._source.close()
 
+    def _resolvers(self) -> "NameResolvers":
+        """Return the resolvers for the present inventory. The nodes' addresses are indexed again when nodes change."""
+        inventory, nodes = self._inventory(), self._node_names
+        if nodes.nodes != inventory.nodes:
+            nodes = self._node_names = NodeNameResolver(dict(inventory.nodes), self._policy.signals.node_label)
+        return NameResolvers(self._policy, inventory, nodes=nodes)
+
     def _adapt_windows(self, at: float) -> None:
         """Adapt the queries' rate windows to the measured scrape intervals."""
         windows = self._sampling.windows(at)
@@ -222,15 +231,16 @@ class PrometheusReader:
         return lambda query: self._source.range(query, span)
 
     def _round(self, asked: dict[str, str], times: Floats, ask: RunQuery) -> QueryRound:
-        naming = NameResolvers(self._policy, self._inventory())
+        naming = self._resolvers()
         answers = self._asker.ask({name: queries.age_as_timestamp(name, query) for name, query in asked.items()}, ask)
         found = QueryRound(asked=asked, tables={}, errors={}, times=times)
+        resolved = ResolvedNames()
         for name, answer in answers.items():
             if isinstance(answer, QueryFailure):
                 found.errors[name] = answer.words
                 continue
             with COLLECTOR.paused():
-                table = tabulate(answer, naming.of(name), times)
+                table = tabulate(answer, naming.of(name), times, resolved=resolved)
             if table.trouble is None and not table.objects and _expected(name, naming.inventory):
                 found.errors[name] = "gave no series"
             found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
@@ -289,12 +299,12 @@ class PrometheusReader:
 
 
 class NameResolvers:
-    """The name resolver for each query; rebuilt for each batch, as nodes and pods come and go."""
+    """The name resolver for each query of one batch."""
 
-    def __init__(self, policy: Policy, inventory: Inventory) -> None:
+    def __init__(self, policy: Policy, inventory: Inventory, *, nodes: NodeNameResolver | None = None) -> None:
         signals = policy.signals
         self.inventory = inventory
-        self._nodes = NodeNameResolver(inventory.nodes, signals.node_label)
+        self._nodes = nodes or NodeNameResolver(inventory.nodes, signals.node_label)
         self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
         self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
         self._by_workload = {queries.slo_name(slo.name) for slo in policy.slos if slo.per == "workload"}

@@ -58,7 +58,7 @@ _QUERY_WORKERS: Final = 16
 _MAX_QUERY_BACKOFF: Final = 60.0
 _GRACE: Final = 1.0  # allowance for decoding; the client enforces each query's own deadline
 _HTTP_BAD_REQUEST: Final = 400
-RunQuery = Callable[[str], list[Series]]
+RunQuery = Callable[[str], Sequence[Series]]
 
 _LOOK_BACK: Final = 600.0
 RESOLUTION: Final = 5.0  # shorter scrape intervals are measured as 5 s
@@ -187,7 +187,7 @@ class QueryFailure:
 class QueryRunner(Protocol):
     """Runs a batch of queries, each of which may fail independently."""
 
-    def ask(self, queries: Mapping[str, str], ask: RunQuery, /) -> dict[str, list[Series] | QueryFailure]:
+    def ask(self, queries: Mapping[str, str], ask: RunQuery, /) -> dict[str, Sequence[Series] | QueryFailure]:
         """Ask each query (name to PromQL) and return all answers by name."""
         ...
 
@@ -209,7 +209,7 @@ class ThreadedQueryRunner:
         self._lock = threading.Lock()
         self._slow: dict[str, tuple[int, float]] = {}  # by query: how often in a row it timed out, when to ask again
 
-    def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, list[Series] | QueryFailure]:
+    def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, Sequence[Series] | QueryFailure]:
         """Ask each query (name to PromQL) once, equal ones together, and return all answers by name."""
         texts = dict.fromkeys(queries.values())
         resting = {text: left for text in texts if (left := self._backoff_left(text)) > 0}
@@ -226,10 +226,10 @@ class ThreadedQueryRunner:
         """Take no more queries; those under way end by themselves."""
         self._pool.shutdown(wait=False, cancel_futures=True)
 
-    def _answer(self, future: "Future[list[Series] | QueryFailure]") -> list[Series] | QueryFailure:
+    def _answer(self, future: "Future[Sequence[Series] | QueryFailure]") -> Sequence[Series] | QueryFailure:
         return future.result() if future.done() else QueryFailure(f"no answer within {self._timeout:g} s")
 
-    def _one(self, text: str, ask: RunQuery) -> list[Series] | QueryFailure:
+    def _one(self, text: str, ask: RunQuery) -> Sequence[Series] | QueryFailure:
         try:
             series = ask(text)
         except QueryError as problem:
@@ -257,11 +257,11 @@ class ThreadedQueryRunner:
 class SampleSource(Protocol):
     """The part of `PrometheusSource` needed to measure scrape intervals."""
 
-    def instant(self, query: str, at: float) -> list[Series]:
+    def instant(self, query: str, at: float) -> Sequence[Series]:
         """Evaluate at one moment."""
         ...
 
-    def range(self, query: str, span: Span) -> list[Series]:
+    def range(self, query: str, span: Span) -> Sequence[Series]:
         """Evaluate at every step."""
         ...
 

@@ -3,13 +3,13 @@
 import math
 from typing import Any
 
-import numpy as np
 import orjson
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sources.prometheus.responses import compact, decode, format_series_labels, matrix, vector
+from sources.prometheus.columns import decode_columns
+from sources.prometheus.responses import Series, compact, decode, format_series_labels, matrix, vector
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,15 @@ def answer(*result: Any, **more: Any) -> dict[str, Any]:
 
 def plain(decoded: Any) -> list[tuple[Any, ...]]:
     """Return series with NaN as a text, as it is equal to nothing."""
-    found = matrix(decoded["data"]["result"])
+    return _plain(matrix(decoded["data"]["result"]))
+
+
+def in_columns(body: bytes) -> list[tuple[Any, ...]] | None:
+    found = decode_columns(body, "matrix")
+    return None if found is None else _plain(found)
+
+
+def _plain(found) -> list[tuple[Any, ...]]:
     return [(one.labels, [*one.times], [*map(_comparable, one.values)], one.fault) for one in found]
 
 
@@ -93,35 +101,45 @@ def _comparable(value: float) -> float | str:
 
 
 @given(result=st.lists(SERIES, max_size=4))
-def test_what_is_read_is_what_any_json_decoder_reads(result: list[Any]) -> None:
-    body = orjson.dumps(answer(*result, warnings=["careful"]))
+def test_columns_hold_what_any_json_decoder_reads(result: list[Any]) -> None:
+    body = orjson.dumps(answer(*result))
 
-    read = decode(body)
-
-    assert plain(read) == plain(compact(orjson.loads(body)))
-    assert isinstance(read, dict)
-    assert read["warnings"] == ["careful"]
+    assert in_columns(body) in (None, plain(decode(body)))
 
 
-def test_samples_of_all_series_share_one_block_of_memory() -> None:
-    series = [{"metric": {"n": str(at)}, "values": [[1.5, "0.25"], [2.5, str(at)]]} for at in range(3)]
+def test_an_ordinary_range_and_vector_are_read_into_columns() -> None:
+    ranges = [{"metric": {"n": "0"}, "values": [[1.5, "0.25"], [2.5, "NaN"]]}, {"metric": {}, "values": [[1, "2e3"]]}]
+    instants = {"data": {"result": [{"metric": {"n": "0"}, "value": [1.5, "-1"]}], "resultType": "vector"}}
 
-    first, _, last = matrix(decode(orjson.dumps(answer(*series)))["data"]["result"])  # type: ignore[index]
+    found = decode_columns(orjson.dumps(answer(*ranges)), "matrix")
 
-    assert isinstance(first.values, np.ndarray)
-    assert isinstance(last.values, np.ndarray)
-    assert [*first.values] == [0.25, 0.0]
-    assert [*last.values] == [0.25, 2.0]
-    assert first.values.base is last.values.base
+    assert (len(found), found.columns.counts.tolist(), found.columns.times.tolist()) == (2, [2, 1], [1.5, 2.5, 1])
+    assert _plain(found) == [({"n": "0"}, [1.5, 2.5], [0.25, "NaN"], None), ({}, [1], [2000], None)]
+    assert decode_columns(orjson.dumps(instants), "vector") == vector(instants["data"]["result"])
 
 
-def test_one_series_with_a_nan_does_not_slow_the_others() -> None:
-    body = orjson.dumps(answer({"metric": {}, "values": [[1, "NaN"]]}, {"metric": {}, "values": [[1, "2"]]}))
+@pytest.mark.parametrize(
+    "response",
+    [
+        answer(warnings=["a store did not answer"]),
+        answer(isPartial=True),
+        answer({"metric": {}, "values": [[1, "+Inf"]]}),
+        answer({"metric": {}, "values": [[1, "2"]], "histograms": []}),
+        {"data": {"resultType": "vector", "result": []}},
+        {"data": {"resultType": "scalar", "result": [1, "2"]}},
+    ],
+    ids=["warning", "partial", "infinite", "histogram", "other type", "scalar"],
+)
+def test_a_response_with_anything_else_is_not_read_into_columns(response) -> None:
+    assert decode_columns(orjson.dumps(response), "matrix") is None
 
-    first, second = matrix(decode(body)["data"]["result"])  # type: ignore[index]
 
-    assert math.isnan(first.values[0])
-    assert isinstance(second.values, np.ndarray)
+def test_columns_are_dropped_when_the_list_may_have_changed() -> None:
+    found = decode_columns(orjson.dumps(answer({"metric": {}, "values": [[1, "2"]]})), "matrix")
+
+    found.append(Series({"n": "1"}))
+
+    assert (found.columns, len(found)) == (None, 2)
 
 
 @pytest.mark.parametrize(
@@ -151,6 +169,6 @@ def test_what_is_no_json_is_an_error(body: bytes) -> None:
     ],
 )
 def test_samples_of_another_build_are_left_to_the_ordinary_way(values: str) -> None:
-    body = f'{{"data":{{"result":[{{"metric":{{}},"values":{values}}}]}}}}'.encode()
+    body = f'{{"data":{{"resultType":"matrix","result":[{{"metric":{{}},"values":{values}}}]}}}}'.encode()
 
-    assert plain(decode(body)) == plain(compact(orjson.loads(body)))
+    assert in_columns(body) in (None, plain(decode(body)))

@@ -1,0 +1,102 @@
+"""Decodes an ordinary response straight into columns, without an object for each series or sample that outlives it.
+
+Whatever else a server may send (histograms, warnings, `+Inf`) is left to `responses.decode`.
+"""
+
+from collections import UserList
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
+from itertools import chain, pairwise
+from typing import Final, Literal, NamedTuple
+
+import msgspec
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.values.signals import Floats
+from sources.prometheus.responses import Series
+
+
+class Columns(NamedTuple):
+    """The labels and the number of samples of each series, and all their samples end to end."""
+
+    labels: Sequence[Mapping[str, str]]
+    counts: NDArray[np.int64]
+    times: Floats
+    values: Floats
+
+
+class ColumnarSeries(UserList[Series]):
+    """A list of series that makes them only if somebody looks at one; `tabulate` takes the columns instead."""
+
+    columns: Columns | None = None
+
+    @staticmethod
+    def of(columns: Columns) -> "ColumnarSeries":
+        """Return the series of these columns."""
+        made = ColumnarSeries.__new__(ColumnarSeries)
+        made.columns = columns
+        return made
+
+    @cached_property
+    def data(self) -> list[Series]:  # type: ignore[override]  # UserList's attribute, on demand
+        """The series. From here on the list may be changed, so the columns no longer stand for it."""
+        columns = self.columns
+        if columns is None:
+            return []
+        spans = pairwise([0, *columns.counts.cumsum().tolist()])
+        times, values = columns.times.tolist(), columns.values.tolist()
+        made = [Series(one, times[a:b], values[a:b]) for one, (a, b) in zip(columns.labels, spans, strict=True)]
+        self.columns = None
+        return made
+
+    def __iter__(self) -> Iterator[Series]:
+        return iter(self.data)
+
+    def __len__(self) -> int:
+        return len(self.data if self.columns is None else self.columns.labels)
+
+
+class _Instant(msgspec.Struct, gc=False, forbid_unknown_fields=True):
+    metric: dict[str, str]
+    value: tuple[float, float]
+
+
+class _Range(msgspec.Struct, gc=False, forbid_unknown_fields=True):
+    metric: dict[str, str]
+    values: list[tuple[float, float]]
+
+
+class _Vector(msgspec.Struct, tag_field="resultType", tag="vector"):
+    result: list[_Instant]
+
+
+class _Matrix(msgspec.Struct, tag_field="resultType", tag="matrix"):
+    result: list[_Range]
+
+
+class _Response(msgspec.Struct, rename="camel"):
+    data: _Vector | _Matrix
+    warnings: list[str] | None = None
+    is_partial: bool = False
+
+
+_DECODER: Final = msgspec.json.Decoder(_Response, strict=False)  # not strict: values are numbers in quotes
+
+
+def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> ColumnarSeries | None:
+    """Return the series of a complete response of the expected type with nothing but numbers; None for any other."""
+    try:
+        response = _DECODER.decode(body)
+    except (msgspec.DecodeError, UnicodeDecodeError):
+        return None
+    data = response.data
+    if response.warnings or response.is_partial or data.__struct_config__.tag != expected:
+        return None
+    if isinstance(data, _Vector):
+        counts, samples = np.ones(len(data.result), np.int64), [one.value for one in data.result]
+    else:
+        rows = [one.values for one in data.result]
+        counts, samples = np.fromiter(map(len, rows), np.int64, len(rows)), [*chain.from_iterable(rows)]
+    flat = np.fromiter(chain.from_iterable(samples), np.float64, 2 * len(samples))
+    return ColumnarSeries.of(Columns([one.metric for one in data.result], counts, flat[::2], flat[1::2]))
