@@ -25,6 +25,7 @@ from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.reporting import Reporter
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
@@ -147,7 +148,7 @@ class Cycle:
         self._tools = tools
         self._scales = ScaleReader(tools.api, tools.clock)
         self._decision_log = decisions.DecisionLogger()
-        self._inventory: tuple[Mapping[str, Pod], Inventory] | None = None
+        self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
         self._scoped = all(rule in RULES for rule in tools.rules)  # any other rule may read any part of the signals
         self._rng = random.Random(tools.seed)  # noqa: S311  # jitter against retries in step, not a secret
 
@@ -201,7 +202,7 @@ class Cycle:
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
-            scene = observing.evaluate(cluster, known, history, policy)
+            scene = observing.evaluate(cluster, known, history, policy, inhabitants=self._index(cluster)[0])
         scene = self._without_gone(scene, loaded)
         with self._timed("signals"):
             use = self._pod_use(scene, loaded)
@@ -246,11 +247,16 @@ class Cycle:
         return replace(scene, mixed=self._tools.signals(loaded, few).clusters(resources, scene.cluster.now))
 
     def _reader(self, cluster: Cluster, loaded: LoadedPolicy, scope: HistoryScope | None = None) -> SignalReader:
-        """Return the policy's signal reader for the whole cluster; the inventory is built once per snapshot."""
+        """Return the policy's signal reader for the whole cluster."""
         with self._timed("snapshot"):
-            if self._inventory is None or self._inventory[0] is not cluster.pods:
-                self._inventory = cluster.pods, inventory_of(cluster)
-            return self._tools.signals(loaded, replace(self._inventory[1], history=scope))
+            return self._tools.signals(loaded, replace(self._index(cluster)[1], history=scope))
+
+    def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
+        """Index the pods, once per snapshot."""
+        if self._indexed is None or self._indexed[0] is not cluster.pods:
+            inhabitants = LiveBoundPods.of(cluster)
+            self._indexed = cluster.pods, inhabitants, inventory_of(cluster, inhabitants)
+        return self._indexed[1:]
 
     def _decide(self, scene: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""

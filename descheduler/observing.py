@@ -16,6 +16,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import NO_DESTINATION
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis
+from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule, RuleInput
 from policies.model.policy import Policy, with_rate_windows
 from policies.placement.scope import workload_of
@@ -135,7 +136,14 @@ class CycleState:
         return replace(self, ledger=replace(self.ledger, records=records))
 
 
-def evaluate(cluster: Cluster, ledger: Ledger, history: SignalHistory, policy: Policy) -> CycleState:
+def evaluate(
+    cluster: Cluster,
+    ledger: Ledger,
+    history: SignalHistory,
+    policy: Policy,
+    *,
+    inhabitants: LiveBoundPods | None = None,
+) -> CycleState:
     """Analyse the signals and return the cycle's state; pod usage and node scores are added when needed."""
     policy = with_rate_windows(policy, history.rate_windows)
     scene = CycleState(
@@ -143,7 +151,7 @@ def evaluate(cluster: Cluster, ledger: Ledger, history: SignalHistory, policy: P
     )
     if not len(history.times):
         return scene
-    seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy)
+    seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, inhabitants=inhabitants)
     ready = [node.name for node in cluster.nodes.values() if node.ready]
     return replace(scene, world=seen, coverage=coverage(seen.saturation, among=ready))
 
@@ -212,11 +220,11 @@ def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:
     return troubles
 
 
-def inventory_of(cluster: Cluster) -> Inventory:
+def inventory_of(cluster: Cluster, inhabitants: LiveBoundPods | None = None) -> Inventory:
     """Return the objects whose series are read: the cluster's nodes and live pods."""
-    return Inventory(
-        nodes=cluster.nodes, pods={f"{pod.namespace}/{pod.name}" for pod in live_pods(cluster.pods.values())}
-    )
+    bound = (inhabitants or LiveBoundPods.of(cluster)).by_name
+    waiting = live_pods([pod for pod in cluster.pods.values() if pod.node is None])
+    return Inventory(nodes=cluster.nodes, pods={*bound, *map(str, waiting)})
 
 
 def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:

@@ -7,6 +7,7 @@ keys.
 import logging
 from collections import Counter
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from typing import Any, Final
 
 from descheduler.decisions import CycleResult, DecisionKind, EvictionDecision
@@ -29,6 +30,7 @@ class Reporter:
     def __init__(self, api: KubeApi, *, namespace: str) -> None:
         self._api = api
         self._namespace = namespace
+        self._written: dict[str, Any] | None = None  # saves a read: if it is outdated, the server refuses the write
 
     def write(self, result: CycleResult) -> bool:
         """Replace the last run and add to the totals; False where that failed, which stops nothing."""
@@ -75,13 +77,22 @@ class Reporter:
 
     def _try(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
         path = custom_resources.reports_path(self._namespace, NAME)
+        known, self._written = self._written, None
+        if known is not None:
+            with suppress(api.Conflict, api.NotFound):
+                self._replace(path, known, change)
+                return
         try:
             seen = self._api.request("GET", path, timeout=5.0).body
         except api.NotFound:
             body = self._object(change({}))
             self._api.request("POST", custom_resources.reports_path(self._namespace), body=body, timeout=5.0)
             return
-        self._api.request("PUT", path, body=seen | {"status": change(seen.get("status") or {})}, timeout=5.0)
+        self._replace(path, seen, change)
+
+    def _replace(self, path: str, seen: dict[str, Any], change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
+        body = seen | {"status": change(seen.get("status") or {})}
+        self._written = self._api.request("PUT", path, body=body, timeout=5.0).body or None
 
     def _object(self, status: dict[str, Any]) -> dict[str, Any]:
         return {

@@ -1,7 +1,7 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import filterfalse
@@ -54,10 +54,23 @@ class ClusterIndex:
     def ready_in(self, ref: WorkloadRef | None) -> frozenset[str]:
         """Return the UIDs of one workload's pods that are Ready and not terminating."""
         if ref not in self._ready:
-            self._ready[ref] = frozenset(
-                pod.uid for pod in self.pods_of.get(ref, ()) if pod.ready and not pod.terminating
-            )
+            self._ready[ref] = frozenset(pod.uid for pod in self.pods_in(ref) if pod.ready and not pod.terminating)
         return self._ready[ref]
+
+    def pods_in(self, ref: WorkloadRef | None) -> Sequence[Pod]:
+        """Return one entry of `pods_of`, without looking at the pods of other workloads."""
+        if ref is None:
+            return self.pods_of.get(None, ())
+        pods, refs = self.cluster.pods, self.cluster.workload_of
+        return live_pods(pods[uid] for uid in self._uids_by_name.get(ref.name, ()) if refs[uid] == ref and uid in pods)
+
+    @cached_property
+    def _uids_by_name(self) -> Mapping[str, list[str]]:
+        """The UIDs of the pods by their workload's name, which unlike its reference is quick to hash."""
+        found: dict[str, list[str]] = defaultdict(list)
+        for uid, ref in self.cluster.workload_of.items():
+            found[ref.name].append(uid)
+        return found
 
     @cached_property
     def ready_of(self) -> Mapping[WorkloadRef | None, frozenset[str]]:
@@ -239,7 +252,7 @@ class EvictionContext:
     def siblings(self, candidate: Candidate) -> tuple[Pod, ...]:
         """Return the other live pods of the candidate's workload, victims excluded."""
         leaving = self._leaving(candidate)
-        pods = self.view.pods_of.get(self.ref(candidate), ()) if self.ref(candidate) else ()
+        pods = self.view.pods_in(self.ref(candidate)) if self.ref(candidate) else ()
         return tuple(pod for pod in pods if pod.uid not in leaving)
 
     def ready_siblings(self, candidate: Candidate) -> int:

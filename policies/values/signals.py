@@ -45,7 +45,7 @@ class Grid:
     def of(objects: tuple[str, ...], *, values: Floats, states: States, ages: Floats, verified: bool) -> "Grid":
         """Return a grid with its index of rows, values blanked wherever they are not fresh."""
         fresh_only = np.where(states == Freshness.FRESH, values, np.nan)
-        row = {name: at for at, name in enumerate(objects)}
+        row = dict(zip(objects, range(len(objects)), strict=True))
         return Grid(objects=objects, values=fresh_only, states=states, ages=ages, verified=verified, row=row)
 
     @staticmethod

@@ -223,17 +223,15 @@ def _owners(pods: Iterable[Pod], stores: Stores) -> dict[str, WorkloadRef]:
     def find(kind: str, key: str) -> Any:  # noqa: ANN401  # an object of that kind
         return stores.get(kind, {}).get(key)
 
-    known: dict[tuple[str, int], WorkloadRef | None] = {}  # by namespace and owner, which its pods share as one object
+    known: dict[int, WorkloadRef] = {}  # by owner, which its pods share as one object
     found: dict[str, WorkloadRef] = {}
     for pod in pods:
-        if pod.owner is None:
-            continue
-        key = (pod.namespace, id(pod.owner))
-        if key not in known:
-            known[key] = workload_of(pod, find)
-        ref = known[key]
-        if ref is not None:
-            found[pod.uid] = ref
+        ref = known.get(id(pod.owner))
+        if ref is None or ref.namespace != pod.namespace:
+            if (ref := workload_of(pod, find)) is None:
+                continue
+            known[id(pod.owner)] = ref
+        found[pod.uid] = ref
     return found
 
 

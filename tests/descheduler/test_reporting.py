@@ -66,6 +66,23 @@ def test_totals_grow_over_runs_and_the_last_run_is_replaced(server: ApiServer) -
     assert last["at"] == "2027-01-15T08:00:00.000000Z"
 
 
+def test_the_report_is_read_again_only_if_somebody_else_changed_or_deleted_it(server: ApiServer) -> None:
+    ours, other = (Reporter(server, namespace="bayplan-system") for _ in range(2))
+    assert all(ours.write(result()) for _ in range(2))
+    server.calls.clear()
+
+    assert ours.write(result())
+    assert not server.calls.of("get", "deschedulerreports")
+
+    assert other.write(result())
+    assert ours.write(result())
+    assert status(server)["totals"]["cycles"] == 5
+
+    server.remove("deschedulerreports", reporting.NAME, "bayplan-system")
+    assert ours.write(result())
+    assert status(server)["totals"]["cycles"] == 1
+
+
 def test_a_long_run_is_cut_and_keeps_its_victims() -> None:
     lines = [line(message="m" * 5000)] * 150 + [line(DecisionKind.EVICTED)]
 

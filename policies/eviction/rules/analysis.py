@@ -61,14 +61,20 @@ class SignalAnalysis:
 
 
 def analyse_signals(
-    cluster: Cluster, history: SignalHistory, *, records: Iterable[EvictionRecord], policy: Policy
+    cluster: Cluster,
+    history: SignalHistory,
+    *,
+    records: Iterable[EvictionRecord],
+    policy: Policy,
+    inhabitants: LiveBoundPods | None = None,
 ) -> SignalAnalysis:
     """Analyse a history at its newest evaluation. `with_pod_use` adds the pod scores.
 
     The history is trimmed to the policy's span, so that a long-running loop decides as a single run does.
+    `inhabitants` saves indexing the cluster's pods, for a caller that has done so.
     """
     seen = trim_history(history, span=policy.history_span)
-    inhabitants = LiveBoundPods.of(cluster)
+    inhabitants = inhabitants or LiveBoundPods.of(cluster)
     evictions = read_ledger(records, cluster)
     saturation = compute_saturation(seen, policy.signals, nodes=tuple(cluster.nodes))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))

@@ -191,7 +191,8 @@ def node_slacks(objectives: Iterable[Objective]) -> NodeSlacks:
     """Return the least known `s_bar` of each node's pods, with and without unverified objectives."""
     measured = tuple(objectives)
     verified = [objective for objective in measured if objective.verified]
-    return NodeSlacks(any=_least(_nodes(measured)), verified=_least(_nodes(verified)))
+    least = _least(_nodes(measured))
+    return NodeSlacks(any=least, verified=least if len(verified) == len(measured) else _least(_nodes(verified)))
 
 
 def _objective(
