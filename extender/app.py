@@ -15,6 +15,7 @@ from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
 from extender import codec
 from extender.decisions import ExtenderHandler
 from extender.metrics import RequestFault, RequestMetrics
+from extender.packed_names import IndexedNames
 from sources.runtime import Clock, SystemClock
 
 if TYPE_CHECKING:
@@ -65,6 +66,9 @@ def _prioritize(call: VerbCall) -> bytes:
     if request.pod is None:
         _note_pod(call, "prioritize")
         return codec.prioritize_reply(request.names, [0] * len(request.names))
+    names = request.names
+    if isinstance(names, IndexedNames) and (scores := call.judge.packed_scores(request.pod, names)) is not None:
+        return codec.packed_reply(names, scores)
     lines = call.judge.lines(request.pod, request.names)
     if lines is not None:
         return codec.lines_reply(lines)

@@ -9,8 +9,10 @@ from dataclasses import dataclass
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
+import numpy as np
 import orjson
 
+from extender.packed_names import IndexedNames, PackedNames, Scores
 from policies.placement.filter import TEXTS, FilterDecision
 from policies.values.pods import Pod
 from sources.kube.decode_fields import MalformedObject, decode_checked
@@ -20,6 +22,8 @@ _NO_PRIORITIES: Final[Mapping[str, int]] = {}
 _TEXT: Final = frozenset({str})
 _FEW: Final = 2  # `itemgetter` of a single key gives no tuple
 _NEXT_HOST: Final = ',{"Host":"'
+_NAMES_BEGIN, _NAMES_END = b',"NodeNames":["', b'"]}'
+_PACKED_FROM: Final = 20_000  # bytes, about 700 names: fewer are quicker as strings
 VETO: Final = b'{"NodeNameToMetaVictims":{}}'
 
 
@@ -64,6 +68,8 @@ class PreemptRequest:
 
 def read_nodes_request(body: bytes) -> NodesRequest:
     """Read a filter or prioritize request."""
+    if (packed := _read_packed(body)) is not None:
+        return packed
     args = _object(body)
     names, whole = args.get("NodeNames"), args.get("Nodes")
     pod = _pod(args.get("Pod"))
@@ -73,6 +79,19 @@ def read_nodes_request(body: bytes) -> NodesRequest:
         return NodesRequest(pod, [])
     items = _items(whole)
     return NodesRequest(pod, [*items], items)
+
+
+def _read_packed(body: bytes) -> NodesRequest | None:
+    """Read a request that ends with many plain names, as kube-scheduler writes it; None for any other."""
+    at = body.find(_NAMES_BEGIN)
+    if at < 0 or len(body) - at < _PACKED_FROM or not body.endswith(_NAMES_END):
+        return None
+    try:
+        args = orjson.loads(body[:at] + b"}")
+    except orjson.JSONDecodeError:
+        return None
+    names = IndexedNames.read(body[at + len(_NAMES_BEGIN) : -len(_NAMES_END)]) if args else None
+    return None if names is None else NodesRequest(_pod(args.get("Pod")), names)
 
 
 def read_preempt_request(body: bytes) -> PreemptRequest:
@@ -90,13 +109,20 @@ def read_preempt_request(body: bytes) -> PreemptRequest:
 
 def filter_answer(request: NodesRequest, decision: FilterDecision) -> bytes:
     """Write the answer to a filter request, in `Nodes` where it came with whole nodes."""
-    failed: dict[str, str] = {}
-    for reason, names in decision.refused.items():
-        failed.update(dict.fromkeys(names, TEXTS[reason]))
+    members = (_members(names, TEXTS[reason]) for reason, names in decision.refused.items() if names)
+    failed = orjson.Fragment(b"".join((b"{", b",".join(members), b"}")))
     if request.items is None:
         return filter_reply(decision.passed, failed=failed)
     kept = {"metadata": {}, "items": [request.items[name] for name in decision.passed]}
     return filter_reply(None, nodes=kept, failed=failed)
+
+
+def _members(names: Sequence[str], text: str) -> bytes:
+    """Write the members of a JSON object that has one text for all names."""
+    if not isinstance(names, PackedNames):
+        return orjson.dumps(dict.fromkeys(names, text))[1:-1]
+    value = b":" + orjson.dumps(text)
+    return b"".join((b'"', names.text.replace(b",", value + b","), b'"', value))
 
 
 def pass_all(request: NodesRequest) -> bytes:
@@ -108,19 +134,23 @@ def filter_reply(
     names: Sequence[str] | None,
     *,
     nodes: object = None,
-    failed: Mapping[str, str] | None = None,
+    failed: Mapping[str, str] | orjson.Fragment | None = None,
     error: str = "",
 ) -> bytes:
     """Write an ExtenderFilterResult; refusals always go into the map that preemption does not look at."""
     return orjson.dumps(
         {
             "Nodes": nodes,
-            "NodeNames": names,
+            "NodeNames": _array(names) if isinstance(names, PackedNames) else names,
             "FailedNodes": {},
             "FailedAndUnresolvableNodes": failed or {},
             "Error": error,
         }
     )
+
+
+def _array(names: PackedNames) -> orjson.Fragment:
+    return orjson.Fragment(b"".join((b'["', names.text, b'"]')))
 
 
 def prioritize_reply(names: Collection[str], scores: Sequence[int]) -> bytes:
@@ -136,6 +166,16 @@ def prioritize_reply(names: Collection[str], scores: Sequence[int]) -> bytes:
     parts = [""] * (2 * len(names))
     parts[::2], parts[1::2] = names, itemgetter(*scores)(between)  # half of what a comprehension costs
     return f'[{{"Host":"{"".join(parts).removesuffix(_NEXT_HOST)}]'.encode()
+
+
+def packed_reply(names: IndexedNames, scores: Scores) -> bytes:
+    """Write a HostPriorityList with a 0 for each name, then put the scores, all of one digit, in their places."""
+    ends, starts = b',"Score":0}', b',{"Host":'
+    reply = bytearray(b'[{"Host":"%b"%b]' % (names.text.replace(b",", ends + starts), ends))
+    first, grown = len(b'[{"Host":""') + ends.index(b"0"), len(ends + starts) - 1
+    digits = names.starts + names.lengths + np.arange(first, first + grown * len(names), grown)
+    np.frombuffer(reply, np.uint8)[digits] = scores + ord("0")
+    return bytes(reply)
 
 
 def score_line(name: str, score: int) -> str:

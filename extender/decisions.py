@@ -16,6 +16,8 @@ from typing import Any, Final, Protocol
 from extender.codec import Victims
 from extender.holds import BuoyancyHolds
 from extender.node_scores import NodeScoreCache
+from extender.packed_calls import filter_packed, score_packed
+from extender.packed_names import IndexedNames, NodeTable, Scores
 from extender.plans import PlanTracker
 from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
@@ -47,6 +49,11 @@ class NodeScoreSource(Protocol):
     @property
     def lines(self) -> Mapping[str, str]:
         """Return the encoded prioritize entries of fully measured nodes."""
+        ...
+
+    @property
+    def table(self) -> NodeTable:
+        """Return the nodes and their scores for lookups of packed names."""
         ...
 
     def standing(self, node: str) -> NodeStanding | None:
@@ -87,8 +94,9 @@ class ExtenderHandler:
         """Decide on a filter call."""
         with self.lock:
             view = self.view(pod)
-            decision = decide_filter(pod, names, view)
-            self._state.plans.answered(view.plan, pod, decision, now=self._state.clock.monotonic())
+            packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, self._state.nodes.table)
+            decision, part = packed or (decide_filter(pod, names, view), None)
+            self._state.plans.answered(view.plan, pod, part or decision, now=self._state.clock.monotonic())
         if decision.emptied:
             self._hold(pod, view, asleep=True)
             self._recheck(decision)
@@ -100,6 +108,11 @@ class ExtenderHandler:
                 "filter %s: %d of %d pass (%s)", pod, len(decision.passed), len(names), decision.exempt or refused
             )
         return decision
+
+    def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
+        """Return `prioritize`'s result as an array; None if the names have to be read for it."""
+        nodes, exempt = self._state.nodes, self._state.rulings.current.reach.exemption(pod) is not None
+        return None if exempt else score_packed(names, nodes.table, nodes.ratings)
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
         """Score the names of a prioritize call."""

@@ -14,6 +14,7 @@ from typing import TypeVar
 import numpy as np
 
 from extender.codec import Victims, score_line
+from extender.packed_names import NodeTable
 from extender.state import CompiledPolicyCache, PodAndNodeCache
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Signals
@@ -68,12 +69,14 @@ class _Computed:
 class NodeScoreCache:
     """The scores of all nodes. `freed` is set when a node is no longer below the threshold.
 
-    `lines` holds the scores as encoded prioritize entries, so that a reply need not encode 5,000 of them.
+    `lines` holds the scores as encoded prioritize entries, so that a reply need not encode them; `table` holds them for
+    requests with thousands of names.
     """
 
     def __init__(self, census: PodAndNodeCache, rulings: CompiledPolicyCache, *, freed: threading.Event) -> None:
         self.ratings = Ratings()
         self.lines: dict[str, str] = {}
+        self.table = NodeTable()
         self.readings = NOTHING_READ
         self._census = census
         self._rulings = rulings
@@ -199,11 +202,13 @@ class NodeScoreCache:
             include = policy.buoyancy.include_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)
             self._computed = _Computed(standings, expected, {})
-            self._rated(rate_all(standings, filter_below=policy.buoyancy.filter_below))
+            self._rated(rate_all(standings, filter_below=policy.buoyancy.filter_below), standings.nodes)
 
-    def _rated(self, ratings: Ratings) -> None:
+    def _rated(self, ratings: Ratings, nodes: tuple[str, ...]) -> None:
         fewer = self.ratings.below.keys() - ratings.below.keys()
-        self.ratings = ratings
+        table = self.table if self.table.nodes == nodes else NodeTable(nodes)
+        table.rate_all(ratings)
+        self.ratings, self.table = ratings, table
         self.lines = dict(zip(ratings.scores, starmap(score_line, ratings.scores.items()), strict=True))
         if fewer:
             self._freed.set()
@@ -216,6 +221,7 @@ class NodeScoreCache:
         _enter(self.ratings.below, node, rating.below)
         _enter(self.ratings.scores, node, rating.score)
         _enter(self.lines, node, None if rating.score is None else score_line(node, rating.score))
+        self.table.rate(node, score=rating.score, congested=rating.below is not None)
         _enter(self.ratings.capped, node, rating.capped)
         if was_below and rating.below is None:
             self._freed.set()

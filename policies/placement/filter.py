@@ -146,9 +146,10 @@ def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementVi
 
 def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse nodes with `B_n < filterBelow`, lowest `B_n` first, within `maxRefusedNodes` of the names asked for."""
-    # Iterate over the few congested nodes, not thousands of names; copy them, as other threads change the mapping.
+    # Iterate over the smaller of the two; copy the congested nodes, as other threads change the mapping.
     below = view.ratings.below
-    low = [*filter(field.left.__contains__, tuple(below))]
+    few, many = (field.left, below) if len(field.left) < len(below) else (tuple(below), field.left)
+    low = [*filter(many.__contains__, few)]
     most = _refusal_limit(field, view)
     if len(low) <= most:
         return Reason.BUOYANCY, low
@@ -190,7 +191,7 @@ def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
     return Reason.KEPT_ROOM, shut
 
 
-# Order matters: a pod that the active plan places gets only the first check.
+# Order matters: a pod that the active plan places gets only the first check. `special_nodes` knows them all.
 CHECKS: Final[tuple[Check, ...]] = (
     check_destination,
     check_hold,
@@ -223,8 +224,21 @@ class FilterDecision:
         return not self.passed and Reason.BUOYANCY in self.refused
 
 
-def decide_filter(pod: Pod, names: Collection[str], view: PlacementView) -> FilterDecision:
-    """Decide on the names of one request, which holds none of them twice."""
+def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
+    """Name the nodes of which more matters to a pod than whether they are congested; None if that may be any node."""
+    plan = view.plan
+    if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
+        return None
+    planned = () if plan is None else (*plan.force.promised, *plan.force.nodes)
+    return [*view.steered, *view.kept_room, *planned, *filter(None, [pod.nominated_node])]
+
+
+def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
+    """Decide on the names of one request, which holds none of them twice.
+
+    Given the number `asked` for, `names` may be just the `special_nodes` and one other that is not congested, as long
+    as `most_refusals` covers all congested ones: those that are left out are then refused, and the rest pass.
+    """
     exempt = view.reach.exemption(pod)
     if exempt is not None:
         return FilterDecision(passed=[*names], exempt=exempt)
@@ -232,7 +246,7 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView) -> Filt
     # A plan may have put the pod elsewhere since it was nominated.
     safe = not view.planned and _set_aside(pod.nominated_node, left)
     refused: dict[Reason, Sequence[str]] = {}
-    candidates = CandidateNodes(len(names), left, safe)  # `left` shrinks from check to check
+    candidates = CandidateNodes(asked or len(names), left, safe)  # `left` shrinks from check to check
     for check in _checks(view, left):
         reason, shut = check(pod, candidates, view)
         if shut:

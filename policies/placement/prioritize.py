@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from typing import Final
 
 from policies.placement.filter import PlacementView
-from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
+from policies.scoring.node_scores import HIGHEST_SCORE, Ratings, median_of_counts
 from policies.values.pods import Pod
 
 # The same for every node changes nothing; 0 adds nothing to the in-tree scores either.
@@ -24,11 +24,15 @@ def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> 
     if None not in found:
         return found  # type: ignore[return-value]  # the line above has just said so; a copy would cost as much again
     middle = neutral(found)
-    capped = view.ratings.capped
     return [
-        min(middle, capped.get(name, middle)) if score is None else score
+        unrated_score(name, middle, view.ratings) if score is None else score
         for name, score in zip(names, found, strict=True)
     ]
+
+
+def unrated_score(node: str, middle: int, ratings: Ratings) -> int:
+    """Return the score of a node that is not fully measured: the neutral one, or less for what is known of it."""
+    return min(middle, ratings.capped.get(node, middle))
 
 
 def neutral(scores: Iterable[int | None]) -> int:

@@ -7,6 +7,7 @@ from typing import Any
 from extender.codec import Victims, score_line
 from extender.decisions import ExtenderHandler, HandlerState
 from extender.holds import BuoyancyHolds
+from extender.packed_names import NodeTable
 from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
@@ -37,6 +38,13 @@ class FakeNodes:
     def lines(self) -> dict[str, str]:
         """Return the scores as an answer has them."""
         return {name: score_line(name, score) for name, score in self.ratings.scores.items()}
+
+    @property
+    def table(self) -> NodeTable:
+        """Return the nodes and their scores for packed names."""
+        table = NodeTable(self.standings)
+        table.rate_all(self.ratings)
+        return table
 
     def standing(self, node: str) -> NodeStanding | None:
         """Return what was told of a node."""

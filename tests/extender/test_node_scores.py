@@ -8,6 +8,7 @@ import pytest
 
 from extender.codec import Victims
 from extender.node_scores import NodeScoreCache, Readings, ResourceSample
+from extender.packed_names import UNRATED, IndexedNames
 from extender.state import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
@@ -68,6 +69,22 @@ def test_a_poll_rates_every_node(scene: Scene) -> None:
 
     assert scene.board.ratings.below == {"n1": pytest.approx(0.05)}
     assert scene.board.ratings.scores == {"n1": 1, "n2": 4}
+
+
+def test_the_table_follows_polls_and_pods(scene: Scene) -> None:
+    names = IndexedNames.read(b'n2","new","n1')
+
+    def seen():
+        return scene.board.table.scores_of(names).tolist(), scene.board.table.classify(names, ())[1].tolist()
+
+    scene.read(0.7)
+    assert seen() == ([4, UNRATED, scene.board.ratings.scores["n1"]], [False, False, False])
+
+    scene.bind("p", cpu=1500, at=NOW + 1)
+    assert seen() == ([4, UNRATED, scene.board.ratings.scores["n1"]], [False, False, True])
+
+    scene.board.age(now=NOW + 3600)
+    assert seen() == ([UNRATED] * 3, [False] * 3)
 
 
 def test_scores_are_kept_as_they_are_written(scene: Scene) -> None:

@@ -15,7 +15,10 @@ from tests.raw import raw_node, raw_pod
 
 
 class WithoutBookmarks(NonBlockingApi):
+    """A server that sends no bookmark before a watch ends."""
+
     def stream(self, path, *, query, timeout):
+        """Yield only the changes."""
         return (one for one in super().stream(path, query=query, timeout=timeout) if one["type"] != "BOOKMARK")
 
 

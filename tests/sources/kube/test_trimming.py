@@ -65,15 +65,16 @@ class KeptOnly(dict):
         self.kept = kept
 
     def __getitem__(self, name):
-        return super().__getitem__(self.checked(name))
+        return super().__getitem__(self._checked(name))
 
     def __contains__(self, name):
-        return super().__contains__(self.checked(name))
+        return super().__contains__(self._checked(name))
 
     def get(self, name, default=None):
-        return super().get(self.checked(name), default)
+        """Return a field that is kept."""
+        return super().get(self._checked(name), default)
 
-    def checked(self, name):
+    def _checked(self, name):
         assert name in self.kept, f"a decoder reads {name!r}, which trimming.py drops"
         return name
 

@@ -1,0 +1,57 @@
+"""Filter and prioritize for packed names: `policies.placement` decides on the few that need it, arrays on the rest.
+
+The answers are those for the same names as strings, which `test_packed_calls.py` checks.
+"""
+
+from dataclasses import replace
+
+import numpy as np
+
+from extender.packed_names import UNRATED, IndexedNames, NodeTable, Scores
+from policies.placement.filter import (
+    FilterDecision,
+    PlacementView,
+    Reason,
+    decide_filter,
+    most_refusals,
+    special_nodes,
+)
+from policies.placement.prioritize import unrated_score
+from policies.scoring.node_scores import HIGHEST_SCORE, Ratings, median_of_counts
+from policies.values.pods import Pod
+
+
+def filter_packed(
+    pod: Pod, names: IndexedNames, view: PlacementView, table: NodeTable
+) -> tuple[FilterDecision, FilterDecision] | None:
+    """Return the decision, and its part about the special nodes; None if every name has to be looked at."""
+    special = special_nodes(pod, view)
+    if special is None or not table.usable or view.reach.exemption(pod) is not None:
+        return None
+    listed, congested = table.classify(names, special)
+    passed = ~(listed | congested)
+    listed[plain := passed.argmax()] = True
+    positions = np.flatnonzero(listed)
+    most = most_refusals(len(names), share=view.buoyancy.max_refused_nodes)
+    if not passed[plain] or np.count_nonzero(congested) + len(positions) > most:
+        return None
+    position = dict(zip(names.at(positions), positions.tolist(), strict=True))
+    part = decide_filter(pod, [*position], view, asked=len(names))
+    if not part.passed:  # the plain node has become congested meanwhile
+        return None
+    passed[plain] = False
+    passed[[position[name] for name in part.passed]] = True
+    congested[[position[name] for name in part.refused.get(Reason.BUOYANCY, ())]] = True
+    refused = {**part.refused, Reason.BUOYANCY: names.where(congested)} if congested.any() else part.refused
+    return replace(part, passed=names.where(passed), refused=refused), part
+
+
+def score_packed(names: IndexedNames, table: NodeTable, ratings: Ratings) -> Scores | None:
+    """Return the score of each name; None if the table cannot tell."""
+    if not table.usable:
+        return None
+    scores = table.scores_of(names)
+    if len(unrated := np.flatnonzero(scores == UNRATED)):
+        middle = median_of_counts(np.bincount(scores[scores != UNRATED], minlength=HIGHEST_SCORE + 1).tolist())
+        scores[unrated] = [unrated_score(name, middle, ratings) for name in names.at(unrated)]
+    return scores

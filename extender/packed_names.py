@@ -1,0 +1,159 @@
+"""The node names of a large request as they came, looked up and answered without a Python string for each.
+
+Making, hashing and freeing 5,000 strings is most of a call, and each of them misses the processor's caches. Here the
+names stay one block of bytes, and arrays of their 64-bit hashes are joined with those of the known nodes.
+"""
+
+import random
+import string
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
+from itertools import repeat
+from typing import Final, TypeAlias, overload
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.scoring.node_scores import Ratings
+
+Indexes: TypeAlias = NDArray[np.intp]
+Hashes: TypeAlias = NDArray[np.uint64]
+Flags: TypeAlias = NDArray[np.bool_]
+Scores: TypeAlias = NDArray[np.int8]
+
+BETWEEN: Final = b'","'
+UNRATED: Final = -1
+_IN_NAMES: Final = (string.ascii_lowercase + string.digits + ".-").encode()  # of a DNS subdomain, as a node's name is
+_LONGEST: Final = 256
+_WORD: Final = 8
+_QUOTE, _COMMA = b'",'
+_PADDING: Final = bytes(_LONGEST)  # so that the words of the last name can be read
+_BUCKET_BITS: Final = 15  # few of 5,000 nodes share one
+_TO_BUCKET: Final = np.uint64(64 - _BUCKET_BITS)
+# Row n keeps the first n bytes of a name's words.
+_MASKS: Final = (np.tri(_LONGEST, _LONGEST, -1, np.uint8) * np.uint8(255)).view(np.uint64)
+_FACTORS: Final = np.frombuffer(random.Random(0).randbytes(_LONGEST + _WORD), np.uint64) | np.uint64(1)  # noqa: S311  # any odd numbers
+
+
+class PackedNames(Sequence[str]):
+    """At least one node name, as the inside of a JSON array without its outer quotes: `a","b","c`."""
+
+    def __init__(self, text: bytes, count: int) -> None:
+        self.text = text
+        self._count = count
+
+    def __len__(self) -> int:
+        return self._count
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._unpacked)
+
+    @overload
+    def __getitem__(self, at: int) -> str: ...
+    @overload
+    def __getitem__(self, at: slice) -> list[str]: ...
+    def __getitem__(self, at: int | slice) -> str | list[str]:
+        return self._unpacked[at]
+
+    @cached_property
+    def _unpacked(self) -> list[str]:
+        return self.text.decode().split(BETWEEN.decode())
+
+
+class IndexedNames(PackedNames):
+    """Packed names with the offset, the length and the hash of each; `read` makes them."""
+
+    def __init__(self, text: bytes, data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> None:
+        super().__init__(text, len(starts))
+        self.starts, self.lengths = starts, lengths
+        self._data = data
+        self.hashes = _hashes(data, starts, lengths)
+
+    @staticmethod
+    def read(text: bytes) -> "IndexedNames | None":
+        """Return the names if all are spelt as those of nodes and none occurs twice, else None."""
+        data = np.frombuffer(b"".join((text, BETWEEN, _PADDING)), np.uint8)
+        (commas,) = (data == _COMMA).nonzero()
+        if text.translate(None, _IN_NAMES) != BETWEEN * (len(commas) - 1):
+            return None
+        starts = np.concatenate(([0], commas[:-1] + 2))
+        lengths = commas - 1 - starts
+        if lengths.max() >= _LONGEST or ((data[commas - 1] != _QUOTE) | (data[commas + 1] != _QUOTE)).any():
+            return None
+        names = IndexedNames(text, data, starts, lengths)
+        ordered = np.sort(names.hashes)
+        return None if (ordered[1:] == ordered[:-1]).any() else names
+
+    def at(self, positions: Indexes) -> list[str]:
+        """Return the names at some positions."""
+        spans = zip(self.starts[positions].tolist(), self.lengths[positions].tolist(), strict=True)
+        return [self.text[start : start + length].decode() for start, length in spans]
+
+    def where(self, chosen: Flags) -> Sequence[str]:
+        """Return the names at the positions that are True."""
+        kept = self._data[: -len(_PADDING)][chosen.repeat(self.lengths + len(BETWEEN))]
+        return PackedNames(kept[: -len(BETWEEN)].tobytes(), int(np.count_nonzero(chosen))) if len(kept) else []
+
+
+def _hashes(data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> Hashes:
+    """Hash each name by its 8-byte words. Zero words add nothing, so the longest name does not affect the others."""
+    count = int(lengths.max()) // _WORD + 1
+    windows = np.ndarray(len(data) - len(_PADDING), f"V{count * _WORD}", data, strides=1)
+    words = windows[starts].view(np.uint64).reshape(-1, count)
+    words &= _MASKS[:, :count].take(lengths, axis=0)
+    words *= _FACTORS[-1]
+    words ^= words >> np.uint64(32)
+    hashes: Hashes = words @ _FACTORS[:count]
+    return hashes
+
+
+class NodeTable:
+    """The known nodes with their ratings, in the order of their hashes. One thread writes; any may read."""
+
+    def __init__(self, nodes: Iterable[str] = ()) -> None:
+        self.nodes = tuple(nodes)
+        packed = IndexedNames.read(BETWEEN.join(map(str.encode, self.nodes))) if self.nodes else None
+        hashes = np.empty(0, np.uint64) if packed is None or len(packed) != len(self.nodes) else packed.hashes
+        order = hashes.argsort()
+        self._hashes = hashes[order]
+        self._first = self._hashes.searchsorted(np.arange(2**_BUCKET_BITS, dtype=np.uint64) << _TO_BUCKET)
+        self._row = {self.nodes[at]: row for row, at in enumerate(order.tolist())}
+        # One more row stands for all unknown nodes.
+        self._scores: Scores = np.full(len(self._row) + 1, UNRATED, np.int8)
+        self._congested: Flags = np.zeros(len(self._row) + 1, np.bool_)
+
+    @property
+    def usable(self) -> bool:
+        """Whether it holds any node."""
+        return bool(self._row)
+
+    def rate_all(self, ratings: Ratings) -> None:
+        """Replace the ratings of all nodes."""
+        self._scores = np.array([*map(ratings.scores.get, self._row, repeat(UNRATED)), UNRATED], np.int8)
+        self._congested = np.array([*map(ratings.below.__contains__, self._row), False])
+
+    def rate(self, node: str, *, score: int | None, congested: bool) -> None:
+        """Change the rating of one node."""
+        if (row := self._row.get(node)) is not None:
+            self._scores[row], self._congested[row] = UNRATED if score is None else score, congested
+
+    def scores_of(self, names: IndexedNames) -> Scores:
+        """Return the score of each name, or `UNRATED`."""
+        return self._scores.take(self._rows(names))
+
+    def classify(self, names: IndexedNames, special: Iterable[str]) -> tuple[Flags, Flags]:
+        """Return which of the names are special or unknown, and which of the others are congested."""
+        rows, unknown = self._rows(names), len(self._row)
+        marked = np.zeros(unknown + 1, np.bool_)
+        marked[[unknown, *map(self._row.get, special, repeat(unknown))]] = True
+        listed = marked.take(rows)
+        return listed, self._congested.take(rows) & ~listed
+
+    def _rows(self, names: IndexedNames) -> Indexes:
+        """Return the row of each name: the first of its bucket, else by a binary search, else that of the unknown."""
+        rows = self._first.take((names.hashes >> _TO_BUCKET).view(np.int64))
+        others = np.flatnonzero(self._hashes.take(rows, mode="clip") != names.hashes)
+        hashes = names.hashes[others]
+        near = self._hashes.searchsorted(hashes)
+        rows[others] = np.where(self._hashes.take(near, mode="clip") == hashes, near, len(self._row))
+        return rows
