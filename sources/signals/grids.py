@@ -12,7 +12,7 @@ from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain
-from typing import Final, Protocol, TypeAlias, cast
+from typing import Final, NamedTuple, Protocol, TypeAlias, cast
 
 import numpy as np
 from numpy.typing import NDArray
@@ -193,19 +193,29 @@ class _Rows:
         self.of.setdefault(name, []).append(series)
 
 
+class _Objects(NamedTuple):
+    """The known objects of some series, and the row of each series; that of an unknown object is negative."""
+
+    names: tuple[str, ...]
+    rows: Counts
+
+
 @dataclass(slots=True)
 class ResolvedNames:
     """The objects behind lists of labels. The queries of one batch mostly return the same list, which is read once."""
 
-    _known: list[tuple[NameResolver, Sequence[Labels], tuple[str, ...] | None]] = field(default_factory=list)
+    _known: list[tuple[NameResolver, Sequence[Labels], _Objects | None]] = field(default_factory=list)
 
-    def distinct(self, labels: Sequence[Labels], naming: NameResolver) -> tuple[str, ...] | None:
-        """Return the object of each series; None unless each has one of its own."""
+    def distinct(self, labels: Sequence[Labels], naming: NameResolver) -> _Objects | None:
+        """Return the objects; None if there is none, or a series names none or shares its own."""
         for resolver, seen, found in self._known:
             if resolver is naming and seen == labels:
                 return found
-        names = tuple(map(naming.known, labels))
-        found = cast("tuple[str, ...]", names) if all(names) and len(set(names)) == len(names) else None
+        names, found = [*map(naming.known, labels)], None
+        known = tuple(filter(None, names))
+        if known and None not in names and len(set(known)) == len(known):
+            kept = np.fromiter(map(bool, names), np.bool_, len(names))
+            found = _Objects(known, np.where(kept, kept.cumsum() - 1, -1))
         self._known.append((naming, labels, found))
         return found
 
@@ -220,16 +230,16 @@ def tabulate(
     else:
         listed = list(series)
         columns, sound = _columns_of(listed), not any(one.fault for one in listed)
-    names = (resolved or ResolvedNames()).distinct(columns.labels, naming) if sound else None
-    if names is not None:  # the usual case: one series for each object
-        values, counts = _cells(np.arange(len(names)), columns, times=times)
+    objects = (resolved or ResolvedNames()).distinct(columns.labels, naming) if sound else None
+    if objects is not None:  # the usual case: one series for each object, and some of objects that are gone
+        values, counts = _cells(objects.rows, columns, times=times)
         if counts.max(initial=0) <= 1:
-            return SampleTable(objects=names, values=values, present=counts == 1)
+            return SampleTable(objects=objects.names, values=values, present=counts == 1)
     return _tabulate_irregular(listed, naming, times)
 
 
 def _tabulate_irregular(series: Iterable[Series], naming: NameResolver, times: Floats) -> SampleTable:
-    """Tabulate series of which some have no known object, share one, or hold no numbers."""
+    """Tabulate series of which some name no object, share one, or hold no numbers."""
     rows = _Rows(naming)
     for one in series:
         rows.add(naming.known(one.labels), one)
@@ -258,7 +268,7 @@ def _cells(row_of: Counts, series: Columns, *, times: Floats) -> tuple[Floats, C
     """Return values and the number of samples by row and column, from the row and the samples of each series."""
     row = np.repeat(row_of, series.counts)
     column = _time_columns(series.times, times)
-    inside = (column >= 0) & (column < len(times))
+    inside = (row >= 0) & (column >= 0) & (column < len(times))
     cell = row[inside] * len(times) + column[inside]
     shape = (int(row_of.max(initial=-1)) + 1, len(times))
     values = np.full(shape[0] * shape[1], np.nan)
