@@ -189,7 +189,8 @@ class DisruptionRunner:
         """Wait for newly started replicas to renew their Leases, which proves that they are alive."""
         ends = self._tools.clock.monotonic() + _NEWCOMERS
         while self._tools.replicas.unsure() and self._tools.clock.monotonic() < ends:
-            self._tools.pause(_STEP_POLL)
+            if self._tools.pause(_STEP_POLL):
+                return
             self._tools.replicas.look()
 
     def _until_seen(self, step: PlanEntry) -> Progress:

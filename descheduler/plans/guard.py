@@ -170,13 +170,14 @@ class BlockingSolveStop:
 
 
 def retry_transient(tools: PlanDependencies, attempt: Callable[[], StopReason | None]) -> StopReason | None:
-    """Call `attempt`, retrying for up to 5 s while it returns a transient stop reason."""
+    """Call `attempt`, retrying for up to 5 s while it returns a transient stop reason; once more at shutdown."""
     ends = tools.clock.monotonic() + _TRANSIENT_TIMEOUT
     while True:
         stay = attempt()
         if stay is None or not stay.passing or tools.clock.monotonic() >= ends:
             return stay
-        tools.pause(_TRANSIENT_PAUSE)
+        if tools.pause(_TRANSIENT_PAUSE):  # the process is ending, so no later pause would last
+            return attempt()
 
 
 @dataclass(slots=True)

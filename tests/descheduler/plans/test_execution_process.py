@@ -2,6 +2,8 @@
 
 import pytest
 
+from descheduler.plans.guard import retry_transient
+from descheduler.plans.outcome import StopReason
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import Before
 from tests.descheduler.plans.site import paper, plan_policy
@@ -74,3 +76,15 @@ def test_standby_does_nothing() -> None:
     second = site.process("b")
 
     assert second.attempt().outcome == "standby"
+
+
+def test_process_that_is_told_to_stop_does_not_retry_without_a_pause() -> None:
+    process, tries = started(paper()), []
+    process.stop.set()
+
+    def attempt():
+        tries.append(1)
+        assert len(tries) <= 2
+        return StopReason(word="unreadable", reason="the watch is behind", passing=True)
+
+    assert retry_transient(process.planner.tools, attempt).word == "unreadable"
