@@ -253,10 +253,11 @@ class Cycle:
 
     def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
         """Index the pods, once per snapshot."""
-        if self._indexed is None or self._indexed[0] is not cluster.pods:
+        known = self._indexed
+        if known is None or known[0] is not cluster.pods or known[1].workload_of is not cluster.workload_of:
             inhabitants = LiveBoundPods.of(cluster)
-            self._indexed = cluster.pods, inhabitants, inventory_of(cluster, inhabitants)
-        return self._indexed[1:]
+            known = self._indexed = cluster.pods, inhabitants, inventory_of(cluster, inhabitants)
+        return known[1:]
 
     def _decide(self, scene: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
