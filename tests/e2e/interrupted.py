@@ -26,8 +26,8 @@ _TAKES_EFFECT = 0.1
 class Interrupted(KubeClient):
     """The API client, with a signal to ourselves before or after the first call of one kind."""
 
-    def __init__(self, kubeconfig: Path | None, moment: str) -> None:
-        super().__init__(kubeconfig)
+    def __init__(self, kubeconfig: Path | None, moment: str, *, trim: bool) -> None:
+        super().__init__(kubeconfig, trim=trim)
         words, _, what = moment.partition(":")
         self._when = words.removeprefix("stop-")
         self._phase = "" if what.isdigit() else what
