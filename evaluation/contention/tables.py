@@ -173,6 +173,7 @@ def blocks(results: ResultsByName) -> dict[str, str]:
         "balancers-ahead": _differing(balancers, BALANCERS, "Δcompliance", 1),
         "balancers-behind": _differing(balancers, BALANCERS, "Δcompliance", -1),
         "defaults-overload": _quoted(sizes[8], "defaults", "Δcompliance"),
+        "defaults-overload-32": _quoted(sizes[32], "defaults", "Δcompliance"),
         "defaults-turnover": _quoted(balancers, "defaults", "Δcompliance"),
         "oracle-turnover": _quoted(balancers, "oracle", "Δcompliance"),
         "sensitivity-verdicts": _verdicts(sweep, SWEEP),
