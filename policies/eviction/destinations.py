@@ -213,7 +213,7 @@ def awaiting_replacement(situation: EvictionContext) -> Iterable[EvictionRecord]
 def representative_pod(record: EvictionRecord, situation: EvictionContext) -> Pod | None:
     """Return a pod of the size of the one in flight: its replacement, itself while it ends, or a sibling."""
     pods = situation.cluster.pods
-    siblings = situation.view.pods_of.get(record.workload, ()) if record.workload is not None else ()
+    siblings = situation.view.pods_in(record.workload) if record.workload is not None else ()
     known = (pods.get(record.verification.replacement_uid or ""), pods.get(record.pod_uid), *siblings)
     return next((pod for pod in known if pod is not None), None)
 

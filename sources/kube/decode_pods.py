@@ -48,7 +48,8 @@ _MIRROR: Final = "kubernetes.io/config.mirror"
 _CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
 _LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
 _DEFAULT_GRACE: Final = 30
-_STORAGE: Final = _LEFT_BEHIND | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}  # most volumes are none of these
+# The volume sources that decisions read; most volumes are none of these.
+STORAGE_SOURCES: Final = _LEFT_BEHIND | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}
 _EMPTY: Final[_Raw] = {}
 
 _OWNERS: Final = DecodeCache(Owner)
@@ -300,7 +301,7 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.devices = _devices(spec, status)
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
-    if volumes := [one for one in spec.get("volumes") or () if not _STORAGE.isdisjoint(one)]:
+    if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
         pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
         pod.node_volumes = tuple(_node_volume(one) for one in volumes if "emptyDir" in one or "hostPath" in one)
         pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)

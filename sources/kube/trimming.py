@@ -11,6 +11,8 @@ from typing import Any, Final, TypeAlias, TypedDict
 
 import msgspec
 
+from sources.kube.decode_pods import STORAGE_SOURCES
+
 # The fields to keep of an object, or of each object in an array. None keeps a value whole.
 Fields: TypeAlias = "Mapping[str, Fields] | list[Fields] | None"
 
@@ -34,10 +36,7 @@ _CONTAINER: Final = _keep(
     volumeMounts=[_keep("bindMountOptions")],
 )
 _CONTAINER_STATUS: Final = _keep("name allocatedResources", resources=_REQUESTS)
-_VOLUME: Final = _keep(
-    "name emptyDir hostPath ephemeral csi persistentVolumeClaim "
-    "awsElasticBlockStore gcePersistentDisk azureDisk cinder portworxVolume"
-)
+_VOLUME: Final = _keep("name", **dict.fromkeys(STORAGE_SOURCES))
 _POD: Final = {
     "metadata": _METADATA,
     "spec": _keep(
