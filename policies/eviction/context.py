@@ -27,7 +27,7 @@ class ClusterIndex:
         self.cluster = cluster
         self.records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
-        self._lookups = 0
+        self._lookups = self._pod_lookups = 0
 
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
         """Return whether this index was built from these same objects and can be reused."""
@@ -62,7 +62,14 @@ class ClusterIndex:
         if ref is None:
             return self.pods_of.get(None, ())
         pods, refs = self.cluster.pods, self.cluster.workload_of
-        return live_pods(pods[uid] for uid in self._uids_by_name.get(ref.name, ()) if refs[uid] == ref and uid in pods)
+        return live_pods(pods[uid] for uid in self._uids_named(ref.name) if refs[uid] == ref and uid in pods)
+
+    def _uids_named(self, workload: str) -> Sequence[str]:
+        """Scan for the first workload, as the check before an eviction asks for no other; index for the rest."""
+        self._pod_lookups += 1
+        if self._pod_lookups > 1:
+            return self._uids_by_name.get(workload, ())
+        return [uid for uid, ref in self.cluster.workload_of.items() if ref.name == workload]
 
     @cached_property
     def _uids_by_name(self) -> Mapping[str, list[str]]:
