@@ -37,8 +37,9 @@ from sources.signals.probing import Targets
 from sources.signals.reader import Inventory
 
 Task = Callable[[threading.Event], None]
-# While a thread computes, a request waits this long at each of its steps. Python's own 5 ms would make a tail of 20 ms.
-_SWITCH_EVERY: Final = 0.0005
+# While another thread computes, a call waits this long for the GIL after each socket or numpy operation, of which a
+# large one has dozens: it takes 17 ms at 0.5 ms, and 7 ms at 0.1 ms or less.
+_SWITCH_EVERY: Final = 0.0001
 # A call about 5,000 nodes makes 5,000 short-lived objects, which should not trigger GC. `_freeze_heap` does full
 # passes.
 _COLLECT: Final = (50_000, 20, 1_000_000)

@@ -21,7 +21,7 @@ T = TypeVar("T")
 
 MAX_RECORDS: Final = 300
 MAX_PLANS: Final = 5
-_WORK: Final = 0.0003  # seconds; less than the interpreter's switch interval
+_WORK: Final = 0.0003  # seconds; a small part of a filter call
 _REST: Final = 0.0007
 
 
