@@ -5,7 +5,6 @@ decodes them itself. The library's retries are disabled: they stretch a timeout 
 """
 
 import logging
-import re
 import ssl
 import threading
 from collections.abc import Callable, Sequence
@@ -53,8 +52,6 @@ _CONNECTIONS: Final = 16
 _DECODING: Final = threading.Lock()
 _OK: Final = 200
 _SHOWN: Final = 300  # characters of warnings: each store may send a long one
-# PromQL annotations arrive among the warnings but do not mean that the response is partial.
-_ON_THE_QUERY: Final = re.compile(r"PromQL (info|warning)\b|\d+ more (info|warning) annotations omitted")
 # What the library raises, deliberately or not, on a response of an unexpected shape.
 _MALFORMED_RESPONSE_ERRORS: Final = (
     PrometheusApiClientException,
@@ -211,7 +208,7 @@ def _missing(answer: object) -> str | None:
     """Return why a response is partial: Thanos and Prometheus warn, a VictoriaMetrics cluster sets a flag."""
     if not isinstance(answer, dict):
         return None
-    warnings = [str(one) for one in answer.get("warnings") or () if not _ON_THE_QUERY.match(str(one))]
+    warnings = responses.without_annotations(map(str, answer.get("warnings") or ()))
     if warnings:
         return "; ".join(warnings)[:_SHOWN]
     return "the answer says isPartial" if answer.get("isPartial") is True else None

@@ -1,6 +1,6 @@
 """Decodes an ordinary response straight into columns, without an object for each series or sample that outlives it.
 
-Whatever else a server may send (histograms, warnings, `+Inf`) is left to `responses.decode`.
+Whatever else a server may send (histograms, a partial response) is left to `responses.decode`.
 """
 
 from collections import UserList
@@ -14,7 +14,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.values.signals import Floats
-from sources.prometheus.responses import Series
+from sources.prometheus.responses import Series, without_annotations
 
 
 class Columns(NamedTuple):
@@ -87,11 +87,11 @@ _DECODER: Final = msgspec.json.Decoder(_Response, strict=False)  # not strict: v
 def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> ColumnarSeries | None:
     """Return the series of a complete response of the expected type with nothing but numbers; None for any other."""
     try:
-        response = _DECODER.decode(body)
+        response = _DECODER.decode(body.replace(b'"+Inf"]', b'"Inf"]') if b"+" in body else body)  # msgspec takes no +
     except (msgspec.DecodeError, UnicodeDecodeError):
         return None
     data = response.data
-    if response.warnings or response.is_partial or data.__struct_config__.tag != expected:
+    if without_annotations(response.warnings or ()) or response.is_partial or data.__struct_config__.tag != expected:
         return None
     if isinstance(data, _Vector):
         counts, samples = np.ones(len(data.result), np.int64), [one.value for one in data.result]

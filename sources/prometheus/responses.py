@@ -8,8 +8,9 @@ QueryError
 └── AnswerPartial       the response says that some series are missing
 """
 
+import re
 from array import array
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
@@ -18,6 +19,7 @@ import orjson
 from policies.values.signals import Floats
 
 _SHOWN: Final = 160  # characters of a series in a message: enough to find it, not enough to flood a log
+_ANNOTATION: Final = re.compile(r"PromQL (info|warning)\b|\d+ more (info|warning) annotations omitted")
 
 
 # ruff: noqa: N818  # each name says what happened; "Error" behind it would add nothing
@@ -94,6 +96,11 @@ def format_series_labels(labels: Mapping[str, str]) -> str:
     """Write labels as PromQL does, cut to a readable length."""
     text = "{" + ", ".join(f'{name}="{value}"' for name, value in sorted(labels.items())) + "}"
     return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…}}"
+
+
+def without_annotations(warnings: Iterable[str]) -> list[str]:
+    """Return the warnings that mean a partial response; PromQL's annotations are about the query alone."""
+    return [one for one in warnings if not _ANNOTATION.match(one)]
 
 
 def vector(result: object) -> list[Series]:

@@ -69,7 +69,9 @@ def test_long_labels_are_cut_in_messages() -> None:
 
 
 LABELS = st.dictionaries(st.text(max_size=4), st.text(max_size=12) | st.just(',"values":[[1,"2"]]'), max_size=2)
-NUMBERS = st.floats(width=32).map(lambda value: f"{value:g}".replace("nan", "NaN").replace("inf", "Inf"))
+NUMBERS = st.floats(width=32).map(lambda value: f"{value:g}".replace("nan", "NaN").replace("inf", "Inf")) | st.just(
+    "+Inf"
+)
 ODD = st.one_of(st.none(), st.text(max_size=3), st.integers(0, 9), st.lists(st.integers(0, 9), max_size=3))
 PAIRS = st.tuples(st.floats(0, 2e9), NUMBERS).map(list)
 SERIES = st.fixed_dictionaries(
@@ -118,17 +120,24 @@ def test_an_ordinary_range_and_vector_are_read_into_columns() -> None:
     assert decode_columns(orjson.dumps(instants), "vector") == vector(instants["data"]["result"])
 
 
+def test_a_quantile_beyond_its_last_bucket_is_read_into_columns() -> None:
+    labels = {"le": "+Inf", "text": '"+Inf"]'}
+    series = {"metric": labels, "values": [[1, "+Inf"], [2, "-Inf"]]}
+    body = orjson.dumps(answer(series, warnings=['PromQL warning: bucket label "le" is missing']))
+
+    assert in_columns(body) == [(labels, [1, 2], [math.inf, -math.inf], None)]
+
+
 @pytest.mark.parametrize(
     "response",
     [
         answer(warnings=["a store did not answer"]),
         answer(isPartial=True),
-        answer({"metric": {}, "values": [[1, "+Inf"]]}),
         answer({"metric": {}, "values": [[1, "2"]], "histograms": []}),
         {"data": {"resultType": "vector", "result": []}},
         {"data": {"resultType": "scalar", "result": [1, "2"]}},
     ],
-    ids=["warning", "partial", "infinite", "histogram", "other type", "scalar"],
+    ids=["warning", "partial", "histogram", "other type", "scalar"],
 )
 def test_a_response_with_anything_else_is_not_read_into_columns(response) -> None:
     assert decode_columns(orjson.dumps(response), "matrix") is None
