@@ -101,5 +101,7 @@ EXPERIMENTS: Final = (
         measure=measure_hold,
     ),
     UPSTREAM,
-    *_overload(32, 100),
+    *_overload(32),
+    _experiment("limits-32-extender", "overload", 32, ["extender alone"]),
+    *_overload(100),
 )
