@@ -58,12 +58,12 @@ class ColumnarSeries(UserList[Series]):
 
 
 class _Instant(msgspec.Struct, gc=False, forbid_unknown_fields=True):
-    metric: dict[str, str]
+    metric: msgspec.Raw
     value: tuple[float, float]
 
 
 class _Range(msgspec.Struct, gc=False, forbid_unknown_fields=True):
-    metric: dict[str, str]
+    metric: msgspec.Raw
     values: list[tuple[float, float]]
 
 
@@ -81,16 +81,40 @@ class _Response(msgspec.Struct, rename="camel"):
     is_partial: bool = False
 
 
+class _LabelLists:
+    """Decodes the labels of a response once for all responses with the same series, as most of a cycle's are."""
+
+    def __init__(self, most_series: int) -> None:
+        self._most = self._room = most_series
+        self._known: dict[bytes, list[dict[str, str]]] = {}
+
+    def of(self, metrics: Sequence[msgspec.Raw]) -> Sequence[Mapping[str, str]]:
+        text = b"[%b]" % b",".join(metrics)
+        labels = self._known.get(text)
+        if labels is None:
+            labels = msgspec.json.decode(text, type=list[dict[str, str]])
+            if len(labels) <= self._most:
+                if len(labels) > self._room:
+                    self._known, self._room = {}, self._most
+                self._known[text] = labels
+                self._room -= len(labels)
+        return labels
+
+
+_LABELS: Final = _LabelLists(most_series=20_000)  # about 10 MB
 _DECODER: Final = msgspec.json.Decoder(_Response, strict=False)  # not strict: values are numbers in quotes
 
 
 def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> ColumnarSeries | None:
     """Return the series of a complete response of the expected type with nothing but numbers; None for any other."""
+    if b"+" in body:
+        body = body.replace(b'"+Inf"]', b'"Inf"]')  # msgspec takes no plus sign
     try:
-        response = _DECODER.decode(body.replace(b'"+Inf"]', b'"Inf"]') if b"+" in body else body)  # msgspec takes no +
+        response = _DECODER.decode(body)
+        data = response.data
+        labels = _LABELS.of([one.metric for one in data.result])
     except (msgspec.DecodeError, UnicodeDecodeError):
         return None
-    data = response.data
     if without_annotations(response.warnings or ()) or response.is_partial or data.__struct_config__.tag != expected:
         return None
     if isinstance(data, _Vector):
@@ -99,4 +123,4 @@ def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> Column
         rows = [one.values for one in data.result]
         counts, samples = np.fromiter(map(len, rows), np.int64, len(rows)), [*chain.from_iterable(rows)]
     flat = np.fromiter(chain.from_iterable(samples), np.float64, 2 * len(samples))
-    return ColumnarSeries.of(Columns([one.metric for one in data.result], counts, flat[::2], flat[1::2]))
+    return ColumnarSeries.of(Columns(labels, counts, flat[::2], flat[1::2]))

@@ -63,7 +63,7 @@ class DateHeader(NamedTuple):
 class Series(NamedTuple):
     """One series: its labels, times and values, oldest first. `fault` says why it has no values.
 
-    Samples are arrays: at 60 for each of 1,000 nodes, an object per sample would cost more than all the arithmetic.
+    Times and values are flat: a pair for each of 60 samples of 1,000 nodes would cost more than all the arithmetic.
     This is a tuple because one pod query creates 20,000 of them.
     """
 

@@ -120,6 +120,24 @@ def test_an_ordinary_range_and_vector_are_read_into_columns() -> None:
     assert decode_columns(orjson.dumps(instants), "vector") == vector(instants["data"]["result"])
 
 
+def labels_read(count: int, value: str = "1", name: str = "n"):
+    series = ({"metric": {name: str(at)}, "values": [[1, value]]} for at in range(count))
+    return decode_columns(orjson.dumps(answer(*series)), "matrix").columns.labels
+
+
+def test_responses_with_the_same_series_share_their_labels() -> None:
+    assert labels_read(3, "1") is labels_read(3, "2")
+    assert labels_read(2, name="other") == [{"other": "0"}, {"other": "1"}]
+
+
+def test_the_labels_of_only_so_many_series_are_kept() -> None:
+    first = labels_read(12_000)
+    labels_read(12_001)
+
+    assert labels_read(12_000) is not first
+    assert labels_read(20_001) is not labels_read(20_001)
+
+
 def test_a_quantile_beyond_its_last_bucket_is_read_into_columns() -> None:
     labels = {"le": "+Inf", "text": '"+Inf"]'}
     series = {"metric": labels, "values": [[1, "+Inf"], [2, "-Inf"]]}
@@ -134,10 +152,11 @@ def test_a_quantile_beyond_its_last_bucket_is_read_into_columns() -> None:
         answer(warnings=["a store did not answer"]),
         answer(isPartial=True),
         answer({"metric": {}, "values": [[1, "2"]], "histograms": []}),
+        answer({"metric": {"n": 1}, "values": []}),
         {"data": {"resultType": "vector", "result": []}},
         {"data": {"resultType": "scalar", "result": [1, "2"]}},
     ],
-    ids=["warning", "partial", "histogram", "other type", "scalar"],
+    ids=["warning", "partial", "histogram", "label", "other type", "scalar"],
 )
 def test_a_response_with_anything_else_is_not_read_into_columns(response) -> None:
     assert decode_columns(orjson.dumps(response), "matrix") is None
