@@ -155,6 +155,10 @@ def unschedulable_uids(pods: Mapping[str, Pod]) -> frozenset[str]:
     return frozenset(uid for uid in pending(pods.values()) if pods[uid].unschedulable_since is not None)
 
 
+def _holds_room(pod: Pod | None) -> bool:
+    return pod is not None and pod.node is not None and not pod.ended
+
+
 @dataclass(slots=True)
 class Triggers:
     """Requests plans according to the policy's trigger. `pods` returns the watched pods by UID.
@@ -185,10 +189,15 @@ class Triggers:
     def heard(self, change: ObjectChange) -> None:
         """Handle a watch event: a pod that becomes unschedulable is a scheduling failure.
 
-        kube-scheduler updates the condition whenever its message changes; that does not count as a new failure.
+        kube-scheduler updates the condition whenever its message changes; that does not count as a new failure. When
+        a pod frees room it tries the waiting ones again, often with the same message, although a plan may exist now.
         """
+        if change.kind != cluster.PODS:
+            return
         pod, before = change.after, change.before
-        if change.kind != cluster.PODS or pod is None or pod.node is not None or pod.unschedulable_since is None:
+        if _holds_room(before) and not _holds_room(pod):
+            self._failed_again.set()
+        if pod is None or pod.node is not None or pod.unschedulable_since is None:
             return
         if before is not None and before.unschedulable_since == pod.unschedulable_since:
             self._failed_again.set()

@@ -215,8 +215,8 @@ class Plan(Section):
     interval: Seconds = Field(
         default=8.0,
         gt=0,
-        description="The pace of `periodic`, and of `scheduling-failure` while the same pods are tried in vain. A "
-        "state that was solved before is skipped. Default 8s, as in the paper.",
+        description="The pace of `periodic`, and of `scheduling-failure` while the same pods are tried in vain or "
+        "others free room. A state that was solved before is skipped. Default 8s, as in the paper.",
     )
     stable_for: Seconds = Field(
         default=8.0,

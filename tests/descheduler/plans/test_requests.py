@@ -343,6 +343,28 @@ def test_pods_that_still_wait_are_asked_about_again_though_nothing_more_is_heard
     assert scene.look(1) == "scheduling-failure"
 
 
+@pytest.mark.parametrize(
+    ("before", "after", "asked"),
+    [
+        pytest.param(make_pod(), None, "scheduling-failure", id="deleted"),
+        pytest.param(make_pod(), make_pod(phase=Phase.SUCCEEDED), "scheduling-failure", id="finished"),
+        pytest.param(make_pod(phase=Phase.SUCCEEDED), None, None, id="deleted after it finished"),
+        pytest.param(make_pod(node=None), None, None, id="never bound"),
+        pytest.param(make_pod(), make_pod(), None, id="still running"),
+    ],
+)
+def test_pods_that_still_wait_are_asked_about_at_the_usual_pace_once_room_is_freed(before, after, asked) -> None:
+    scene = Scene(trigger="scheduling-failure", interval="8s")
+    scene.fail()
+    scene.look()
+    scene.desk.done()
+
+    scene.triggers.heard(ObjectChange(cluster.PODS, before, after))
+
+    assert scene.look(7.5) is None
+    assert scene.look(1) == asked
+
+
 def test_pods_that_no_scheduler_has_failed_on_are_not_asked_about() -> None:
     scene = Scene(trigger="scheduling-failure")
     scene.waiting("web-0", tried=False)
