@@ -8,6 +8,7 @@ import logging
 import os
 import signal
 import subprocess
+import tempfile
 import time
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress
@@ -145,6 +146,8 @@ def _end_group(child: "subprocess.Popen[bytes]") -> None:
 
 
 def _in_memory() -> IO[bytes]:
+    if not hasattr(os, "memfd_create"):  # Pythons built against an old glibc, such as conda-forge's
+        return tempfile.TemporaryFile()
     return os.fdopen(os.memfd_create("bayplan-solver"), "w+b")
 
 

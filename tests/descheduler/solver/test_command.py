@@ -165,6 +165,7 @@ def test_endless_output_is_cut_off(tmp_path: Path, descriptor: int) -> None:
     assert "bytes of output" in str(failed)
 
 
+@pytest.mark.skipif(not hasattr(os, "memfd_create"), reason="this Python has only temporary files")
 def test_no_folder_for_temporary_files_is_needed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     command = write_program(tmp_path, "answer(assignment=[0, 1])")
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path / "nowhere"))
@@ -192,3 +193,11 @@ def _is_gone(pid: int) -> bool:
         time.sleep(0.02)
     os.kill(pid, 9)
     return False
+
+
+def test_python_without_memfd_uses_temporary_files(tmp_path, monkeypatch) -> None:
+    monkeypatch.delattr("os.memfd_create", raising=False)
+
+    failed = ask(write_program(tmp_path, 'sys.exit("no licence")'))
+
+    assert "no licence" in repr(failed)
