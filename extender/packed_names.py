@@ -5,7 +5,6 @@ names stay one block of bytes, and arrays of their 64-bit hashes are joined with
 """
 
 import random
-import string
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import repeat
@@ -23,10 +22,9 @@ Scores: TypeAlias = NDArray[np.int8]
 
 BETWEEN: Final = b'","'
 UNRATED: Final = -1
-_IN_NAMES: Final = (string.ascii_lowercase + string.digits + ".-").encode()  # of a DNS subdomain, as a node's name is
 _LONGEST: Final = 256
 _WORD: Final = 8
-_QUOTE, _COMMA = b'",'
+_QUOTE, _COMMA, _SPACE = b'", '
 _PADDING: Final = bytes(_LONGEST)  # so that the words of the last name can be read
 _BUCKET_BITS: Final = 15  # few of 5,000 nodes share one
 _TO_BUCKET: Final = np.uint64(64 - _BUCKET_BITS)
@@ -71,14 +69,14 @@ class IndexedNames(PackedNames):
 
     @staticmethod
     def read(text: bytes) -> "IndexedNames | None":
-        """Return the names if all are spelt as those of nodes and none occurs twice, else None."""
+        """Return the names if all are ASCII without escapes or commas, and none occurs twice; else None."""
+        if b"\\" in text or np.frombuffer(text, np.int8).min(initial=_SPACE) < _SPACE:  # signed, so not ASCII is less
+            return None
         data = np.frombuffer(b"".join((text, BETWEEN, _PADDING)), np.uint8)
         (commas,) = (data == _COMMA).nonzero()
-        if text.translate(None, _IN_NAMES) != BETWEEN * (len(commas) - 1):
-            return None
         starts = np.concatenate(([0], commas[:-1] + 2))
         lengths = commas - 1 - starts
-        if lengths.max() >= _LONGEST or ((data[commas - 1] != _QUOTE) | (data[commas + 1] != _QUOTE)).any():
+        if lengths.min() < 0 or lengths.max() >= _LONGEST or not _quoted(data, commas):
             return None
         names = IndexedNames(text, data, starts, lengths)
         ordered = np.sort(names.hashes)
@@ -93,6 +91,12 @@ class IndexedNames(PackedNames):
         """Return the names at the positions that are True."""
         kept = self._data[: -len(_PADDING)][chosen.repeat(self.lengths + len(BETWEEN))]
         return PackedNames(kept[: -len(BETWEEN)].tobytes(), int(np.count_nonzero(chosen))) if len(kept) else []
+
+
+def _quoted(data: NDArray[np.uint8], commas: Indexes) -> bool:
+    """Tell whether there is a quote on both sides of each comma, and no other."""
+    quotes = data == _QUOTE
+    return bool(np.count_nonzero(quotes) == 2 * len(commas) and (quotes[commas - 1] & quotes[commas + 1]).all())
 
 
 def _hashes(data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> Hashes:

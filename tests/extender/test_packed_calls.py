@@ -1,5 +1,6 @@
 """A large request, whose names stay bytes, gets the answer of the same names as strings."""
 
+import numpy as np
 import orjson
 import pytest
 from hypothesis import given
@@ -96,6 +97,16 @@ def test_names_that_no_node_has_or_that_repeat_are_read_as_strings(odd):
     assert not isinstance(request.names, IndexedNames)
 
 
-@pytest.mark.parametrize("text", [b'a"b,"c', b'a",b"c', b'a"","b', b'a",","b'])
+@pytest.mark.parametrize("text", [b'a"b,"c', b'a",b"c', b'a"","b', b'a",","b', b'a",","b"c', b"a\nb", b"\xff"])
 def test_what_is_no_json_is_not_packed(text):
     assert IndexedNames.read(text) is None
+
+
+@given(st.lists(st.sampled_from([BETWEEN, BETWEEN, b'"', b",", b"\\", b" ", b"\0", b"a", b"B"]), max_size=8))
+def test_packed_names_are_those_that_a_parser_reads(parts):
+    text = b"".join(parts)
+
+    names = IndexedNames.read(text)
+
+    if names is not None:
+        assert [*names] == names.at(np.arange(len(names))) == orjson.loads(b'["%b"]' % text)
