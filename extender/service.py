@@ -44,6 +44,7 @@ _SWITCH_EVERY: Final = 0.0001
 # passes.
 _COLLECT: Final = (50_000, 20, 1_000_000)
 _SETTLE_EVERY: Final = 60.0
+_SETTLE_WHILE_LISTING: Final = 0.5  # one collection of all pods would stall the first requests
 _PLANS_EVERY: Final = 0.1
 # A Lease that acknowledges no plan aborts the running one, so a restarted replica waits this long to sync first.
 _KNOWS_WITHIN: Final = 1.0
@@ -226,12 +227,12 @@ class ExtenderService:
 
     def _freeze_heap(self, stop: threading.Event) -> None:
         """Periodically collect and `gc.freeze()` the survivors, since a long collection stalls every request."""
-        self._await_sync(stop)
         gc.set_threshold(*_COLLECT)
         while True:
+            pause = _SETTLE_EVERY if self._watch.synced else _SETTLE_WHILE_LISTING
             gc.collect()
             gc.freeze()
-            if stop.wait(_SETTLE_EVERY):
+            if stop.wait(pause):
                 return
 
     def _compile(self, loaded: LoadedPolicy) -> CompiledPolicy:

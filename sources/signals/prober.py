@@ -6,6 +6,7 @@ requests (docs/decisions/0007).
 
 import logging
 import os
+import pickle
 import signal
 import sys
 import threading
@@ -93,7 +94,9 @@ def probe_in_child(policy: Policy, targets: Targets, stop: threading.Event) -> R
     nodes = {name: Node(name=name, addresses=node.addresses) for name, node in targets.inventory.nodes.items()}
     line, child = runtime.spawn_with_pipe(__name__)
     try:
-        line.send((policy, replace(targets, inventory=replace(targets.inventory, nodes=nodes)), began))
+        # Streamed: `line.send` would pickle every pod's name in one go, during which no other thread runs.
+        with open(line.fileno(), "wb", closefd=False) as pipe:
+            pickle.dump((policy, replace(targets, inventory=replace(targets.inventory, nodes=nodes)), began), pipe)
         while not line.poll(_TICK):
             if stop.is_set():
                 return None
@@ -114,8 +117,9 @@ def main() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is the parent's to handle
     logging.disable()
     os.nice(_NICENESS)
-    with suppress(EOFError, ConnectionError), Connection(int(sys.argv[1])) as line:
-        policy, targets, began = line.recv()
+    with suppress(EOFError, ConnectionError, pickle.UnpicklingError), Connection(int(sys.argv[1])) as line:
+        with open(line.fileno(), "rb", closefd=False) as pipe:
+            policy, targets, began = pickle.load(pipe)  # noqa: S301  # from the parent process
         # The time that this process took to start would look like clock skew.
         targets = replace(targets, at=targets.at + time.monotonic() - began)
         with closing(PrometheusSource(policy.signals.prometheus)) as source:

@@ -158,7 +158,8 @@ def test_a_child_process_reports_and_can_be_stopped():
     with serve(fake):
         signals = POLICY.signals.model_copy(update={"prometheus": Prometheus(url=fake.url, timeout=30.0)})
         policy = POLICY.model_copy(update={"signals": signals})
+        many = replace(TARGETS, expected={"pod": [f"default/web-{at}" for at in range(50_000)]})  # overfills the pipe
 
-        assert "HTTP 503" in probe_in_child(policy, TARGETS, stop).lost
+        assert "HTTP 503" in probe_in_child(policy, many, stop).lost
         stop.set()
         assert probe_in_child(policy, TARGETS, stop) is None
