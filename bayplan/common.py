@@ -270,7 +270,7 @@ html_option = click.option(
 def console() -> Console:
     """Return a console on standard output: as wide as `COLUMNS` or the terminal, otherwise unlimited."""
     wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH
-    return Console(highlight=False, width=wide)
+    return Console(highlight=False, emoji=False, width=wide)
 
 
 def set_up_logging(level: LogLevel, log_format: LogFormat, *, stream: TextIO | None = None) -> None:

@@ -130,7 +130,7 @@ def print_report(report: Report) -> None:
         out.print("in effect: " + ", ".join(f"{name} {value}" for name, value in _effective(report.policy).items()))
     lines = [*(f"error: {one}" for one in report.errors), *(f"warning: {one}" for one in report.warnings)]
     for line in lines or [_summary(report)]:
-        out.print(line, markup=False, emoji=False, soft_wrap=True)
+        out.print(line, markup=False, soft_wrap=True)
 
 
 def _summary(report: Report) -> str:

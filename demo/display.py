@@ -260,8 +260,8 @@ def display(console: Console, clock: DemoClock, *, plain: bool) -> Display:
 
 def console() -> Console:
     """Return the console of standard output, wide enough for tables where it is no terminal."""
-    found = Console()
-    return found if found.is_terminal else Console(width=_PLAIN_WIDTH)
+    found = Console(emoji=False)
+    return found if found.is_terminal else Console(emoji=False, width=_PLAIN_WIDTH)
 
 
 def sentence(decision: ReportedDecision) -> str:

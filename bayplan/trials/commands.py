@@ -210,7 +210,7 @@ def _run_and_print(
 
 def _run(trial: Trial, name: str, *, page: PageRecorder | None, stop: Event) -> None:
     """Run a trial to its end, with a progress bar if standard error is a terminal."""
-    errors, clock = Console(stderr=True), trial.cluster.clock
+    errors, clock = Console(stderr=True, emoji=False), trial.cluster.clock
     with Progress(console=errors, transient=True, disable=not errors.is_terminal) as progress:
         task, began = progress.add_task(escape(name), total=trial.duration), clock.monotonic()
         for events in trial.steps():

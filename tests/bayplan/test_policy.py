@@ -165,3 +165,10 @@ def test_an_address_in_brackets_is_no_markup(file: Path) -> None:
     file.write_text(HEAD + 'signals: {prometheus: {url: "http://[fe80::1]:9090", caFile: /ca.pem}}\n')
 
     assert "without effect: http://[fe80::1]:9090 is plain http" in run("check", str(file)).stdout
+
+
+def test_a_word_between_colons_is_no_emoji(tmp_path: Path) -> None:
+    file = tmp_path / "policy:new:1.yaml"
+    file.write_text(HEAD)
+
+    assert "policy:new:1.yaml is valid" in run("check", str(file)).stdout
