@@ -28,6 +28,7 @@ SIZES: Final = ClusterSize(nodes=500, pods=0, workloads=0)
 _SHIPPED: Final = Path(__file__).parents[2] / "deploy" / "base" / "scheduler-configuration.yaml"
 _PODS: Final = 600
 _ROUNDS: Final = 3
+_CLOSE_ROUNDS: Final = 11  # where single rounds differ by more than the margin to the target
 _NAMESPACE: Final = "bench"
 _PATH: Final = f"/api/v1/namespaces/{_NAMESPACE}/pods"
 _BOUND_WITHIN: Final = 180.0
@@ -60,10 +61,11 @@ class RateComparison:
     measured: SchedulerSetup
     reference: SchedulerSetup
     least: float | None = None
+    rounds: int = _ROUNDS
 
     def result(self, rates: Mapping[SchedulerSetup, Sequence[float]]) -> BenchResult:
         """Take the median of the ratios within each round, since a machine's speed drifts between rounds."""
-        rounds = [*zip(rates[self.measured], rates[self.reference], strict=True)]
+        rounds = [*zip(rates[self.measured][: self.rounds], rates[self.reference][: self.rounds], strict=True)]
         ratios = [measured / reference for measured, reference in rounds]
         ratio = statistics.median(ratios)
         return BenchResult(
@@ -86,7 +88,7 @@ _TUNED: Final = (
     SchedulerSetup("no `prioritizeVerb`", entry={"prioritizeVerb": ""}),
 )
 COMPARISONS: Final = (
-    RateComparison("bind", _BAYPLAN, _GO, least=1.1),
+    RateComparison("bind", _BAYPLAN, _GO, least=1.1, rounds=_CLOSE_ROUNDS),
     RateComparison("bind", _BAYPLAN, SchedulerSetup("Flask echo", "flask"), least=0.9),
     RateComparison("bind", _BAYPLAN, _NONE),
     RateComparison("bind", _GO, _NONE),
@@ -111,8 +113,9 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
         plane.admin.create("/api/v1/namespaces", {"metadata": {"name": _NAMESPACE}})
         crowd.nodes(range(SIZES.nodes), lambda number: NodeShape(cpu="32", address=population.address(number)))
         turns = _Turns(stage, plane, crowd, policy)
-        for number in range(_ROUNDS):
-            for side in reversed(rates) if number % 2 else rates:
+        for number in range(max(one.rounds for one in comparisons)):
+            due = {side for one in comparisons if number < one.rounds for side in (one.measured, one.reference)}
+            for side in filter(due.__contains__, reversed(rates) if number % 2 else rates):
                 rates[side].append(turns.rate(side))
     for one in comparisons:
         yield one.result(rates)

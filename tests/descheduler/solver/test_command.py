@@ -181,6 +181,14 @@ def test_name_that_no_program_has_is_told(program: str) -> None:
     assert "could not be started" in str(failed)
 
 
+def test_python_without_memfd_uses_temporary_files(tmp_path, monkeypatch) -> None:
+    monkeypatch.delattr("os.memfd_create", raising=False)
+
+    failed = ask(write_program(tmp_path, 'sys.exit("no licence")'))
+
+    assert "no licence" in repr(failed)
+
+
 def _is_gone(pid: int) -> bool:
     """Whether a process has ended, or is only waiting for its parent to notice."""
     for _ in range(100):
@@ -193,11 +201,3 @@ def _is_gone(pid: int) -> bool:
         time.sleep(0.02)
     os.kill(pid, 9)
     return False
-
-
-def test_python_without_memfd_uses_temporary_files(tmp_path, monkeypatch) -> None:
-    monkeypatch.delattr("os.memfd_create", raising=False)
-
-    failed = ask(write_program(tmp_path, 'sys.exit("no licence")'))
-
-    assert "no licence" in repr(failed)
