@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import lru_cache
 from itertools import islice
 from typing import Final
 from urllib.parse import quote_plus, urlsplit
@@ -76,14 +77,15 @@ def narrow(query: str, labels: Collection[str], pattern: str) -> str:
     series. Otherwise it evaluates the whole query and filters the result.
     """
     quoted = json.dumps(pattern)
-    if kept := _preserved(query, labels):
+    if kept := _preserved(query, frozenset(labels)):
         return " or ".join(f"(\n{with_matcher(query, f'{label}=~{quoted}')}\n)" for label in kept)
     for label in labels:
         query = f'label_replace(\n{query}\n, "{_KEEP}", "1", "{label}", {quoted})'
     return f'{query} and on ({_KEEP}) label_replace(vector(1), "{_KEEP}", "1", "", "")'
 
 
-def _preserved(query: str, labels: Collection[str]) -> list[str]:
+@lru_cache
+def _preserved(query: str, labels: frozenset[str]) -> Sequence[str]:
     """Return the labels that pass unchanged from every selector to the result; none if that is in doubt."""
     if _CROSSES_SERIES.search(query) or any(f"{mark}{label}{mark}" in query for label in labels for mark in "\"'`"):
         return []
@@ -97,7 +99,7 @@ def _preserved(query: str, labels: Collection[str]) -> list[str]:
         elif named:
             return []
     # In `sum by (pod) (a) or b`, the series of `b` may be named by another of the labels.
-    if len(groupings) > 1 or (groupings - {frozenset(labels)} and _has_ungrouped_selector(query)):
+    if len(groupings) > 1 or (groupings - {labels} and _has_ungrouped_selector(query)):
         return []
     return sorted(next(iter(groupings), labels))
 
@@ -133,7 +135,7 @@ def _batches(
 ) -> list[str]:
     """Return narrowed queries that fit into a URL and together cover the names; none if too many are needed."""
     ordered, count = sorted(names), 1
-    most = _MOST_BATCHES if _preserved(query, labels) else 1  # otherwise each batch evaluates the whole query
+    most = _MOST_BATCHES if _preserved(query, frozenset(labels)) else 1  # else each batch evaluates the whole query
     while count <= min(most, len(ordered)):
         texts = [narrow(query, labels, pattern(ordered[first::count])) for first in range(count)]
         if all(len(quote_plus(text)) <= _LONGEST_QUERY for text in texts):
