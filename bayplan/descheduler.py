@@ -38,6 +38,7 @@ from policies.model.policy import Policy
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
 from sources.policy_file import PolicyFile
+from sources.runtime import keep_freed_memory
 from sources.signals import reader
 from sources.signals.opening import open_signals
 from sources.signals.prober import probe_in_child
@@ -98,6 +99,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     holds the Lease; while observing it needs no Lease, and without it writes nothing but events.
     """
     set_up_logging(process.log_level, process.log_format)
+    keep_freed_memory()
     stop = stop_on_signals()
     with exit_on_bad_policy():
         policy = PolicyFile(process.policy)

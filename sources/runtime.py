@@ -1,5 +1,6 @@
-"""Process-level utilities: clocks, supervised background tasks, child processes and garbage collection."""
+"""Process-level utilities: clocks, supervised background tasks, child processes and memory management."""
 
+import ctypes
 import gc
 import logging
 import os
@@ -27,6 +28,8 @@ _STEADY: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 _FIRST_PAUSE: Final = 0.5  # arbitrary: short enough that one hiccup goes unnoticed
 _LONGEST_PAUSE: Final = 30.0
 _SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure starts the back-off anew
+
+_M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3  # glibc's malloc.h
 
 WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
 _ROOT: Final = Path(sources.__file__).resolve().parent.parent
@@ -220,3 +223,14 @@ class GcControl:
 
 COLLECTOR: Final = GcControl()
 """The process-wide instance."""
+
+
+def keep_freed_memory() -> None:
+    """Have glibc keep up to 64 MiB of freed heap, instead of returning it to the kernel after each large array.
+
+    Faulting those pages in again took a tenth of a descheduler's cycle. Other C libraries are left as they are.
+    """
+    mallopt = getattr(ctypes.CDLL(None), "mallopt", None)
+    if mallopt is not None:
+        mallopt(_M_TRIM_THRESHOLD, 64 * 2**20)
+        mallopt(_M_MMAP_THRESHOLD, 8 * 2**20)  # no longer adapts once the other is set

@@ -1,6 +1,9 @@
-"""Supervised background tasks, child processes and garbage collector pauses."""
+"""Supervised background tasks, child processes, garbage collector pauses and the allocator."""
 
 import gc
+import platform
+import subprocess
+import sys
 import threading
 import time
 from collections.abc import Callable
@@ -11,6 +14,18 @@ import pytest
 from simulator.clock import ManualClock
 from sources import runtime
 from sources.runtime import Clock, GcControl, Health, SystemClock, TaskState, supervise
+
+FAULTS_OF_TWO_ROUNDS = """
+import resource
+from sources.runtime import keep_freed_memory
+
+keep_freed_memory()
+for _ in range(2):
+    before = resource.getrusage(resource.RUSAGE_SELF).ru_minflt
+    blocks = [b"x" * size for size in [500_000] * 20]
+    del blocks
+    print(resource.getrusage(resource.RUSAGE_SELF).ru_minflt - before)
+"""
 
 
 class Impatient(threading.Event):
@@ -184,3 +199,10 @@ def test_what_is_set_aside_is_not_searched_again() -> None:
         assert gc.get_freeze_count() >= before + len(kept)
     finally:
         gc.unfreeze()
+
+
+@pytest.mark.skipif(platform.libc_ver()[0] != "glibc", reason="only glibc's allocator is tuned")
+def test_freed_memory_is_used_again_without_page_faults() -> None:
+    first, second = map(int, subprocess.check_output([sys.executable, "-c", FAULTS_OF_TWO_ROUNDS]).split())
+
+    assert second < first / 10
