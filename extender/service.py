@@ -31,7 +31,7 @@ from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.kube.decode_pods import decode_lean_pod
 from sources.kube.informers import ClusterWatch, WatchSettings
 from sources.policy_file import PolicyFile
-from sources.runtime import Clock, Health, SystemClock, supervise
+from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 from sources.signals.prober import Prober, RunProbes
 from sources.signals.probing import Targets
 from sources.signals.reader import Inventory
@@ -230,8 +230,7 @@ class ExtenderService:
         gc.set_threshold(*_COLLECT)
         while True:
             pause = _SETTLE_EVERY if self._watch.synced else _SETTLE_WHILE_LISTING
-            gc.collect()
-            gc.freeze()
+            COLLECTOR.set_aside()
             if stop.wait(pause):
                 return
 

@@ -115,8 +115,9 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
         turns = _Turns(stage, plane, crowd, policy)
         for number in range(max(one.rounds for one in comparisons)):
             due = {side for one in comparisons if number < one.rounds for side in (one.measured, one.reference)}
-            for side in filter(due.__contains__, reversed(rates) if number % 2 else rates):
-                rates[side].append(turns.rate(side))
+            for side in reversed(rates) if number % 2 else rates:
+                if side in due:
+                    rates[side].append(turns.rate(side))
     for one in comparisons:
         yield one.result(rates)
 
