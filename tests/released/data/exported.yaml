@@ -210,7 +210,7 @@ extender.board: [Board, Measured, NOTHING_READ, Readings, T]
 extender.census: [Census]
 extender.claiming: [Claiming]
 extender.codec: [NodesRequest, PreemptRequest, RequestError, VETO, Victims, error_reply, filter_answer, filter_reply, lines_reply, pass_all, preempt_reply, prioritize_reply,
-  read_nodes_request, read_preempt_request, score_line]
+  read_nodes_request, read_preempt_request, score_line, packed_reply]
 extender.explaining: [explain]
 extender.following: [Follower, REPORTS, watched_kinds]
 extender.gauges: [Gauges, MOST_NODES]
@@ -352,7 +352,7 @@ policies.plans.quotas: [Kind, Place, bound, kind, kind_among, kind_of, kinds_of,
 policies.plans.rails: [FAILED_PLAN, MAX_GRACE, Pair, first_plan_refusal, under_plan, under_plan_rules]
 policies.plans.reservations: [Amounts, NO_AMOUNTS, NO_SHARE, Promise, Reserve, Room, Share, Whom, ports_clash, reserve, shares, times, PodKind, KindOnNode, kind_of,
   kind_among, kind, place_of, place_for, kinds_of, plan_victim_uids, live, wanted_counts, bound_counts, remaining_counts, terminating_predecessors, unbound_pins,
-  PlannedPodKey, Reservation, NodeTargets, UnreservedCapacity, NodeReservations, scale_requests, targets_by_node, node_reservations]
+  PlannedPodKey, Reservation, NodeTargets, UnreservedCapacity, NodeReservations, scale_requests, targets_by_node, node_reservations, kinds_among]
 policies.plans.sameness: [Circumstances, MOST_TRIES, SolvedStates, state_hash]
 policies.plans.sights: [PlanSight, look]
 policies.plans.surroundings: [Surroundings, alike, node_of]
@@ -527,7 +527,8 @@ sources.kube.kinds: [CLAIMS, COSCHEDULED, CSI_DRIVERS, CSI_NODES, DAEMON_SETS, D
 sources.kube.kubeconfig: [apply, files_of]
 sources.kube.listing: [Listed, R, RawList, T, list_cluster, list_kind, list_raw, path_of, raw_pages, LEADER, WatchedKind, by_uid, by_name, by_path, NODES, PODS, PDBS,
   CLAIMS, VOLUMES, STORAGE_CLASSES, CSI_NODES, CSI_DRIVERS, VOLUME_ATTACHMENTS, DEVICE_CLASSES, NAMESPACES, DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS,
-  JOBS, POD_GROUPS, COSCHEDULED, DESCHEDULER_KINDS, LEAN_PODS, remembering, records_of, plans_of, slots_of, leader_of, extender_kinds, DecodedList]
+  JOBS, POD_GROUPS, COSCHEDULED, DESCHEDULER_KINDS, LEAN_PODS, remembering, records_of, plans_of, slots_of, leader_of, extender_kinds, DecodedList, ClusterLists,
+  list_kinds]
 sources.kube.plans: [MOST_BYTES, MOST_ENTRIES, SLOT_NAME, decode_plan, decode_slot, encode_plan, encode_plan_status, encode_slot, oversize, plans_path, slots_path]
 sources.kube.records: [decode_record, encode_record, encode_status, records_path, reports_path]
 sources.kube.refreshing: [Focus, Refreshed, refresh, RefreshTarget, sibling_selector, selector_query]
@@ -670,7 +671,7 @@ descheduler.solver.heuristic.moves: [FittingNodes, Insertions, InsertionMoves, p
   find_insertions]
 descheduler.solver.heuristic.placing: [evict_few, HeuristicContext, make_room, disrupted_weight, fill, resume, preempt, waiting, undo_unneeded_moves]
 descheduler.solver.heuristic.rework: [PodTrials, ComponentTrials, rework]
-descheduler.solver.heuristic.state: [WorkingPlan]
+descheduler.solver.heuristic.state: [WorkingPlan, DrainStep]
 descheduler.solver.limits: [DisruptionLimits, rank_within, least_within_limits]
 descheduler.solver.neighbourhoods: [NeighbourhoodSearch]
 descheduler.solver.opening: [solve_with_gangs, GuardedSolver, has_failed, open_solver, options_of, in_process, replay]
@@ -738,10 +739,10 @@ policies.feasibility.pod_filters: [filter_volumes, VOLUMES, filter_csi_drivers, 
 policies.model.document: [MAX_YAML_DEPTH, PolicyProblem, PolicyErrors, path_text, use_core_schema, YamlDocument, value_at, parse_yaml_document]
 policies.model.queries: [PLACEHOLDERS, expand, fixed_ranges, placeholders_in, find_syntax_error]
 policies.placement.filter: [TOLERANCE, EVERY, Reason, TEXTS, PLAN_REASONS, Names, PlacementView, CandidateNodes, Check, most_refusals, may_empty, hold_left, check_destination,
-  check_hold, check_reservations, check_plan_anti_affinity, check_congestion, check_steering, check_kept_room, CHECKS, FilterDecision, decide_filter]
+  check_hold, check_reservations, check_plan_anti_affinity, check_congestion, check_steering, check_kept_room, CHECKS, FilterDecision, decide_filter, special_nodes]
 policies.placement.preempt: [EMPTIED, PLANNED, HELD, PASSING, PLAN_FIRST, PROMISED, SUNK, OUTRANKED, VictimRelief, PreemptionOption, PreemptDecision, decide_preempt,
   buoyancy_without]
-policies.placement.prioritize: [NOTHING, decide_prioritize, neutral]
+policies.placement.prioritize: [NOTHING, decide_prioritize, neutral, unrated_score]
 policies.placement.verdicts: [StandingOf, FilterAnswer, ask_filter, view_of_snapshot, describe_placement, describe_nodes]
 policies.plans.barriers: [BarrierKind, Barrier, lift, barriers]
 policies.plans.in_force: [SILENT_FOR, SURE_FOR, UNACKNOWLEDGED_FOR, SlotObservation, ObeyedPlan, obey, PlanInForce]
@@ -820,8 +821,8 @@ sources.kube.custom_resources: [GROUP, VERSION, API_VERSION, E, SLOT_NAME, MOST_
 sources.kube.decode: [decode_node, decode_device_class, decode_pdb, decode_claim, decode_volume, decode_storage_class, decode_csi_node, decode_csi_driver, decode_volume_attachment,
   groups_of, decode_pod_group, decode_coscheduled]
 sources.kube.decode_fields: [T, MalformedObject, decode_checked, name_of, DecodeCache, intern_text, intern_or_none, labels_of, unix_seconds, unix_seconds_or_none,
-  rfc3339, amount, resources, label_selector, node_terms, topology_terms, driver_of, disk_of, in_tree_source]
-sources.kube.decode_pods: [pod_requests, pod_constraints, repelling_constraints, decode_pod, decode_lean_pod, controller_of]
+  rfc3339, amount, resources, label_selector, node_terms, topology_terms, driver_of, disk_of, in_tree_source, ListDecoder, IN_TREE_SOURCES]
+sources.kube.decode_pods: [pod_requests, pod_constraints, repelling_constraints, decode_pod, decode_lean_pod, controller_of, STORAGE_SOURCES]
 sources.kube.extender_proxy: [SELECTOR, ExtenderPod, AdminPage, find_replicas, get_page]
 sources.kube.informers: [T, OnChange, ReflectorTiming, Reflector, ObjectChange, Listener, WatchSettings, ClusterWatch]
 sources.kube.related: [CONTROLLERS, ObjectQuery, named, RelatedObjects]
@@ -829,18 +830,24 @@ sources.kube.workloads: [Stores, Find, PodController, decode_deployment, decode_
   workload_of, workloads_of, ScaleReader, controller_refs]
 sources.prometheus.client: [PrometheusSource, require_complete]
 sources.prometheus.responses: [QueryError, SourceUnreachable, SourceTimedOut, QueryRefused, AnswerMalformed, AnswerPartial, DateHeader, Series, Span, PackedSamples,
-  format_series_labels, vector, matrix, compact, decode]
+  format_series_labels, vector, matrix, compact, decode, without_annotations]
 sources.recordings: []
 sources.recordings.format: [MAX_NODES, MAX_PODS, MAX_DURATION, MAX_SAMPLES, MAX_BYTES, MAX_TIME, UnixTime, RecordingLine, RecordingHeader, SamplesLine, ClusterChange,
   exceeded_limit, with_queries, query_digests, change_between, apply_change, for_recording]
 sources.recordings.reading: [SNAPSHOT_DURATION, RecordedSeries, Recording, read_recording]
 sources.recordings.recorder: [Rows, RecordingTooLargeError, NoSignalsError, SignalSampler, PrometheusSampler, MetricsServerSampler, ClusterRecorder]
-sources.runtime: [WorkerPopen, Clock, SystemClock, TaskState, TaskHealth, Health, supervise, spawn_with_pipe, spawn_with_stdio, wait_or_kill, GcControl, COLLECTOR]
+sources.runtime: [WorkerPopen, Clock, SystemClock, TaskState, TaskHealth, Health, supervise, spawn_with_pipe, spawn_with_stdio, wait_or_kill, GcControl, COLLECTOR,
+  keep_freed_memory]
 sources.signals.grids: [UNKNOWN_OBJECT, Labels, Flags, Counts, NameResolver, NodeNameResolver, PodNameResolver, WorkloadNameResolver, without_port, SampleTable, Ages,
-  tabulate, ages_of, grid_of, align_to_step]
+  tabulate, ages_of, grid_of, align_to_step, ResolvedNames]
 sources.signals.metrics_server: [NODES_PATH, PODS_PATH, UsageSample, MetricsServerReader]
 sources.signals.narrowing: [narrow, NarrowingReader, NarrowedQueryRunner, ProxiedPrometheus]
 sources.signals.prober: [NOT_YET, RunProbes, Prober, probe_in_child, main]
 sources.signals.slack: [Place, Key, SlackWorker, SlackPoller, placement_messages]
 sources.signals.slack_worker: [PipeClosed, write_frame, read_frame, SlackColumns, pod_slos, polled_slos, SlackAggregator, serve, main]
 sources.text_files: [read_utf8, read_secret, read_token, as_utf8, reject_bom]
+extender.packed_calls: [filter_packed, score_packed]
+extender.packed_names: [Indexes, Hashes, Flags, Scores, BETWEEN, UNRATED, PackedNames, IndexedNames, NodeTable]
+sources.kube.catching_up: [T, catch_up]
+sources.kube.trimming: [Fields, KEPT, trimmed_list]
+sources.prometheus.columns: [Columns, ColumnarSeries, decode_columns]

@@ -662,6 +662,7 @@ extender.codec:
   lines_reply: lines
   error_reply: cause
   preempt_reply: kept, nodes
+  packed_reply: names, scores
 extender.explaining:
   explain: pod, names, *, judge, nodes
 extender.following:
@@ -1206,6 +1207,7 @@ policies.plans.reservations:
   scale_requests: requests, count
   targets_by_node: plan
   node_reservations: share, node, pods, *, leaving, nominated=
+  kinds_among: pods, controllers
 policies.plans.sameness:
   Circumstances: '*, policy_hash=, hot=, fixed=, allowed='
   state_hash: cluster, circumstances
@@ -1709,6 +1711,8 @@ sources.kube.listing:
   extender_kinds: namespace
   DecodedList: '*, values, resource_version, skipped='
   path_of: api, kind
+  ClusterLists: '*, listed, unreadable, now'
+  list_kinds: api, kinds, *, server_time=
 sources.kube.plans:
   plans_path: namespace, name=
   slots_path: namespace, name=
@@ -2328,6 +2332,7 @@ descheduler.solver.heuristic.rework:
   rework: state, rules, *, over, better
 descheduler.solver.heuristic.state:
   WorkingPlan: tables, ties, limit, *, over=
+  DrainStep: leaver, comer, node, cost
 descheduler.solver.limits:
   DisruptionLimits: problem, tables
   rank_within: group, key
@@ -2662,6 +2667,7 @@ policies.placement.filter:
   check_kept_room: pod, field, view
   FilterDecision: '*, passed, refused=, exempt='
   decide_filter: pod, names, view
+  special_nodes: pod, view
 policies.placement.preempt:
   VictimRelief: standing=, relief=
   PreemptionOption: node, priorities=, violations=, look=, most=, victims=
@@ -2671,6 +2677,7 @@ policies.placement.preempt:
 policies.placement.prioritize:
   decide_prioritize: pod, names, view
   neutral: scores
+  unrated_score: node, middle, ratings
 policies.placement.verdicts:
   FilterAnswer: pod, view, decision, opened
   ask_filter: pod, names, view, standing
@@ -3155,6 +3162,7 @@ sources.kube.decode_fields:
   driver_of: provisioner
   disk_of: source
   in_tree_source: disk
+  ListDecoder: decode
 sources.kube.decode_pods:
   pod_requests: spec, status
   pod_constraints: spec, *, namespace, labels
@@ -3209,6 +3217,7 @@ sources.prometheus.responses:
   matrix: result
   compact: answer
   decode: body
+  without_annotations: warnings
 sources.recordings.format:
   RecordingLine: ''
   RecordingHeader: '*, kind=, version=, start, step, masked=, namespace=, queries=, rate_windows='
@@ -3242,6 +3251,7 @@ sources.runtime:
   spawn_with_stdio: module
   wait_or_kill: child
   GcControl: ''
+  keep_freed_memory: ''
 sources.signals.grids:
   NameResolver: '*args, **kwargs'
   NodeNameResolver: nodes, labels
@@ -3254,6 +3264,7 @@ sources.signals.grids:
   ages_of: moments, times
   grid_of: table, ages
   align_to_step: at, step
+  ResolvedNames: _known=
 sources.signals.metrics_server:
   UsageSample: '*, name, at, amounts='
   MetricsServerReader: policy, api, inventory
@@ -3286,3 +3297,18 @@ sources.text_files:
   read_token: path
   as_utf8: content
   reject_bom: file
+extender.packed_calls:
+  filter_packed: pod, names, view, table
+  score_packed: names, table, ratings
+extender.packed_names:
+  PackedNames: text, count
+  IndexedNames: text, data, starts, lengths
+  NodeTable: nodes=
+sources.kube.catching_up:
+  catch_up: api, kind, known
+sources.kube.trimming:
+  trimmed_list: payload
+sources.prometheus.columns:
+  Columns: labels, counts, times, values
+  ColumnarSeries: initlist=
+  decode_columns: body, expected
