@@ -15,7 +15,7 @@ BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources
-CHECKED := $(PACKAGES) bench controlplane demo evaluation launching
+CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching)
 # Two at a time on one machine; what must be alone is (tests/e2e/schedule.py).
 E2E = $(BIN)/pytest -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
 NODES_SHORT = $(BIN)/pytest -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move

@@ -10,7 +10,7 @@ from descheduler import decisions
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text()
-MODULES = ROOT / "controlplane" / "binaries"
+MODULES = ROOT / "tools" / "controlplane" / "binaries"
 
 
 def required(file: Path, module: str) -> str:

@@ -20,7 +20,8 @@ def test_short_runs_give_the_committed_figures():
 
     assert measured[1]["plans_completed"] > 0
     assert measured == [one.figures for one in load(runs.CHECK)], (
-        "if decisions were meant to change: rm evaluation/results/placement-check.*; make evaluate ARGS=placement-check"
+        "if decisions were meant to change: "
+        "rm tools/evaluation/results/placement-check.*; make evaluate ARGS=placement-check"
     )
 
 

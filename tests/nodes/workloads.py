@@ -1,4 +1,4 @@
-"""Pods that run the test workload (`controlplane/nodes/workload`)."""
+"""Pods that run the test workload (`tools/controlplane/nodes/workload`)."""
 
 from contextlib import closing
 from http.client import HTTPConnection

@@ -7,7 +7,7 @@ import pytest
 from simulator.traces.files import TraceWorkload, WorkloadTrace
 from simulator.traces.playback import TracePlayback
 
-POLICY = (Path(__file__).parents[3] / "evaluation/placement/policy.yaml").read_text()
+POLICY = (Path(__file__).parents[3] / "tools/evaluation/placement/policy.yaml").read_text()
 
 
 def fragmented(**batch):

@@ -25,7 +25,7 @@ from controlplane.waiting import wait_until
 from launching import cluster_objects
 
 SIZES: Final = ClusterSize(nodes=500, pods=0, workloads=0)
-_SHIPPED: Final = Path(__file__).parents[2] / "deploy" / "base" / "scheduler-configuration.yaml"
+_SHIPPED: Final = Path(__file__).parents[3] / "deploy" / "base" / "scheduler-configuration.yaml"
 _PODS: Final = 600
 _ROUNDS: Final = 3
 _CLOSE_ROUNDS: Final = 11  # where single rounds differ by more than the margin to the target

@@ -16,7 +16,7 @@ from controlplane import build, configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 
 _TEMPLATE: Final = Path(__file__).with_name("page.md")
-_PAGE: Final = Path(__file__).parents[2] / "docs" / "design" / "simulator.md"
+_PAGE: Final = Path(__file__).parents[3] / "docs" / "design" / "simulator.md"
 
 _SPEEDS: Final = "<!-- speeds -->"  # delimits the speed table
 _LONG: Final = 60  # identical cells longer than this are not repeated

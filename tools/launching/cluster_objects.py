@@ -15,7 +15,7 @@ SLOTS: Final = f"{_GROUP}/planslots"
 LEASES: Final = f"/apis/coordination.k8s.io/v1/namespaces/{OWN}/leases"
 PODS: Final = f"/api/v1/namespaces/{OWN}/pods"
 # The manifests of this checkout.
-DEPLOY: Final = Path(__file__).parents[1] / "deploy"
+DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 
 KINDS: Final = ("evictionrecords", "deschedulerreports", "placementplans", "planslots")
 _DEFINITIONS: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"

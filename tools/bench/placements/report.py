@@ -15,7 +15,7 @@ from bench.placements.rows import large, limits, machinery, prices, real, room, 
 from bench.placements.rows.machinery import time_model_build
 from bench.results import BenchResult, machine_facts
 
-_PAGE: Final = Path(__file__).parents[2] / "docs" / "benchmarks-placements.md"
+_PAGE: Final = Path(__file__).parents[3] / "docs" / "benchmarks-placements.md"
 _DATA: Final = _PAGE.with_suffix(".json")
 _TEMPLATE: Final = Path(__file__).with_name("page.md")
 

@@ -18,7 +18,7 @@ from controlplane.processes import RunSandbox
 
 _PLACEMENTS: Final = "placements"
 _SIMULATED: Final = "simulated"
-_PAGE: Final = Path(__file__).parents[1] / "docs" / "benchmarks.md"
+_PAGE: Final = Path(__file__).parents[2] / "docs" / "benchmarks.md"
 Measure = Callable[[BenchEnvironment, frozenset[str]], Iterator[BenchResult]]
 # Rows that share a set-up are measured in one go.
 GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (

@@ -21,7 +21,7 @@ from numpy.typing import NDArray
 from descheduler.solver.problem import Item, Problem, Site
 
 VARIABLE: Final = "BAYPLAN_DATA"
-_CHECKOUT: Final = Path(__file__).resolve().parents[2]
+_CHECKOUT: Final = Path(__file__).resolve().parents[3]
 _SHIPPED: Final = Path(__file__).with_name("data")
 
 BYTEDANCE_RESOURCES: Final = ("cpu", "memory")

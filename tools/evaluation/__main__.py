@@ -32,7 +32,7 @@ STUDIES: Final[Sequence[pages.Study]] = (
 def main(  # noqa: PLR0913  # one for each option
     *, names: Sequence[str], everything: bool, minutes: float, pieces: int, seeds: int | None, commit: bool, action: str
 ) -> None:
-    """Run what is missing in evaluation/results, then write the tables and plots of docs/evaluation.md.
+    """Run what is missing in tools/evaluation/results, then write the tables and plots of docs/evaluation.md.
 
     NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved as it ends, so
     the command can be interrupted and repeated. To run an experiment again, delete its CSV file.

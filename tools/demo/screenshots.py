@@ -20,7 +20,7 @@ from simulator.loads import DemandModel, Profile
 from simulator.prometheus import running
 from simulator.story import scenario
 
-_ROOT: Final = Path(__file__).parents[1]
+_ROOT: Final = Path(__file__).parents[2]
 _HOT_NODE_FRAME: Final = "51"  # 13:00
 _NODES: Final = 204
 _SERVICES: Final = {"frontend": 0.03, "checkout": 0.02, "search": 0.012}  # latency in seconds on an idle node

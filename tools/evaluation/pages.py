@@ -12,7 +12,7 @@ from typing import Final
 
 from evaluation.experiments import Experiment, ResultSet, load
 
-DOCS: Final = Path(__file__).parents[1] / "docs"
+DOCS: Final = Path(__file__).parents[2] / "docs"
 _BLOCK: Final = re.compile(r"<!-- ([^\s/]\S*) -->.*?<!-- /\1 -->", re.DOTALL)
 _MOST_MINUTES: Final = 120
 
