@@ -7,7 +7,13 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 PAGES = sorted([ROOT / "README.md", *ROOT.glob("docs/**/*.md")])
-FOLDERS = {ROOT / "tests", ROOT / "tools", ROOT / "docs", ROOT / "deploy", *(file.parent for file in ROOT.glob("*/__init__.py"))}
+FOLDERS = {
+    ROOT / "tests",
+    ROOT / "tools",
+    ROOT / "docs",
+    ROOT / "deploy",
+    *(file.parent for file in ROOT.glob("*/__init__.py")),
+}
 PATHS = "\n".join(f"/{path.relative_to(ROOT)}" for folder in FOLDERS for path in folder.rglob("*.*"))
 
 
