@@ -6,37 +6,35 @@ keeper, the reporter or the event writer.
 
 import math
 import random
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, Protocol
 
 from descheduler import decisions, evicting, evictor, ledger, metrics, observing, verifying
+from descheduler.cycle_signals import CycleSignals
 from descheduler.decisions import CycleResult
 from descheduler.events import EventWriter
 from descheduler.evicting import EvictionAttempt, EvictionDependencies, EvictionGate, EvictionOptions
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.ledger import Ledger, LedgerKeeper, LedgerUnreadable
 from descheduler.metrics import Metrics
-from descheduler.observing import CycleState, Landed, inventory_of, measure_landed, propose, without_destination
+from descheduler.observing import CycleState, Landed, measure_landed, propose, without_destination
 from descheduler.plans.measurements import LoadMeasurements, collect_measurements
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.reporting import Reporter
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
 from policies.values.evictions import Outcome, Proposal, Refusal, Scope, Victim
-from policies.values.pods import Pod
-from policies.values.signals import Grid, Traces
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import COLLECTOR, Clock
-from sources.signals.reader import HistoryScope, Inventory, SignalReader
+from sources.signals.reader import Inventory, SignalReader
 
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 
@@ -148,8 +146,7 @@ class Cycle:
         self._tools = tools
         self._scales = ScaleReader(tools.api, tools.clock)
         self._decision_log = decisions.DecisionLogger()
-        self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
-        self._scoped = all(rule in RULES for rule in tools.rules)  # any other rule may read any part of the signals
+        self._signals = CycleSignals(tools.signals, rules=tools.rules, timed=self._timed)
         self._rng = random.Random(tools.seed)  # noqa: S311  # jitter against retries in step, not a secret
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
@@ -191,96 +188,16 @@ class Cycle:
         with self._timed("snapshot"):
             cluster, known = observing.on_one_clock(tools.clusters.snapshot(), ledger)
             cluster = self._scales.add_to(cluster, loaded.policy)
-        return self._evaluate(cluster, known, loaded)
-
-    def _evaluate(self, cluster: Cluster, known: Ledger, loaded: LoadedPolicy) -> CycleState:
-        """Read the signals of this moment, and compute what follows from them."""
-        policy = loaded.policy
-        reader = self._reader(
-            cluster, loaded, observing.history_scope(cluster, known, policy) if self._scoped else None
-        )
-        with self._timed("signals"):
-            history = reader.history(cluster.now, span=policy.history_span)
-        with self._timed("evaluate"):
-            scene = observing.evaluate(cluster, known, history, policy, inhabitants=self._index(cluster)[0])
-        scene = self._without_gone(scene, loaded)
-        with self._timed("signals"):
-            use = self._pod_use(scene, loaded)
-            scene = scene.with_failures(
-                reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
-            )
-            scene = self._detect_mixed_clusters(scene, loaded)
-        with self._timed("evaluate"):
-            return scene.with_pod_use(use)
-
-    def _without_gone(self, scene: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Subtract the load of pods that left on their own, where it could cause an eviction.
-
-        Another resource may then be the contended one, so this repeats until every needed resource is traced.
-        """
-        judged, traces = scene, dict[str, Traces | None]()
-        while missing := [name for name in judged.wanted if name not in traces]:
-            with self._timed("signals"):
-                reader = self._tools.signals(
-                    loaded, replace(scene.leavers, traces=scene.trace_scope if self._scoped else None)
-                )
-                span = scene.policy.debounce
-                traces |= {name: reader.traces(name, scene.cluster.now, span=span) for name in missing}
-            with self._timed("evaluate"):
-                judged = scene.without_gone(traces)
-        return judged
-
-    def _pod_use(self, scene: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
-        """Read the usage of the pods that the rules compare, skipping the series of all others."""
-        if not scene.wanted:
-            return {}
-        few = Inventory(nodes=scene.cluster.nodes, pods=scene.compared)
-        reader = self._tools.signals(loaded, few)
-        return {name: reader.pods(name, scene.cluster.now) for name in scene.wanted}
-
-    def _detect_mixed_clusters(self, scene: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Check whether the signals behind a possible eviction include series of other clusters."""
-        if not scene.compared:
-            return scene
-        few = Inventory(nodes=scene.cluster.nodes, pods=scene.compared)
-        resources = scene.wanted or scene.policy.signals.resources
-        return replace(scene, mixed=self._tools.signals(loaded, few).clusters(resources, scene.cluster.now))
-
-    def _reader(self, cluster: Cluster, loaded: LoadedPolicy, scope: HistoryScope | None = None) -> SignalReader:
-        """Return the policy's signal reader for the whole cluster."""
-        with self._timed("snapshot"):
-            return self._tools.signals(loaded, replace(self._index(cluster)[1], history=scope))
-
-    def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
-        """Index the pods, once per snapshot."""
-        known = self._indexed
-        if known is None or known[0] is not cluster.pods or known[1].workload_of is not cluster.workload_of:
-            inhabitants = LiveBoundPods.of(cluster)
-            known = self._indexed = cluster.pods, inhabitants, inventory_of(cluster, inhabitants)
-        return known[1:]
+        return self._signals.evaluate(cluster, known, loaded)
 
     def _decide(self, scene: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
         with self._timed("decide"):
             proposals = propose(scene, self._tools.rules)
         if any(proposal.candidates for proposal in proposals):
-            scene = self._score_destinations(scene, loaded)
+            scene = self._signals.score_destinations(scene, loaded)
         with self._timed("decide"):
             return scene, self._check(proposals, scene)
-
-    def _score_destinations(self, scene: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Score the nodes as destinations."""
-        use = self._workload_use(scene, loaded)
-        failures = self._reader(scene.cluster, loaded).failures()
-        with self._timed("evaluate"):
-            return scene.with_standings(use).with_failures(failures, (f"{name}.workload" for name in use))
-
-    def _workload_use(self, scene: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
-        resources = scene.policy.signals.resources
-        wanted = [name for name, one in resources.items() if one.additive and one.workload is not None]
-        reader = self._reader(scene.cluster, loaded)
-        with self._timed("signals"):
-            return {name: reader.workloads(name, scene.cluster.now) for name in wanted}
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger and close what this process left open in it."""
@@ -344,7 +261,7 @@ class Cycle:
         )
 
         def again(cluster: Cluster, known: Ledger) -> CycleState:
-            return self._score_destinations(self._evaluate(cluster, known, loaded), loaded)
+            return self._signals.score_destinations(self._signals.evaluate(cluster, known, loaded), loaded)
 
         with tools.gate.single(wait=self._gate_wait(scene) if victims else lambda: False) as refusal:
             if refusal is not None:
@@ -373,22 +290,16 @@ class Cycle:
         plan = scene.policy.plan
         if not plan.active or scene.world is None:
             return
-        workloads = self._workload_use(scene, loaded)
+        workloads = self._signals.workload_use(scene, loaded)
         known = scene if scene.standings else scene.with_standings(workloads)
         if plan.trigger != "off" or plan.keep_room:
             self._tools.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
         candidates = [uids for outcome in outcomes if (uids := without_destination(outcome))]
         if candidates and plan.relief:
-            pods = self._additive_use(known, loaded)
+            pods = self._signals.additive_use(known, loaded)
             self._tools.ask(
                 relief_request(candidates, collect_measurements(known, pods=pods, workloads=workloads), at=at)
             )
-
-    def _additive_use(self, scene: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
-        """Read every pod's usage of the additive resources, which is the load that moves with the pod."""
-        reader, resources = self._reader(scene.cluster, loaded), scene.policy.signals.resources
-        wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
-        return {name: reader.pods(name, scene.cluster.now) for name in wanted}
 
     # ------------------------------------------------------------------ report
 

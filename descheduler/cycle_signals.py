@@ -1,0 +1,122 @@
+"""Read the signals that a cycle needs, each only when a decision depends on it.
+
+It decides nothing and writes nothing; `observing.py` has the pure functions that analyse what is read.
+"""
+
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
+from dataclasses import replace
+
+from descheduler import observing
+from descheduler.ledger import Ledger
+from descheduler.observing import CycleState, inventory_of
+from policies.eviction.rules.objectives import LiveBoundPods
+from policies.eviction.rules.registry import RULES, Rule
+from policies.model.loading import LoadedPolicy
+from policies.values.cluster import Cluster
+from policies.values.pods import Pod
+from policies.values.signals import Grid, Traces
+from sources.signals.reader import HistoryScope, Inventory, SignalReader
+
+
+class CycleSignals:
+    """Builds a cycle's state from the signals. `timed` measures a step of the cycle by name."""
+
+    def __init__(
+        self,
+        open_reader: Callable[[LoadedPolicy, Inventory], SignalReader],
+        *,
+        rules: Iterable[Rule],
+        timed: Callable[[str], AbstractContextManager[None]],
+    ) -> None:
+        self._open_reader = open_reader
+        self._timed = timed
+        self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
+        self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
+
+    def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy) -> CycleState:
+        """Read the signals of this moment, and compute what follows from them."""
+        policy = loaded.policy
+        reader = self._reader(
+            cluster, loaded, observing.history_scope(cluster, ledger, policy) if self._scoped else None
+        )
+        with self._timed("signals"):
+            history = reader.history(cluster.now, span=policy.history_span)
+        with self._timed("evaluate"):
+            state = observing.evaluate(cluster, ledger, history, policy, inhabitants=self._index(cluster)[0])
+        state = self._without_gone(state, loaded)
+        with self._timed("signals"):
+            use = self._pod_use(state, loaded)
+            state = state.with_failures(
+                reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
+            )
+            state = self._detect_mixed_clusters(state, loaded)
+        with self._timed("evaluate"):
+            return state.with_pod_use(use)
+
+    def score_destinations(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Score the nodes as destinations."""
+        use = self.workload_use(state, loaded)
+        failures = self._reader(state.cluster, loaded).failures()
+        with self._timed("evaluate"):
+            return state.with_standings(use).with_failures(failures, (f"{name}.workload" for name in use))
+
+    def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
+        """Read each workload's usage of the additive resources."""
+        resources = state.policy.signals.resources
+        wanted = [name for name, one in resources.items() if one.additive and one.workload is not None]
+        reader = self._reader(state.cluster, loaded)
+        with self._timed("signals"):
+            return {name: reader.workloads(name, state.cluster.now) for name in wanted}
+
+    def additive_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
+        """Read every pod's usage of the additive resources, which is the load that moves with the pod."""
+        reader, resources = self._reader(state.cluster, loaded), state.policy.signals.resources
+        wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
+        return {name: reader.pods(name, state.cluster.now) for name in wanted}
+
+    def _without_gone(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Subtract the load of pods that left on their own, where it could cause an eviction.
+
+        Another resource may then be the contended one, so this repeats until every needed resource is traced.
+        """
+        judged, traces = state, dict[str, Traces | None]()
+        while missing := [name for name in judged.wanted if name not in traces]:
+            with self._timed("signals"):
+                reader = self._open_reader(
+                    loaded, replace(state.leavers, traces=state.trace_scope if self._scoped else None)
+                )
+                span = state.policy.debounce
+                traces |= {name: reader.traces(name, state.cluster.now, span=span) for name in missing}
+            with self._timed("evaluate"):
+                judged = state.without_gone(traces)
+        return judged
+
+    def _pod_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
+        """Read the usage of the pods that the rules compare, skipping the series of all others."""
+        if not state.wanted:
+            return {}
+        few = Inventory(nodes=state.cluster.nodes, pods=state.compared)
+        reader = self._open_reader(loaded, few)
+        return {name: reader.pods(name, state.cluster.now) for name in state.wanted}
+
+    def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Check whether the signals behind a possible eviction include series of other clusters."""
+        if not state.compared:
+            return state
+        few = Inventory(nodes=state.cluster.nodes, pods=state.compared)
+        resources = state.wanted or state.policy.signals.resources
+        return replace(state, mixed=self._open_reader(loaded, few).clusters(resources, state.cluster.now))
+
+    def _reader(self, cluster: Cluster, loaded: LoadedPolicy, scope: HistoryScope | None = None) -> SignalReader:
+        """Return the policy's signal reader for the whole cluster."""
+        with self._timed("snapshot"):
+            return self._open_reader(loaded, replace(self._index(cluster)[1], history=scope))
+
+    def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
+        """Index the pods, once per snapshot."""
+        known = self._indexed
+        if known is None or known[0] is not cluster.pods or known[1].workload_of is not cluster.workload_of:
+            inhabitants = LiveBoundPods.of(cluster)
+            known = self._indexed = cluster.pods, inhabitants, inventory_of(cluster, inhabitants)
+        return known[1:]
