@@ -97,7 +97,7 @@ PLAN_COMMANDS: Final[dict[str, LazyCommand]] = {
         "bayplan.plan_solve", "replay", "Solve a problem again whose answer was refused, and judge it."
     ),
     "show": LazyCommand("bayplan.plan_show", "show", "Show the cluster's plans and how far they got."),
-    "abort": LazyCommand("bayplan.plan_show", "abort", "Stop a plan before its next eviction."),
+    "abort": LazyCommand("bayplan.plan_abort", "abort", "Stop a plan before its next eviction."),
 }
 
 

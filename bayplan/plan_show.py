@@ -1,4 +1,4 @@
-"""`bayplan plan show` and `bayplan plan abort`: inspect and stop a cluster's placement plans."""
+"""`bayplan plan show`: list and inspect a cluster's placement plans."""
 
 from pathlib import Path
 
@@ -7,9 +7,9 @@ import click
 from bayplan.common import console, kubeconfig_option, namespace_option, output_option
 from bayplan.live import cluster_connection
 from descheduler.plans.printing import plans_as_json, print_plan, print_plans
-from descheduler.plans.store import PlanStore, SlotKeeper
-from policies.values.plans import KEEP_ROOM, Plan
-from sources.kube.api import KubeApi, NotFound
+from descheduler.plans.store import PlanStore
+from policies.values.plans import Plan
+from sources.kube.api import KubeApi
 from sources.runtime import SystemClock
 
 
@@ -48,49 +48,3 @@ def output_plans(plans: tuple[Plan, ...], *, single: bool, output: str) -> None:
         print_plan(plans[0], console())
     else:
         print_plans(plans, console())
-
-
-@click.command()
-@click.argument("name", required=False)
-@click.option(
-    "--reason", default="asked for on the command line", show_default=True, help="Why, for the plan's status."
-)
-@kubeconfig_option
-@namespace_option
-def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: str) -> None:
-    """Abort the plan NAME, or without a name the one in force. What was evicted already is placed as usual.
-
-    It is written with your own rights: you need to patch placementplans in Bayplan's namespace.
-    """
-    with cluster_connection(kubeconfig) as api:
-        plan = request_plan_abort(api, namespace, name=name, reason=reason)
-    click.echo(
-        f"plan {plan.name} ({plan.phase}) is asked to end, and evicts nobody more. The next plan may follow in five "
-        'minutes; plan.trigger: "off" and plan.relief: false in the policy keep it away'
-        + (", with plan.room.maxMoves: 0" if plan.trigger == KEEP_ROOM else "")
-    )
-
-
-def request_plan_abort(api: KubeApi, namespace: str, *, name: str | None, reason: str) -> Plan:
-    """Request an abort of the named plan, or of the active one, and return the plan.
-
-    Raises:
-        UsageError: there is no such plan, or it is over.
-    """
-    clock = SystemClock()
-    store = PlanStore(api, namespace=namespace, clock=clock)
-    if name is None:
-        name = SlotKeeper(api, namespace=namespace, holder="", clock=clock).read().plan
-        if name is None:
-            raise click.UsageError(f"no plan is in force in {namespace}; nothing is to be aborted")
-    plan = store.read(name)
-    if plan is None:
-        raise click.UsageError(f"there is no plan {name!r} in {namespace}; `bayplan plan show` lists them")
-    if not plan.phase.ended:
-        try:
-            plan = store.ask_to_abort(plan, reason)
-        except NotFound as gone:
-            raise click.UsageError(f"the plan {name} is over: nothing was found better, and it was deleted") from gone
-    if plan.phase.ended:  # it may have ended since it was read
-        raise click.UsageError(f"the plan {name} is over: {plan.phase}")
-    return plan

@@ -19,7 +19,7 @@ from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule, RuleInput
 from policies.model.policy import Policy, with_rate_windows
-from policies.placement.scope import workload_of
+from policies.scope import workload_of
 from policies.scoring.assumed_load import LoadEstimator, PodTransition, use_ratios
 from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import coverage

@@ -23,9 +23,9 @@ from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
 from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
 from policies.placement.prioritize import decide_prioritize
-from policies.placement.scope import owners, steered_nodes
 from policies.placement.verdicts import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView, plan_may_come
+from policies.scope import owners, steered_nodes
 from policies.scoring.node_scores import Ratings
 from policies.values.cluster import Node
 from policies.values.pods import Pod

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
 from policies.model.policy import Policy
-from policies.placement.scope import PodScope, workload_of
+from policies.scope import PodScope, workload_of
 from policies.scoring.assumed_load import PodTransition, WorkloadPod
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.evictions import EvictionRecord

@@ -15,7 +15,7 @@ from policies.eviction.rails.history import IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, ROLLOUT, SOURCE_NODE
-from policies.placement.scope import PodScope
+from policies.scope import PodScope
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Candidate, Refusal
 from policies.values.pods import Pod

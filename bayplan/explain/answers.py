@@ -13,7 +13,7 @@ from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
 from policies.eviction.what_if import EvictionCase, EvictionVerdict, judge_eviction, nearest_changes
-from policies.placement.scope import PodScope
+from policies.scope import PodScope
 from policies.scoring.slack import slacks_of
 from policies.values.cluster import RECORDS
 from policies.values.evictions import EvictionRecord

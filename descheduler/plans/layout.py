@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from descheduler.solver.problem import Domains, Gang
-from policies.eviction.context import ClusterIndex, EvictionContext
+from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import awaiting_replacement, representative_pod
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
 from policies.feasibility.node_filters import ignored_resources
@@ -30,10 +30,11 @@ from policies.feasibility.occupancy import (
     node_attach_limits,
     why_attach_limits_unknown,
 )
-from policies.placement.scope import PodScope
 from policies.plans.gains import GangNeed, gang_needs
+from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
+from policies.values.index import ClusterIndex
 from policies.values.plans import RULE
 from policies.values.pods import Phase, Pod
 from policies.values.resources import CPU, MEMORY, total

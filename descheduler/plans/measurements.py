@@ -6,7 +6,7 @@ from typing import Final
 
 from descheduler.observing import CycleState
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
-from policies.placement.scope import workload_of
+from policies.scope import workload_of
 from policies.scoring.assumed_load import PodTransition, Ratios, full_capacity, use_ratios
 from policies.scoring.resource_scores import Anchors, amount
 from policies.values.pods import Pod

@@ -10,7 +10,7 @@ from typing import Final
 
 from descheduler import evictor
 from descheduler.ledger import SETTLES_AFTER, Ledger, LedgerUnreadable
-from descheduler.plans import execution, outcome
+from descheduler.plans import installation, outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.execution import PlanExecutor
 from descheduler.plans.guard import AbortWatcher, BlockingSolveStop, PlanEvictions, PlanGuard
@@ -99,8 +99,8 @@ class PlanRun:
         idle = self.inquiry.idle(template)
         if idle is not None:
             return idle
-        execution.await_replica_liveness(tools)
-        if not execution.enter_gate(tools, "a blocking run"):
+        installation.await_replica_liveness(tools)
+        if not installation.enter_gate(tools, "a blocking run"):
             return PlanningResult(outcome=BUSY, detail="a cycle is evicting")
         try:
             return self._holding(template)
@@ -124,7 +124,7 @@ class PlanRun:
     def _blocked(self, empty: Plan) -> PlanningResult:
         tools = self.tools
         guard = self._guard(empty)
-        stay = execution.install(guard)
+        stay = installation.install(guard)
         if stay is not None:
             return self._dropped(empty, stay)
         tools.pause(_LANDS_WITHIN)
@@ -193,8 +193,8 @@ class PlanRun:
 
     def _install(self, plan: Plan, computed: ComputedPlan) -> PlanningResult:
         tools = self.tools
-        execution.await_replica_liveness(tools)
-        if not execution.enter_gate(tools, plan.name):
+        installation.await_replica_liveness(tools)
+        if not installation.enter_gate(tools, plan.name):
             return PlanningResult(outcome=BUSY, detail="a cycle is evicting", computed=computed)
         try:
             if not tools.leads():

@@ -12,7 +12,7 @@ from typing import Final, NamedTuple, TypeVar
 from extender.memory import ReplicaState
 from extender.page import timeline
 from extender.page.timeline import Json, RefusalLog
-from policies.placement.scope import workload_of
+from policies.scope import workload_of
 from policies.values.cluster import Node, why_unusable
 from policies.values.evictions import RecordState
 from policies.values.pods import Pod

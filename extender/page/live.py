@@ -12,7 +12,7 @@ from flask import Blueprint, Response, request
 
 from extender.page.document import render_document
 from extender.page.frames import FrameReader, describe_pod
-from policies.placement.scope import workload_of
+from policies.scope import workload_of
 from policies.values.pods import Pod
 from sources.runtime import Clock
 

@@ -20,7 +20,7 @@ from policies.eviction.destinations import (
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.rules.departures import DESTINATION, requests_in
-from policies.placement.scope import PodScope
+from policies.scope import PodScope
 from policies.values.evictions import (
     ONLY_IF,
     Candidate,

@@ -21,7 +21,7 @@ from policies.eviction.rules.departures import pod_scores_in
 from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
-from policies.placement.scope import steered_nodes
+from policies.scope import steered_nodes
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
 from policies.scoring.node_scores import Standings

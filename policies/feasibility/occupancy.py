@@ -9,8 +9,8 @@ from typing import Final, TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.eviction.context import ClusterIndex
 from policies.values.cluster import CSI_DRIVERS, CSI_NODES, NAMESPACES, VOLUME_ATTACHMENTS, Cluster, Node, Taint
+from policies.values.index import ClusterIndex
 from policies.values.pods import Pod, PodTerm
 from policies.values.resources import Label, LabelSelector
 from policies.values.volumes import ATTACHMENTS, Attachment, Volume, VolumeAttachment

@@ -17,8 +17,7 @@ from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
 from policies.model.scope import Scheduler, Scope
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, window_text
-from policies.model.slos import Slo
-from policies.scoring.slack import samples_wanted
+from policies.model.slos import Slo, samples_wanted
 
 # Prometheus refuses a range query of more points a series (promql resolution limit, web/api/v1).
 MOST_STEPS: Final = 11_000

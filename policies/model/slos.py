@@ -11,6 +11,11 @@ from policies.model.scope import Selector
 HYSTERESIS: Final = 0.05  # default margin above the threshold at which a breach clears
 
 
+def samples_wanted(window: float, step: float) -> int:
+    """Return `w`, the number of samples in a window; 1 makes the limit a hard one. Both in seconds."""
+    return max(1, round(window / step))
+
+
 def _above_threshold(data: dict[str, Any]) -> float:
     return float(data["evict_below"]) + HYSTERESIS
 

@@ -11,8 +11,8 @@ from enum import StrEnum
 from typing import Final, TypeAlias
 
 from policies.model.buoyancy import Buoyancy
-from policies.placement.scope import PodScope
 from policies.plans.pod_view import PodPlanView
+from policies.scope import PodScope
 from policies.scoring.node_scores import Ratings
 from policies.values.pods import Pod
 

@@ -11,8 +11,8 @@ from typing import Any, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
 from policies.placement.prioritize import decide_prioritize
-from policies.placement.scope import PodScope, owners, steered_nodes
 from policies.plans.room import kept_room
+from policies.scope import PodScope, owners, steered_nodes
 from policies.scoring.node_scores import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
 from policies.values.pods import Pod

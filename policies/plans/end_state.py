@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from policies.eviction.context import ClusterIndex
 from policies.feasibility.node_filters import HOST_PORTS, RESOURCES
 from policies.feasibility.occupancy import Occupancy, attachments, replica_attachments, why_attach_limits_unknown
 from policies.feasibility.pod_filters import AFFINITY, ATTACH_LIMITS, PREDICATES, held_by_terminating
@@ -27,6 +26,7 @@ from policies.plans.reservations import (
 )
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
+from policies.values.index import ClusterIndex
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Constraints, Owner, Phase, Pod
 from policies.values.resources import Resources, total

@@ -12,7 +12,7 @@ from policies.eviction.context import EvictionContext
 from policies.feasibility.node_filters import tolerated
 from policies.model.fields import duration_text
 from policies.model.plan import DAY, KeepRoom
-from policies.placement.scope import PodScope
+from policies.scope import PodScope
 from policies.values.cluster import Node, WorkloadRef, why_unusable
 from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Constraints, Pod, Toleration

@@ -164,7 +164,7 @@ def _changes(saturation: Saturation, resource: str, recent: _Recent) -> Iterator
 
 @dataclass(frozen=True, slots=True)
 class PodTransition:
-    """The binding or the end of a pod at a time (Unix seconds); `workload` is from `placement.scope.workload_of`."""
+    """The binding or the end of a pod at a time (Unix seconds); `workload` is from `policies.scope.workload_of`."""
 
     at: float
     pod: Pod

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from policies.model.slos import samples_wanted
 from policies.scoring.contention import Trigger, breaches_now, in_trouble
 from policies.scoring.resource_scores import TOLERANCE, Flags
 from policies.values.signals import Floats
@@ -37,11 +38,6 @@ def _slack(measured: Floats, objective: float, *, sign: float) -> Floats:
     with np.errstate(over="ignore"):  # enormous values may overflow to infinity, which the next line blanks
         slack = sign * (measured - objective) / objective
     return np.where(np.isfinite(slack), np.minimum(1.0, slack), np.nan)
-
-
-def samples_wanted(window: float, step: float) -> int:
-    """Return `w`, the number of samples in a window; 1 makes the limit a hard one. Both in seconds."""
-    return max(1, round(window / step))
 
 
 def samples_kept(window: float, step: float) -> int:

@@ -10,9 +10,9 @@ from typing import Any, Final
 
 import numpy as np
 
-from policies.eviction.context import ClusterIndex
 from policies.feasibility.occupancy import Amounts, NodeRows, Occupancy
 from policies.values.cluster import Cluster, Node, Taint
+from policies.values.index import ClusterIndex
 from policies.values.pods import Pod, PodTerm
 from policies.values.resources import LabelSelector, Operator, Requirement
 from simulator.controllers.standard import NODES

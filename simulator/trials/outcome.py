@@ -7,7 +7,7 @@ from typing import Protocol
 
 from descheduler.decisions import CycleResult, DecisionKind
 from policies.model.policy import Policy
-from policies.placement.scope import PodScope
+from policies.scope import PodScope
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.plans import Plan
 from policies.values.pods import Pod

@@ -15,7 +15,7 @@ from policies.eviction.rules.objectives import slo_matcher
 from policies.model.fields import duration_text, seconds
 from policies.model.policy import INTERVALS_PER_WINDOW, Policy, rate_window, with_rate_windows
 from policies.model.queries import fixed_ranges
-from policies.placement.scope import workload_of
+from policies.scope import workload_of
 from policies.values.cluster import Node
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid

@@ -15,7 +15,7 @@ from typing import IO, Any, Final, Protocol, cast
 from policies.eviction.rules.objectives import slo_matcher
 from policies.model.loading import dump
 from policies.model.policy import Policy
-from policies.placement.scope import workload_of
+from policies.scope import workload_of
 from policies.scoring.node_scores import NO_SLACKS, NodeSlacks, SloCompliance
 from policies.values.pods import Pod
 from sources import runtime

@@ -9,7 +9,8 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.common import Exit
-from bayplan.plan_show import find_plans, output_plans, request_plan_abort
+from bayplan.plan_abort import request_plan_abort
+from bayplan.plan_show import find_plans, output_plans
 from descheduler.plans.store import PlanStore, SlotKeeper, closed
 from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase
 from simulator.clock import ManualClock

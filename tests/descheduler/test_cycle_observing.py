@@ -5,7 +5,7 @@ import pytest
 from descheduler.decisions import DecisionKind
 from descheduler.plans.requests import PlanRequestQueue
 from policies.model.scope import Scope
-from policies.placement.scope import steered_nodes
+from policies.scope import steered_nodes
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.site import policy
 

@@ -28,7 +28,7 @@ def test_every_old_name_is_the_new_object():
     ("module", "name", "new"),
     [
         ("policies.rails.situation", "Situation", "policies.eviction.context.EvictionContext"),
-        ("policies.placement.scope", "Reach", "policies.placement.scope.PodScope"),
+        ("bayplan.plan_show", "abort", "bayplan.plan_abort.abort"),
     ],
     ids=["module is gone", "module has stayed"],
 )

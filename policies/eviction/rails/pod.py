@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.placement.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope
+from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope
 from policies.values import pods
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.pods import (

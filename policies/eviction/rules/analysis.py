@@ -15,7 +15,7 @@ from policies.eviction.rules.departures import PastEvictions, departed_loads, ev
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
-from policies.placement.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
+from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
 from policies.scoring.contention import (
     NOTABLE_SHARE,
     DepartedLoad,

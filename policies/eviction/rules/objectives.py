@@ -13,18 +13,11 @@ import numpy as np
 
 from policies.eviction.rules.departures import PastEvictions
 from policies.model.policy import Policy
-from policies.model.slos import Slo
+from policies.model.slos import Slo, samples_wanted
 from policies.scoring.contention import Trigger
 from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values
-from policies.scoring.slack import (
-    IndicatorSamples,
-    SoftLimit,
-    SoftLimitResults,
-    evaluate_soft_limit,
-    samples_kept,
-    samples_wanted,
-)
+from policies.scoring.slack import IndicatorSamples, SoftLimit, SoftLimitResults, evaluate_soft_limit, samples_kept
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.pods import Pod, live_pods
 from policies.values.signals import Grid, SignalHistory

@@ -8,7 +8,7 @@ from hypothesis import find, given, settings
 from hypothesis import strategies as st
 
 from policies.eviction.choosing import choose
-from policies.eviction.context import ClusterIndex, EvictionContext
+from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAILS, first_refusal
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
@@ -16,6 +16,7 @@ from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Node
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Proposal, RecordState, Victim
+from policies.values.index import ClusterIndex
 from policies.values.pods import UNCONSTRAINED, Phase, Pod
 from policies.values.resources import Resources, total
 from policies.values.signals import Confidence, NodeStanding

@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 from typing import Any
 
-from policies.eviction.context import ClusterIndex
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values.cluster import Node
+from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, Pod, PodTerm
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 from tests.builders import make_cluster

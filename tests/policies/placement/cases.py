@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from policies.model.buoyancy import Buoyancy
 from policies.model.scope import Scope
 from policies.placement.filter import PlacementView
-from policies.placement.scope import PodScope
+from policies.scope import PodScope
 from policies.scoring.node_scores import Rating, Ratings, rate_node
 from policies.values.signals import Confidence, NodeStanding
 

@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
+from policies.model.slos import samples_wanted
 from policies.scoring.contention import Trigger
 from policies.scoring.slack import (
     IndicatorSamples,
@@ -17,7 +18,6 @@ from policies.scoring.slack import (
     average_slack,
     evaluate_soft_limit,
     samples_kept,
-    samples_wanted,
     slack_at_least,
     slack_at_most,
 )

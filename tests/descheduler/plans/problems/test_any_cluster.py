@@ -16,11 +16,11 @@ from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Assignment, Options, doing_nothing
-from policies.eviction.context import ClusterIndex
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.reservations import kind_of
 from policies.values.cluster import Cluster, Node, Taint
+from policies.values.index import ClusterIndex
 from policies.values.plans import Headcount, Plan, PlanAction, Quota
 from policies.values.pods import Constraints, HostPort, Owner, Pod, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement

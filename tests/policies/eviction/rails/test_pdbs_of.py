@@ -3,8 +3,8 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.eviction.context import ClusterIndex
 from policies.values.cluster import Pdb
+from policies.values.index import ClusterIndex
 from policies.values.resources import LabelSelector, Operator, Requirement
 from tests.builders import make_cluster, make_pod
 

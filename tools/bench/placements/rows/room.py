@@ -20,10 +20,10 @@ from policies.model.loading import load
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.placement.filter import PlacementView, decide_filter
-from policies.placement.scope import PodScope
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.room import RoomIndex
 from policies.plans.validation import validate_plan
+from policies.scope import PodScope
 from policies.values.cluster import Cluster, Node, Workload, WorkloadRef
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.plans import KEEP_ROOM, Plan, PlanEntry

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from policies.model.scope import Namespaces, Scope, Selector
 from policies.placement.filter import Reason, decide_filter
-from policies.placement.scope import PodScope, owners, steered_nodes, steers, workload_of
+from policies.scope import PodScope, owners, steered_nodes, steers, workload_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.pods import Owner

@@ -3,9 +3,9 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.eviction.context import ClusterIndex
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Verification
+from policies.values.index import ClusterIndex
 from tests.descheduler.builders import make_record
 
 UIDS = st.sampled_from("abc")

@@ -1,0 +1,172 @@
+"""Evict the pods of a running plan one by one, and track the plan's progress."""
+
+import logging
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Final
+
+from descheduler.plans.context import ReadCluster
+from descheduler.plans.guard import AbortWatcher, PlanEvictions, PlanGuard, retry_transient
+from descheduler.plans.outcome import (
+    PlanEnd,
+    PlanStatusWriter,
+    StopReason,
+    aborted,
+    overtaken,
+)
+from policies.model.loading import LoadedPolicy
+from policies.plans import progress
+from policies.plans.gains import left_by_itself
+from policies.plans.progress import Progress, deadline
+from policies.plans.validation import NO_GAIN
+from policies.values.cluster import Cluster
+from policies.values.plans import PlanEntry, PlanPhase
+from sources.kube import api
+
+_LOG: Final = logging.getLogger("descheduler.planning.stepping")
+_STEP_POLL: Final = 0.25
+_SEEN_WITHIN: Final = 2.0
+_NEWCOMERS: Final = 3.0  # a replica renews its Lease every 2 s
+
+
+@dataclass(slots=True)
+class PlanProgressMonitor:
+    """Tracks a running plan's progress, its deadline and the reasons to abort it.
+
+    `surroundings` returns the part of the cluster that concerns the plan, and `validated` is the cluster it was
+    validated on. `since` is when validation ended or realising began, and `evicted_at` when each eviction was accepted,
+    by UID; both are monotonic seconds.
+    """
+
+    guard: PlanGuard
+    loaded: LoadedPolicy
+    surroundings: ReadCluster
+    validated: Cluster | None = None
+    since: float = 0.0
+    evicted_at: dict[str, float] = field(default_factory=dict)
+    _abort_watcher: AbortWatcher = field(init=False)
+    _seen: tuple[Cluster, Cluster | None, Progress] | None = None
+
+    def __post_init__(self) -> None:
+        """Create the abort watcher."""
+        self._abort_watcher = AbortWatcher(self.guard)
+
+    def progress(self, cluster: Cluster) -> Progress:
+        """Return how far the plan got."""
+        return progress.progress(self.guard.plan, cluster, before=self.validated)
+
+    def look(self) -> tuple[Cluster, Progress]:
+        """Return the plan's view of the cluster and its progress, recomputed only if the view changed."""
+        cluster, seen = self.surroundings(), self._seen
+        if seen is None or seen[0] is not cluster or seen[1] is not self.validated:
+            seen = self._seen = cluster, self.validated, self.progress(cluster)
+        return cluster, seen[2]
+
+    def end(self, progress: Progress, late: str) -> PlanEnd | None:
+        """Return how a waiting plan must end, or None to keep waiting. `late` is the message for a timeout."""
+        stay = overtaken(progress) or self._stop_reason()
+        if stay is not None:
+            return aborted(stay)
+        within = self.loaded.policy.plan.realise_within
+        ends = deadline(self.guard.plan, self.evicted_at, since=self.since, realise_within=within)
+        if self.guard.tools.clock.monotonic() < ends:
+            return None
+        sampled = self.guard.tools.replicas.sampled(self.guard.plan.version)
+        return PlanEnd(phase=PlanPhase.TIMED_OUT, word="timed-out", reason="; ".join(filter(None, (late, sampled))))
+
+    def _stop_reason(self) -> StopReason | None:
+        """Return why a waiting plan must stop. A policy change is no reason: all evictions are done."""
+        tools = self.guard.tools
+        if tools.stopping():
+            return StopReason(word="stopping", reason="the descheduler is ending")
+        if not tools.leads():
+            return StopReason(word="lease", reason="this process does not hold the lease")
+        stay = self._abort_watcher.stay()
+        if stay is not None:
+            return stay
+        lost = tools.replicas.lost(self.guard.plan.version)
+        return None if lost is None else StopReason(word="replicas", reason=lost)
+
+
+class DisruptionRunner:
+    """Executes a plan's disruptions in order."""
+
+    def __init__(self, watch: PlanProgressMonitor, journal: PlanStatusWriter) -> None:
+        self._watch = watch
+        self._journal = journal
+        self._tools = watch.guard.tools
+        self._evictions = PlanEvictions(
+            self._tools,
+            watch.guard.plan,
+            watch.loaded,
+            guard=watch.guard,
+            overtaken=lambda: overtaken(watch.look()[1]),
+        )
+
+    def take(self) -> StopReason | None:
+        """Evict the pods one by one and return the first failure; steps that no longer gain anything are skipped."""
+        steps = self._watch.guard.plan.disruptions
+        for step in steps:
+            stay = retry_transient(self._tools, partial(self._evict, step))
+            if stay is not None and stay.word == NO_GAIN:
+                _LOG.info("plan %s goes on without a step: %s", self._watch.guard.plan.name, stay.reason)
+                continue
+            if stay is None:
+                progress = self._until_seen(step)
+                self._journal.show(progress)
+                unseen = step in progress.standing and step is not steps[-1]
+                stay = retry_transient(self._tools, partial(self._stale_watch, step)) if unseen else None
+            if stay is not None:
+                return stay
+        return None
+
+    def _evict(self, step: PlanEntry) -> StopReason | None:
+        self._let_newcomers_renew()
+        cluster, progress = self._watch.look()
+        # Asked before anything is written for the step, and once more right before the call.
+        stay = (
+            overtaken(progress)
+            or self._watch.guard.asked()
+            or self._scaled_away(step, cluster)
+            or self._evictions.evict(step, cluster.pods.get(step.uid))
+        )
+        if stay is None:
+            self._watch.evicted_at[step.uid] = self._tools.clock.monotonic()
+            self._tools.metrics.evicted(step.action)
+        return stay
+
+    def _scaled_away(self, step: PlanEntry, cluster: Cluster) -> StopReason | None:
+        if not left_by_itself(self._watch.guard.plan, step, cluster):
+            return None
+        return StopReason(word=NO_GAIN, reason=f"{step} was scaled away")
+
+    def _let_newcomers_renew(self) -> None:
+        """Wait for newly started replicas to renew their Leases, which proves that they are alive."""
+        ends = self._tools.clock.monotonic() + _NEWCOMERS
+        while self._tools.replicas.unsure() and self._tools.clock.monotonic() < ends:
+            if self._tools.pause(_STEP_POLL):
+                return
+            self._tools.replicas.look()
+
+    def _until_seen(self, step: PlanEntry) -> Progress:
+        """Wait until the eviction shows, so that the next step does not count its pod as standing."""
+        ends = self._tools.clock.monotonic() + _SEEN_WITHIN
+        while True:
+            _, progress = self._watch.look()
+            late = self._tools.clock.monotonic() >= ends
+            if late or step not in progress.standing or self._tools.pause(_STEP_POLL / 5):
+                return progress
+
+    def _stale_watch(self, step: PlanEntry) -> StopReason | None:
+        """Return a stop reason if the watch is stale: a list shows the last eviction and the watch does not.
+
+        A background eviction (a virtual machine's migration) shows in neither and does not stop the plan.
+        """
+        if step not in self._watch.look()[1].standing:
+            return None
+        try:
+            happened = step not in self._watch.progress(self._tools.sight.consistent()).standing
+        except api.ApiError as error:
+            return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
+        text = f"the watch of pods does not show the eviction of {step} after {_SEEN_WITHIN:.0f} s"
+        return StopReason(word="unreadable", reason=text, passing=True) if happened else None

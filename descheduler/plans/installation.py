@@ -1,0 +1,72 @@
+"""Install a plan: enter the eviction gate, take the slot and wait for the extender's replicas to acknowledge it."""
+
+from typing import Final
+
+from descheduler.plans.context import PlanDependencies
+from descheduler.plans.guard import AbortWatcher, PlanGuard
+from descheduler.plans.outcome import (
+    StopReason,
+)
+from descheduler.plans.store import SlotTaken
+from policies.values.plans import Plan
+from sources.kube import api
+
+ACKNOWLEDGED_WITHIN: Final = 5.0
+_GATE_WITHIN: Final = 5.0
+_SHOWN_WITHIN: Final = 8.0  # a replica is dead once its Lease is unchanged for 6 s
+_ACKNOWLEDGEMENT_POLL: Final = 0.125
+_INSTALL_TRIES: Final = 3
+_INSTALL_RETRY_SECONDS: Final = 0.5
+_INSTALL_POLL: Final = 0.25
+
+
+def enter_gate(tools: PlanDependencies, name: str) -> bool:
+    """Enter the gate, waiting a little for a cycle that is evicting."""
+    ends = tools.clock.monotonic() + _GATE_WITHIN
+    while not tools.gate.enter(name):
+        if tools.clock.monotonic() >= ends or tools.pause(_INSTALL_POLL):
+            return False
+    return True
+
+
+def await_replica_liveness(tools: PlanDependencies) -> None:
+    """Wait, for at most 8 s, until every extender replica is known to be either alive or dead."""
+    ends = tools.clock.monotonic() + _SHOWN_WITHIN
+    while tools.replicas.look() is None and tools.replicas.unsure() and tools.clock.monotonic() < ends:
+        if tools.pause(_INSTALL_POLL):
+            return
+
+
+def install(guard: PlanGuard) -> StopReason | None:
+    """Take the slot and wait for every live replica to acknowledge the plan; return the reason on failure."""
+    return guard.going() or take_slot(guard.tools, guard.plan) or await_acknowledgement(guard)
+
+
+def take_slot(tools: PlanDependencies, plan: Plan) -> StopReason | None:
+    """Put a plan into the slot, retrying API errors; return the reason on failure."""
+    for left in reversed(range(_INSTALL_TRIES)):
+        try:
+            tools.slot.take(plan)
+        except SlotTaken as taken:
+            return StopReason(word="slot", reason=str(taken))
+        except api.ApiError as error:
+            if not left or tools.pause(_INSTALL_RETRY_SECONDS):
+                return StopReason(word="slot", reason=f"the slot could not be taken: {error}")
+        else:
+            break
+    return None
+
+
+def await_acknowledgement(guard: PlanGuard) -> StopReason | None:
+    """Wait up to 5 s for every live replica to acknowledge the plan; return the reason on failure."""
+    tools, hearing = guard.tools, AbortWatcher(guard)
+    ends = tools.clock.monotonic() + ACKNOWLEDGED_WITHIN
+    while True:
+        lacking = tools.replicas.look() or tools.replicas.lacking(guard.plan.version)
+        stay = guard.going() or hearing.stay()
+        if stay is not None or lacking is None:
+            return stay
+        if tools.clock.monotonic() >= ends:
+            late = f"not acknowledged within {ACKNOWLEDGED_WITHIN:.0f} s: {lacking}"
+            return StopReason(word="not-acknowledged", reason=late)
+        tools.pause(_ACKNOWLEDGEMENT_POLL)

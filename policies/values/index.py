@@ -1,0 +1,204 @@
+"""Lookups into one cluster snapshot and its ledger: pods by workload, node and claim; PDBs; eviction records."""
+
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+from operator import attrgetter
+from typing import Final, TypeVar
+
+from policies.values.cluster import Cluster, Pdb, WorkloadRef, why_unusable
+from policies.values.evictions import EvictionRecord
+from policies.values.pods import Pod, live_pods
+from policies.values.resources import Label
+from policies.values.volumes import Claim
+
+Key = TypeVar("Key", bound=Hashable)
+Item = TypeVar("Item")
+_SCANS: Final = 12  # lookups that scan the ledger before it is indexed: enough to revalidate one victim
+
+
+class ClusterIndex:
+    """Indexes over one snapshot and its ledger, built lazily because a cycle has few candidates."""
+
+    def __init__(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> None:
+        self.cluster = cluster
+        self.records = records
+        self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
+        self._lookups = self._pod_lookups = 0
+
+    def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
+        """Return whether this index was built from these same objects and can be reused."""
+        return self.cluster is cluster and self.records is records
+
+    @cached_property
+    def pods_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
+        """The live pods of each workload; pods without a controller under None."""
+        refs = self.cluster.workload_of
+        groups: dict[WorkloadRef | None, list[Pod]] = {}
+        by_identity: dict[int, list[Pod]] = {}  # siblings share their reference, whose hash is slow to compute
+        for pod in self._live:
+            ref = refs.get(pod.uid)
+            group = by_identity.get(id(ref))
+            if group is None:
+                group = by_identity[id(ref)] = groups.setdefault(ref, [])
+            group.append(pod)
+        return {ref: tuple(pods) for ref, pods in groups.items()}
+
+    @cached_property
+    def _live(self) -> list[Pod]:
+        return live_pods(self.cluster.pods.values())
+
+    def ready_in(self, ref: WorkloadRef | None) -> frozenset[str]:
+        """Return the UIDs of one workload's pods that are Ready and not terminating."""
+        if ref not in self._ready:
+            self._ready[ref] = frozenset(pod.uid for pod in self.pods_in(ref) if pod.ready and not pod.terminating)
+        return self._ready[ref]
+
+    def pods_in(self, ref: WorkloadRef | None) -> Sequence[Pod]:
+        """Return one entry of `pods_of`, without looking at the pods of other workloads."""
+        if ref is None:
+            return self.pods_of.get(None, ())
+        pods, refs = self.cluster.pods, self.cluster.workload_of
+        return live_pods(pods[uid] for uid in self._uids_named(ref.name) if refs[uid] == ref and uid in pods)
+
+    def _uids_named(self, workload: str) -> Sequence[str]:
+        """Scan for the first workload, as the check before an eviction asks for no other; index for the rest."""
+        self._pod_lookups += 1
+        if self._pod_lookups > 1:
+            return self._uids_by_name.get(workload, ())
+        return [uid for uid, ref in self.cluster.workload_of.items() if ref.name == workload]
+
+    @cached_property
+    def _uids_by_name(self) -> Mapping[str, list[str]]:
+        """The UIDs of the pods by their workload's name, which unlike its reference is quick to hash."""
+        found: dict[str, list[str]] = defaultdict(list)
+        for uid, ref in self.cluster.workload_of.items():
+            found[ref.name].append(uid)
+        return found
+
+    @cached_property
+    def ready_of(self) -> Mapping[WorkloadRef | None, frozenset[str]]:
+        """The UIDs of each workload's pods that are Ready and not terminating."""
+        return {ref: self.ready_in(ref) for ref in self.pods_of}
+
+    @cached_property
+    def unready_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
+        """The live pods of each workload that are neither Ready nor terminating."""
+        unready = (pod for pod in self._live if not pod.ready and not pod.terminating)
+        return _grouped(unready, lambda pod: self.cluster.workload_of.get(pod.uid))
+
+    @cached_property
+    def pods_on(self) -> Mapping[str | None, tuple[Pod, ...]]:
+        """The pods that take room on each node: the bound ones, and the nominated ones as if they were bound."""
+        return _grouped([pod if pod.node else _as_if_bound(pod) for pod in self._live], attrgetter("node"))
+
+    @cached_property
+    def users_of(self) -> Mapping[str, tuple[Pod, ...]]:
+        """The live pods that use each claim, by `namespace/name`."""
+        used = ((f"{pod.namespace}/{claim}", pod) for pod in self._live for claim in pod.claims)
+        return {claim: tuple(pod for _, pod in uses) for claim, uses in _grouped(used, lambda use: use[0]).items()}
+
+    @cached_property
+    def claims_owned_by(self) -> Mapping[str, tuple[Claim, ...]]:
+        """The claims that each pod (by UID) owns, and that are deleted with it."""
+        owned = ((owner, claim) for claim in self.cluster.claims.values() for owner in claim.owners)
+        return {uid: tuple(claim for _, claim in pairs) for uid, pairs in _grouped(owned, lambda one: one[0]).items()}
+
+    @cached_property
+    def unusable(self) -> Mapping[str, str]:
+        """The nodes that can be neither source nor destination of a move, each with the reason."""
+        reasons = ((node.name, why_unusable(node)) for node in self.cluster.nodes.values())
+        return {name: why for name, why in reasons if why is not None}
+
+    def pdbs_of(self, pod: Pod) -> list[Pdb]:
+        """Return every PDB that selects a pod."""
+        asked = (pdb for label in (None, *pod.labels.items()) for pdb in self._pdbs.get((pod.namespace, label), ()))
+        return [pdb for pdb in asked if pdb.selector is not None and pdb.selector.matches(pod.labels)]
+
+    @cached_property
+    def _pdbs(self) -> Mapping[tuple[str, Label | None], tuple[Pdb, ...]]:
+        """The PDBs by namespace and by each label of `LabelSelector.needed`; under None if there is none."""
+        needed = (
+            ((pdb.namespace, label), pdb)
+            for pdb in self.cluster.pdbs
+            if pdb.selector is not None
+            for label in pdb.selector.needed() or (None,)
+        )
+        return {key: tuple(pdb for _, pdb in pairs) for key, pairs in _grouped(needed, lambda pair: pair[0]).items()}
+
+    @cached_property
+    def hypothetical_records(self) -> int:
+        """The number of observations about other schedulers' pods."""
+        return sum(record.hypothetical for record in self.records)
+
+    @cached_property
+    def ledger(self) -> tuple[EvictionRecord, ...]:
+        """All records, oldest first."""
+        return _oldest_first(self.records)
+
+    @cached_property
+    def records_of(self) -> Mapping[WorkloadRef | None, tuple[EvictionRecord, ...]]:
+        """The records of each workload, oldest first."""
+        return _grouped(self.ledger, attrgetter("workload"))
+
+    @cached_property
+    def records_in(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
+        """The records of each namespace, oldest first."""
+        return _grouped(self.ledger, attrgetter("namespace"))
+
+    @cached_property
+    def records_on(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
+        """The records of each source node, oldest first."""
+        return _grouped(self.ledger, attrgetter("node"))
+
+    @cached_property
+    def records_of_pod(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
+        """The records of each pod UID, oldest first."""
+        return _grouped(self.ledger, attrgetter("pod_uid"))
+
+    @cached_property
+    def record_that_made(self) -> Mapping[str, EvictionRecord]:
+        """The record whose eviction led to this pod (by UID of the replacement)."""
+        made = {record.verification.replacement_uid: record for record in self.ledger}
+        return {uid: record for uid, record in made.items() if uid is not None}
+
+    def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
+        """Return one entry of `records_of_pod`."""
+        if self._worth_indexing():
+            return self.records_of_pod.get(uid, ())
+        return _oldest_first(record for record in self.records if record.pod_uid == uid)
+
+    def workload_records(self, ref: WorkloadRef | None) -> tuple[EvictionRecord, ...]:
+        """Return one entry of `records_of`."""
+        if ref is None or self._worth_indexing():
+            return self.records_of.get(ref, ())
+        namesakes = (record for record in self.records if record.workload and record.workload.name == ref.name)
+        return _oldest_first(record for record in namesakes if record.workload == ref)
+
+    def origin_of(self, uid: str) -> EvictionRecord | None:
+        """Return one entry of `record_that_made`."""
+        if self._worth_indexing():
+            return self.record_that_made.get(uid)
+        found = _oldest_first(record for record in self.records if record.verification.replacement_uid == uid)
+        return found[-1] if found else None
+
+    def _worth_indexing(self) -> bool:
+        self._lookups += 1
+        return self._lookups > _SCANS
+
+
+def _oldest_first(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
+    return tuple(sorted(records, key=attrgetter("at", "name")))
+
+
+def _as_if_bound(pod: Pod) -> Pod:
+    """Return a nominated pod as if it were bound to its nominated node."""
+    return pod if pod.node is not None or pod.nominated_node is None else replace(pod, node=pod.nominated_node)
+
+
+def _grouped(items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, tuple[Item, ...]]:
+    groups: dict[Key, list[Item]] = defaultdict(list)
+    for item in items:
+        groups[key(item)].append(item)
+    return {name: tuple(members) for name, members in groups.items()}
