@@ -1,4 +1,4 @@
-"""The worked rows of the buoyancy design (docs/design/buoyancy.md, section 8) as data: W1 to W6, N1 to N17, a victim.
+"""Worked examples for the formulas of docs/design/buoyancy.md: workloads, nodes, moves, assumed load and a victim.
 
 None stands for a value that is missing; NaN for one that was measured as such.
 """
