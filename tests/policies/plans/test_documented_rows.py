@@ -1,4 +1,4 @@
-"""The worked rows of docs/design/plans.md are what the code computes."""
+"""The examples in worked_rows.md are what the code computes."""
 
 import re
 from dataclasses import replace
@@ -16,7 +16,7 @@ from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
 
-TEXT = (Path(__file__).parents[3] / "docs" / "design" / "plans.md").read_text(encoding="utf-8")
+TEXT = Path(__file__).with_name("worked_rows.md").read_text(encoding="utf-8")
 
 
 def rows(kind: str) -> dict[str, list[str]]:
