@@ -16,11 +16,10 @@ INSTALLED := .venv/.installed
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources
 CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching)
-# Two at a time on one machine; what must be alone is (tests/e2e/schedule.py).
-E2E = $(BIN)/pytest -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
-NODES_SHORT = $(BIN)/pytest -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move
-# Debian packages of the end-to-end tests and the demonstration: the program that shows that each is there, and its package.
-DEBIAN := prometheus:prometheus prometheus-node-exporter:prometheus-node-exporter ip:iproute2
+# pytest, with one retry for tests in which only a wait timed out.
+PYTEST_RETRYING = $(BIN)/python -m tests.retrying
+# Debian packages of the tests and the demonstration: the program that shows that each is there, and its package.
+DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:prometheus-node-exporter ip:iproute2
 
 # Some environments forbid it. Without kept bytecode each start of a service compiles 800 modules: 4 s instead of 1.7.
 unexport PYTHONDONTWRITEBYTECODE
@@ -46,14 +45,12 @@ coverage: $(INSTALLED) ## unit tests with branch coverage and its floors
 
 .PHONY: e2e
 e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## end-to-end tests on a real control plane
-	@# Real processes on a shared machine can be late: what failed gets one more run, alone, and the log shows both.
-	$(E2E) || { \
-		echo "=== failed above; once more, only those"; \
-		$(E2E) --last-failed --last-failed-no-failures none; }
+	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
+	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
 
 .PHONY: e2e-nodes-short
 e2e-nodes-short: build-nodes ## the test on real nodes that CI runs: CPU contention, relieved by one move (90 s)
-	$(NODES_SHORT) || { echo "=== failed above; once more"; $(NODES_SHORT); }
+	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move
 
 .PHONY: e2e-nodes
 e2e-nodes: build-nodes ## tests on real kubelets and containers (as root); some of them with ONLY=WORD
@@ -133,7 +130,7 @@ install-prerequisites: images $(HELM) $(KUBEADM)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="/usr/sbin/dnsmasq:dnsmasq-base openssl:openssl"
 
 .PHONY: debian-packages
-debian-packages: ## install the Debian packages of the demonstration and the end-to-end tests
+debian-packages: ## install the Debian packages of the demonstration and the tests
 	@missing=""; \
 	for pair in $(DEBIAN); do command -v "$${pair%%:*}" >/dev/null || missing="$$missing $${pair#*:}"; done; \
 	if [ -z "$$missing" ]; then exit 0; fi; \

@@ -17,6 +17,12 @@ settings.register_profile("deep", _ALWAYS, max_examples=300)
 settings.load_profile("quick")
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    """Forbid unit tests to skip in CI."""
+    if os.environ.get("CI") == "true":
+        config.pluginmanager.import_plugin("tests.skips")
+
+
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     """Print what tests measured (`record_property`), so that a run also tells by how much a bound was kept."""
     measured = [

@@ -23,6 +23,8 @@ jobs:
       run: |
         : "${REGISTRY:?set the repository variable REGISTRY}"
         grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" pyproject.toml || { echo "the tag is not the version in pyproject.toml"; exit 1; }
+    - name: Install promtool, which tests the presets' queries
+      run: sudo apt-get update && sudo apt-get install -y prometheus
     - run: make test
     - name: Package the chart with the registry as its default
       run: |

@@ -77,9 +77,6 @@ def test_unknown_command_is_a_usage_error() -> None:
 
 @pytest.mark.parametrize("name", COMMANDS)
 def test_command_is_where_the_table_says(name: str) -> None:
-    if importlib.util.find_spec(COMMANDS[name].module) is None:
-        pytest.skip(f"{COMMANDS[name].module} is not written yet")
-
     command = main.get_command(click.Context(main), name)
 
     assert isinstance(command, click.Command)

@@ -1,6 +1,5 @@
 """docs/reference/cli.md: knows every command, exit code and variable."""
 
-import importlib.util
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -54,8 +53,6 @@ def test_every_shared_option_stands_on_the_page_with_variables_and_default() -> 
 
 @pytest.mark.parametrize("name", ["extender", "descheduler"])
 def test_every_option_of_a_service_stands_in_its_own_table_or_the_shared_one(name: str) -> None:
-    if importlib.util.find_spec(COMMANDS[name].module) is None:
-        pytest.skip(f"{COMMANDS[name].module} is not written yet")
     service = main.get_command(click.Context(main), name)
     shared = PAGE.partition("### ")[0]
     own = PAGE.partition(f"### `bayplan {name} run`")[2].partition("\n##")[0]

@@ -32,7 +32,7 @@ def pytest_configure(config: pytest.Config) -> None:
     for marker in MARKERS:
         config.addinivalue_line("markers", marker)
     if "e2e" in config.option.markexpr:
-        config.pluginmanager.register(Schedule(config))
+        config.pluginmanager.register(Schedule())
 
 
 @pytest.hookimpl(tryfirst=True)

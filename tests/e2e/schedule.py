@@ -43,10 +43,8 @@ _NO_TIME = "left out: its time to start was over"
 class Schedule:
     """A plugin of pytest, in each worker and in the process that collects their reports."""
 
-    def __init__(self, config: pytest.Config) -> None:
+    def __init__(self) -> None:
         self._until = float(os.environ.get(VARIABLE) or "inf")
-        # These failed a moment ago. Who gets no other try has failed for good.
-        self._second_try = bool(config.getoption("lf", default=False))
         self._begun: set[Path] = set()
         self._left_out: list[str] = []
         self._seconds: Counter[str] = Counter()
@@ -64,8 +62,6 @@ class Schedule:
         """Leave a test out, before anything is set up for it, if it comes too late."""
         together = item.get_closest_marker("together") is not None
         if time.time() > self._until and not (together and item.path in self._begun):
-            if self._second_try:
-                pytest.fail("it failed before, and there is no time to try again", pytrace=False)
             pytest.skip(_NO_TIME)
         self._begun.add(item.path)
 

@@ -14,6 +14,10 @@ class NotInTimeError(AssertionError):
     """A wait failed. It is an AssertionError because waits serve as assertions in tests."""
 
 
+class WaitTimeoutError(NotInTimeError):
+    """What was awaited did not happen in time. This is the only failure that CI retries."""
+
+
 def wait_until(
     condition: Callable[[], T],
     what: str,
@@ -25,7 +29,7 @@ def wait_until(
     """Return the first truthy answer of the condition.
 
     Raises:
-        NotInTimeError: none came within `timeout` seconds; the text has the last answer, or that of `seen`.
+        WaitTimeoutError: none came within `timeout` seconds; the text has the last answer, or that of `seen`.
     """
     began = time.monotonic()
     while True:
@@ -34,7 +38,7 @@ def wait_until(
             return answer
         if time.monotonic() - began > timeout:
             last = answer if seen is None else seen()
-            raise NotInTimeError(f"waited {timeout:g} s for {what}; last seen: {last!r}")
+            raise WaitTimeoutError(f"waited {timeout:g} s for {what}; last seen: {last!r}")
         time.sleep(interval)
 
 
