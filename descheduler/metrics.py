@@ -15,8 +15,9 @@ from prometheus_client.exposition import generate_latest
 from descheduler.decisions import CycleResult, DecisionKind
 from descheduler.observing import CycleState
 from policies.eviction.context import EvictionContext
+from policies.eviction.limit_usage import limit_usage
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import RecordState
 from policies.values.signals import Freshness, Grid, SignalHistory
 
 _MOST_WORKLOADS: Final = 1000
@@ -153,13 +154,7 @@ def _budgets(metrics: Metrics, situation: EvictionContext) -> None:
     metrics.budget_max.clear()
     counted = [record for record in situation.records if situation.counts(record)]
     for limit in situation.policy.eviction.limits:
-        members = collections.Counter(
-            _member(limit.scope, record) for record in counted if record.at > situation.now - limit.window
-        )
+        usage = limit_usage(limit, counted, now=situation.now)
         window = f"{limit.window:g}s"
-        metrics.budget_used.labels(limit.scope, window).set(max(members.values(), default=0))
+        metrics.budget_used.labels(limit.scope, window).set(max(map(len, usage.values()), default=0))
         metrics.budget_max.labels(limit.scope, window).set(limit.max)
-
-
-def _member(scope: str, record: EvictionRecord) -> object:
-    return {"workload": record.workload, "namespace": record.namespace, "node": record.node}.get(scope, scope)

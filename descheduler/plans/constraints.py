@@ -16,11 +16,10 @@ import numpy as np
 from descheduler.plans.layout import ProblemLayout, ResourceDemand, grouped
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb
+from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
 from policies.feasibility.occupancy import Mask, PodIndex, term_matches_pod
 from policies.feasibility.pod_filters import ANTI_AFFINITY, CSI_DRIVERS, VOLUMES, eligible_nodes
-from policies.model.eviction import Limit
 from policies.values.cluster import WorkloadRef, newly_ready
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
@@ -369,17 +368,13 @@ def _limits(layout: ProblemLayout) -> Iterator[Budget]:
     for limit in layout.situation.policy.eviction.limits:
         if limit.scope not in scopes:
             continue
-        members = grouped((_member(pod, limit, layout), at) for at, pod in _running(layout))
+        members = grouped(
+            (str(limit_key_of(_candidate(pod), limit, layout.situation)), at) for at, pod in _running(layout)
+        )
         for name, group in members.items():
             candidate = _candidate(layout.pods[group[0]])
             left = limit.max - len(evictions_in_window(candidate, limit, layout.situation))
             yield Budget(name=f"{limit.scope} limit of {name}", members=group, allowed=max(0, left))
-
-
-def _member(pod: Pod, limit: Limit, layout: ProblemLayout) -> str:
-    if limit.scope == "workload":
-        return str(layout.cluster.workload_of[pod.uid])
-    return pod.namespace if limit.scope == "namespace" else pod.node or ""
 
 
 def _candidate(pod: Pod) -> Candidate:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, Final, TypeAlias
 
 from extender.state import ReportStatus
+from policies.eviction.limit_usage import frees_at, limit_usage
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.values.evictions import EvictionRecord, RecordState
@@ -134,18 +135,14 @@ def _observed_in_scope(record: EvictionRecord) -> bool:
 
 
 def _budget(limit: Limit, records: Sequence[EvictionRecord], now: float) -> Json:
-    times: dict[object, list[float]] = {}
-    for record in records:
-        if record.at > now - limit.window:
-            members = {"workload": record.workload, "namespace": record.namespace, "node": record.node}
-            times.setdefault(members.get(limit.scope), []).append(record.at)
+    times = limit_usage(limit, records, now=now)
     member = max(times, key=lambda one: len(times[one]), default=None)
-    used = sorted(times.get(member, ()))
+    used = times.get(member, [])
     return {
         "scope": limit.scope,
         "max": limit.max,
         "window": limit.window,
         "member": member and str(member),
         "left": max(0, limit.max - len(used)),
-        "freesAt": used[-limit.max] + limit.window if 0 < limit.max <= len(used) else None,
+        "freesAt": frees_at(limit, used),
     }

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb
+from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of
 from policies.eviction.rails.order import under_plan
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
@@ -151,7 +151,7 @@ class _BarrierFinder:
         groups = Counter[object]()
         used: dict[object, int] = {}
         for victim in self.victims:
-            member = _member(victim, limit.scope, self.situation)
+            member = limit_key_of(victim, limit, self.situation)
             groups[member] += 1
             used.setdefault(member, len(evictions_in_window(victim, limit, self.situation)))
         needed = max((count + used[member] for member, count in groups.items()), default=0)
@@ -195,15 +195,6 @@ class _BarrierFinder:
             pinned = bool(history.starting_siblings(victim, replace(self.situation, per_workload=1)))
             most = max(most, gone[ref] + moving, 1 + pinned)
         return most
-
-
-def _member(victim: Candidate, scope: str, situation: EvictionContext) -> object:
-    return {
-        "cluster": "",
-        "namespace": victim.pod.namespace,
-        "node": victim.node,
-        "workload": situation.ref(victim),
-    }[scope]
 
 
 def _plural(count: int, name: str) -> str:

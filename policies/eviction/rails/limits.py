@@ -4,6 +4,7 @@ from itertools import takewhile
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.limit_usage import LimitKey, frees_at, limit_key, limit_usage
 from policies.model.eviction import Limit
 from policies.values.cluster import Pdb
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope
@@ -26,18 +27,24 @@ def evictions_in_window(candidate: Candidate, limit: Limit, situation: EvictionC
     """Return the times of the evictions within a limit's window and scope, oldest first.
 
     These are the records that `EvictionContext.counts` accepts, from any writer, and this cycle's unrecorded victims,
-    dated now. An eviction exactly one window old is excluded; one dated in the future (clock skew) is included.
+    dated now.
     """
+    key = limit_key_of(candidate, limit, situation)
     begin = situation.now - limit.window
     recent = takewhile(lambda record: record.at > begin, reversed(_records(candidate, limit.scope, situation)))
-    at = [record.at for record in recent if situation.counts(record)]
-    member = _scope_key(candidate, limit.scope, situation)
+    at = limit_usage(limit, filter(situation.counts, recent), now=situation.now).get(key, [])
     chosen = (victim.candidate for victim in situation.unrecorded_victims())
-    at += [situation.now for other in chosen if _scope_key(other, limit.scope, situation) == member]
+    at += [situation.now for other in chosen if limit_key_of(other, limit, situation) == key]
     return sorted(at)
 
 
+def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -> LimitKey:
+    """Return whose allowance a candidate's eviction would use."""
+    return limit_key(limit, workload=context.ref(candidate), namespace=candidate.pod.namespace, node=candidate.node)
+
+
 def _records(candidate: Candidate, scope: str, situation: EvictionContext) -> tuple[EvictionRecord, ...]:
+    """Return the narrowest index of the ledger that holds a scope's records, oldest first."""
     view = situation.view
     match scope:
         case "workload":
@@ -47,17 +54,6 @@ def _records(candidate: Candidate, scope: str, situation: EvictionContext) -> tu
         case "node":
             return view.records_on.get(candidate.node, ())
     return situation.view.ledger
-
-
-def _scope_key(candidate: Candidate, scope: str, situation: EvictionContext) -> object:
-    match scope:
-        case "workload":
-            return situation.ref(candidate)
-        case "namespace":
-            return candidate.pod.namespace
-        case "node":
-            return candidate.node
-    return "cluster"
 
 
 LIMITS: Final = "limits"
@@ -85,11 +81,10 @@ def _check_limit(limit: Limit, candidate: Candidate, situation: EvictionContext)
     if len(used) < limit.max:
         return None
     window = f"{limit.max} per {limit.window:.0f} s in {situation.section}.limits"
-    if limit.max == 0:
+    frees = frees_at(limit, used)
+    if frees is None:
         return Refusal(LIMITS, f"{limit.scope} limit of {window}: none is allowed", Scope(limit.scope))
-    # Enough of the oldest must leave the window for one more to fit.
-    frees = used[len(used) - limit.max] + limit.window - situation.now
-    message = f"{limit.scope} limit of {window}: {len(used)} used, frees in {frees:.0f} s"
+    message = f"{limit.scope} limit of {window}: {len(used)} used, frees in {frees - situation.now:.0f} s"
     return Refusal(LIMITS, message, Scope(limit.scope))
 
 
