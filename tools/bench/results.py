@@ -84,6 +84,12 @@ def table(results: Iterable[BenchResult]) -> str:
     return "".join(f"| {' | '.join(line)} |\n" for line in lines)
 
 
+def markdown(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """Return a Markdown table."""
+    first, *rest = (f"| {' | '.join(line)} |\n" for line in (head, *rows))
+    return "".join([first, "|---" * len(head) + "|\n", *rest])
+
+
 def format_facts(values: Mapping[str, str]) -> str:
     """Format the conditions of a measurement as a Markdown list."""
     return "".join(f"* {name}: {value}\n" for name, value in values.items())

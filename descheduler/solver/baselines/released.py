@@ -1,8 +1,8 @@
 """Algorithm 8 of the paper as its authors released it (B2), and the phase runner shared with the repaired version.
 
-Its errors are kept on purpose, numbered as in docs/design/optimiser.md: the second phase prefers an eviction to a move
-(1), a timeout in any tier discards the whole plan (3), at least one pending pod must be placed (4), hints name placed
-pods only (5). It ignores budgets, so the checker rejects an answer that exceeds one.
+Its errors are kept on purpose: the second phase prefers an eviction to a move, a timeout in any tier discards the whole
+plan, at least one pending pod must be placed, and hints name placed pods only.
+It ignores budgets, so the checker rejects an answer that exceeds one.
 
 Time is split as in the released plugin: 0.40 of the limit for placing and 0.30 for moves, both divided among the tiers.
 Building the model is not counted.

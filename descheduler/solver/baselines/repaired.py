@@ -2,7 +2,7 @@
 
 For each tier it maximises placed pods, then minimises disruptions; a failed phase leaves the plan unchanged. Running
 pods of lower tiers stay placed, as do those of all tiers unless `evict_for_count` is set. A second pass may preempt
-lower tiers, and is used only if it completes. See docs/design/optimiser.md.
+lower tiers, and is used only if it completes.
 """
 
 import time

@@ -1,6 +1,7 @@
 """`python -m bench simulated`: measures speed, plays traces on both clusters, writes `docs/design/simulator.md`."""
 
 import argparse
+import csv
 import statistics
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
@@ -16,10 +17,10 @@ from controlplane import build, configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 
 _TEMPLATE: Final = Path(__file__).with_name("page.md")
+_DETAILS: Final = Path(__file__).with_name("comparison.csv")
 _PAGE: Final = Path(__file__).parents[3] / "docs" / "design" / "simulator.md"
 
 _SPEEDS: Final = "<!-- speeds -->"  # delimits the speed table
-_LONG: Final = 60  # identical cells longer than this are not repeated
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -30,16 +31,14 @@ def main(arguments: Sequence[str]) -> int:
     given = parser.parse_args(arguments)
     speeds = _speeds()
     if given.speed:
-        print(speeds)
         _PAGE.write_text(_with_speeds(_PAGE.read_text(), speeds))
         return 0
-    before = results.load_average()
     with ControlPlane(
         build.ensure(), ControlPlaneOptions(controllers=False, scheduler=configs.without_extender())
     ) as plane:
         pairs = [play(plane, trace, given.seed) for trace in all_traces()]
-    when = f"{datetime.now(UTC):%Y-%m-%d}, load average {before} before, {results.load_average()} after"
-    text = page(pairs, when, speeds)
+    _write_details(pairs)
+    text = page(pairs, f"{datetime.now(UTC):%Y-%m-%d}", speeds)
     print(text)
     _PAGE.write_text(text)
     print(f"written to {_PAGE}")
@@ -55,7 +54,8 @@ def _speeds() -> str:
         "date": f"{datetime.now(UTC):%Y-%m-%d}",
         "load average": f"{before} before, {results.load_average()} after",
     }
-    return f"{speed.table(costs)}\n{results.format_facts(facts | machine_facts())}"
+    print(speed.table(costs))
+    return f"{speed.table(costs, targets=False)}\n{results.format_facts(facts | machine_facts())}"
 
 
 def _with_speeds(text: str, speeds: str) -> str:
@@ -72,19 +72,29 @@ def page(pairs: Iterable[TraceComparison], when: str, speeds: str = "") -> str:
 
 
 def table(pairs: Iterable[TraceComparison]) -> str:
-    """Return both sides of each trace, line by line."""
-    lines = [["trace", "what", "kube-scheduler", "simulated"], ["---"] * 4]
-    for pair in pairs:
-        real, simulated = _facts(pair.real), _facts(pair.simulated)
-        for what, seen in real.items():
-            if seen or simulated[what]:
-                same = len(seen) > _LONG and seen == simulated[what]
-                lines.append([pair.trace.name, what, seen, "the same, word for word" if same else simulated[what]])
-        if pair.odd is not None:
-            count = len(pair.real.nodes)
-            agreed = f"{count - len(pair.odd)} of {count} are a best node for it, too"
-            lines.append([pair.trace.name, "each real decision", "", agreed])
-    return "".join(f"| {' | '.join(line)} |\n" for line in lines)
+    """Return a row per trace that says how far the two schedulers agree."""
+    head = ["trace", "decisions that agree", "largest difference in pods per node", "same victims and messages"]
+    return results.markdown(head, map(_agreement, pairs))
+
+
+def _agreement(pair: TraceComparison) -> list[str]:
+    real, simulated = pair.real, pair.simulated
+    agreed = "not compared" if pair.odd is None else f"{len(real.nodes) - len(pair.odd)} of {len(real.nodes)}"
+    nodes = {*real.crowds, *simulated.crowds}
+    difference = max((abs(real.crowds.get(node, 0) - simulated.crowds.get(node, 0)) for node in nodes), default=0)
+    same = sorted(real.victims) == sorted(simulated.victims) and real.told == simulated.told
+    return [pair.trace.name, agreed, str(difference), "yes" if same else "no"]
+
+
+def _write_details(pairs: Iterable[TraceComparison]) -> None:
+    with _DETAILS.open("w", encoding="utf-8", newline="") as file:
+        writer = csv.writer(file, lineterminator="\n")
+        writer.writerow(["trace", "what", "kube-scheduler", "simulated"])
+        for pair in pairs:
+            real, simulated = _facts(pair.real), _facts(pair.simulated)
+            writer.writerows(
+                [pair.trace.name, what, real[what], simulated[what]] for what in real if real[what] or simulated[what]
+            )
 
 
 def _facts(diary: SchedulingLog) -> dict[str, str]:

@@ -122,8 +122,8 @@ def measure(scenario: Scenario) -> Cost:
         return pool.submit(cost, scenario).result()
 
 
-def table(costs: Iterable[tuple[Scenario, Cost]]) -> str:
-    """Return each cost beside its target."""
+def table(costs: Iterable[tuple[Scenario, Cost]], *, targets: bool = True) -> str:
+    """Return a table of the costs, by default with their targets."""
     lines = [["scenario", "set-up", "run", "peak memory", "target of the run", "pods bound", "evictions"], ["---"] * 7]
     for scenario, one in costs:
         met = one.run <= scenario.seconds and (scenario.memory is None or one.memory <= scenario.memory)
@@ -131,4 +131,6 @@ def table(costs: Iterable[tuple[Scenario, Cost]]) -> str:
         target = f"{scenario.seconds:.0f} s{memory}: {'met' if met else '**missed**'}"
         took = f"{one.set_up:.1f} s", f"{one.run:.1f} s", f"{one.memory:,.0f} MiB"
         lines.append([scenario.name, *took, target, f"{one.bound:,}", str(one.evicted)])
+    if not targets:
+        lines = [line[:4] for line in lines]
     return "".join(f"| {' | '.join(line)} |\n" for line in lines)

@@ -1,0 +1,23 @@
+"""The simulator's page says how far the two schedulers agree, and follows its template."""
+
+import re
+
+from bench.simulated import report
+from bench.simulated.playing import SchedulingLog, TraceComparison
+from bench.simulated.traces import all_traces
+
+
+def test_a_disagreement_is_published():
+    real = SchedulingLog(nodes={"a": "n0", "b": "n0"}, victims={"low": 1.0})
+    simulated = SchedulingLog(nodes={"a": "n0", "b": "n1"})
+    trace, *_ = all_traces()
+
+    table = report.table([TraceComparison(trace, real, simulated, ["b"]), TraceComparison(trace, real, real, None)])
+
+    assert table.splitlines()[2:] == ["| filling | 1 of 2 | 1 | no |", "| filling | not compared | 0 | yes |"]
+
+
+def test_the_page_has_the_text_of_its_template():
+    parts = re.split(r"\{\w+\}|<!-- speeds -->", report._TEMPLATE.read_text())
+
+    assert [part for part in parts if part not in report._PAGE.read_text()] == []
