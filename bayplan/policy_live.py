@@ -18,8 +18,8 @@ from policies.values.cluster import Cluster
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.listing import LEAN_PODS, NODES, list_cluster
 from sources.prometheus.client import PrometheusSource
+from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
-from sources.signals.narrowing import ProxiedPrometheus
 from sources.signals.probing import Probe, Report, Targets, probe_metrics_server, probe_prometheus
 from sources.signals.prometheus_reader import QuerySource
 

@@ -38,8 +38,9 @@ from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.related import ObjectQuery, RelatedObjects, named
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.prometheus.client import PrometheusSource
+from sources.prometheus.proxied import ProxiedPrometheus
 from sources.runtime import SystemClock
-from sources.signals.narrowing import NarrowedQueryRunner, ProxiedPrometheus
+from sources.signals.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus_reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory
 from sources.snapshots.snapshot import Snapshot

@@ -8,31 +8,21 @@ from dataclasses import replace
 from functools import lru_cache
 from itertools import islice
 from typing import Final
-from urllib.parse import quote_plus, urlsplit
+from urllib.parse import quote_plus
 
 import numpy as np
 
 from policies.model.policy import Policy
-from policies.model.signals import Prometheus
 from policies.values.cluster import Node
 from policies.values.signals import Traces, Undecided
-from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, StatusError
-from sources.prometheus.client import require_complete
 from sources.prometheus.responses import (
-    AnswerMalformed,
-    DateHeader,
     QueryRefused,
     Series,
-    SourceUnreachable,
-    Span,
-    matrix,
-    vector,
 )
 from sources.runtime import SystemClock
 from sources.signals.grids import SampleTable, grid_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
 from sources.signals.queries import (
-    STRING_LITERAL,
     QueryFailure,
     RunQuery,
     ThreadedQueryRunner,
@@ -52,22 +42,7 @@ _LONGEST_QUERY: Final = 7_000  # URL-encoded; common proxies refuse a request li
 _FROM_START: Final = re.compile(
     r"(?i)\b(?:start|range|range_\w+|running_\w+|keep_last_value|interpolate|smooth_exponential|remove_resets)\s*\("
 )
-_BAD_QUERY: Final = frozenset({400, 422})
 _KEEP: Final = "bayplan_keep"
-_AGGREGATION: Final = re.compile(
-    r"(?i)\b(?:sum|min|max|avg|group|stddev|stdvar|count|quantile)\s*(?:(by|without)\s*\(([^)]*)\)|\()"
-)
-_CROSSES_SERIES: Final = re.compile(
-    r"(?i)\b(?:on|ignoring|scalar|vector|absent\w*|topk|bottomk|limit\w+|count_values)\b"
-)
-_NESTING: Final = re.compile(rf"(?i){STRING_LITERAL}|\bby\s*\([^)]*\)\s*\(|[(){{]")
-_CALL: Final = re.compile(r"(\w+)\s*\(")
-# What may precede a parenthesis in a query whose selectors are narrowed. A dialect's function might mix series.
-_KNOWN_CALL: Final = re.compile(
-    r"(?i)sum|min|max|avg|group|stddev|stdvar|count|quantile|by|without|and|or|unless|bool|\w+_over_time|i?rate|i?delta"
-    r"|increase|deriv|changes|resets|predict_linear|histogram_\w+|label_replace|label_join|time|timestamp|clamp\w*"
-    r"|abs|ceil|floor|round|sqrt|exp|ln|log2|log10|sgn"
-)
 
 
 def narrow(query: str, labels: Collection[str], pattern: str) -> str:
@@ -86,35 +61,9 @@ def narrow(query: str, labels: Collection[str], pattern: str) -> str:
 
 @lru_cache
 def _preserved(query: str, labels: frozenset[str]) -> Sequence[str]:
-    """Return the labels that pass unchanged from every selector to the result; none if that is in doubt."""
-    if _CROSSES_SERIES.search(query) or any(f"{mark}{label}{mark}" in query for label in labels for mark in "\"'`"):
-        return []
-    if "#" in query or not all(map(_KNOWN_CALL.fullmatch, _CALL.findall(query))):
-        return []
-    groupings = set()
-    for kind, names in _AGGREGATION.findall(query):
-        named = frozenset(re.findall(r"\w+", names)).intersection(labels)
-        if kind.lower() != "without":
-            groupings.add(named)
-        elif named:
-            return []
-    # In `sum by (pod) (a) or b`, the series of `b` may be named by another of the labels.
-    if len(groupings) > 1 or (groupings - {labels} and _has_ungrouped_selector(query)):
-        return []
-    return sorted(next(iter(groupings), labels))
+    from sources.signals.pushdown import preserved_labels  # noqa: PLC0415  # 4 MB that only those who narrow need
 
-
-def _has_ungrouped_selector(query: str) -> bool:
-    """Tell whether a query has a selector outside all of its `by` aggregations."""
-    grouped: list[bool] = []  # for each open parenthesis
-    for token in _NESTING.finditer(with_matcher(query, "")):  # so that every selector has braces
-        if token[0].endswith("("):
-            grouped.append(token[0] != "(")
-        elif token[0] == ")":
-            del grouped[-1:]
-        elif token[0] == "{" and not any(grouped):
-            return True
-    return False
+    return preserved_labels(query, labels)
 
 
 def _any_of(names: Iterable[str]) -> str:
@@ -312,60 +261,3 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
             labels = [one for one in resolver.labels if one not in self._namespace_labels]
             return narrow(query, labels, self._replicas if name.startswith("slo/") else self._residents)
         return query
-
-
-class ProxiedPrometheus:
-    """A `QuerySource` for a Prometheus whose URL names a Service, reached by the API server's `services/proxy`.
-
-    The proxy passes on Prometheus' Date header, so `api` must not be a `TimedApi`.
-    """
-
-    def __init__(self, api: KubeApi, path: str, *, name: str, timeout: float) -> None:
-        self._api, self._path, self._name, self._timeout = api, path, name, timeout
-        self.dated: DateHeader | None = None
-
-    @staticmethod
-    def find(api: KubeApi, settings: Prometheus, *, own_namespace: str) -> "ProxiedPrometheus | None":
-        """Return the source, or None if the URL's host is not a Service of this cluster."""
-        url = urlsplit(settings.url if "://" in settings.url else f"http://{settings.url}")
-        name, dotted, _ = (url.hostname or "").partition(".")
-        namespace = settings.namespace if dotted else own_namespace
-        if namespace is None or name == "localhost" or ":" in name:
-            return None
-        services = f"/api/v1/namespaces/{namespace}/services"
-        try:
-            with suppress(Forbidden):  # the right to proxy is a separate one
-                api.request("GET", f"{services}/{name}")
-        except NotFound:
-            return None
-        port = url.port or (443 if url.scheme == "https" else 80)
-        path = f"{services}/{url.scheme}:{name}:{port}/proxy{url.path.rstrip('/')}"
-        return ProxiedPrometheus(api, path, name=f"{namespace}/{name}", timeout=settings.timeout)
-
-    def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Evaluate at one moment."""
-        return vector(self._result("query", query=query, time=f"{at:.3f}"))
-
-    def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Evaluate at every step."""
-        times = {"start": f"{span.start:.3f}", "end": f"{span.end:.3f}", "step": f"{span.step:g}"}
-        return matrix(self._result("query_range", query=query, **times))
-
-    def close(self) -> None:
-        """Do nothing: the connections belong to the API client."""
-
-    def _result(self, route: str, **query: str) -> object:
-        path = f"{self._path}/api/v1/{route}"
-        try:
-            response = self._api.request("GET", path, query=query, timeout=self._timeout)
-            if response.date is not None:
-                self.dated = DateHeader(response.date, SystemClock().monotonic())
-            require_complete(response.body)
-            return response.body["data"]["result"]
-        except ApiError as error:
-            if isinstance(error, StatusError) and error.status in _BAD_QUERY and not error.reason:
-                raise QueryRefused(error.status, error.message) from error
-            cause = re.sub(r"^GET \S+ ", "", str(error))  # the URL holds the whole query
-            raise SourceUnreachable(f"Service {self._name} through the API server: {cause}") from error
-        except (KeyError, TypeError) as error:
-            raise AnswerMalformed(f"Service {self._name} does not answer as a Prometheus") from error

@@ -2,7 +2,9 @@
 
 import pytest
 
+from bayplan.policy import load_preset
 from sources.signals.narrowing import narrow
+from sources.signals.queries import all_queries
 
 
 def test_selectors_are_narrowed_by_the_labels_that_reach_the_result():
@@ -15,13 +17,20 @@ def test_selectors_are_narrowed_by_the_labels_that_reach_the_result():
     [
         "a / scalar(b)",
         "a * on (id) group_left (pod) b",
-        "sum(a) by (pod)",
         "sum by (pod) (a) or sum by (job) (b)",
         "sum without (pod) (a)",
         "topk(3, a)",
         "a / median(a)",
         "sum # all pods\n(a)",
         'label_replace(a, "pod", "$1", "name", "(.*)")',
+        'label_join(a, "pod", "-", "b", "c")',
+        "a / sum(b)",
+        "sum by (pod) (sum by (job) (a))",
+        "quantile by (pod) (scalar(b), a)",
+        "absent_over_time(a[1m])",
+        "a default 0",
+        "rate(a)",
+        'a{b="c" or d="e"}',
     ],
 )
 def test_other_queries_are_evaluated_whole_and_filtered(query):
@@ -40,3 +49,25 @@ def test_other_queries_are_evaluated_whole_and_filtered(query):
 )
 def test_series_outside_an_aggregation_may_be_named_by_a_label_that_it_drops(query, whole):
     assert (query in narrow(query, ("pod", "pod_name"), "x")) == whole
+
+
+@pytest.mark.parametrize(
+    "query",
+    [
+        "SUM(a{%s}) BY (pod)",
+        'sum by (pod, "k8s.pod.uid") ({%s"cpu.time","k8s.container"="main"})',
+        r"""rate(a{%sb=~"\\d+\\.",c='"'}[1m500ms] offset -1m)""",
+        "max_over_time(a{%s}[5m:]) # topk(1, b)",
+        'label_replace(a{%s}, "workload", "$1", "pod", "(.+)-.*")',
+    ],
+)
+def test_a_narrowed_query_keeps_its_own_spelling(query):
+    matcher = 'pod=~"x"' + ("" if "%s}" in query else ",")
+    assert narrow(query % "", ("pod",), "x").replace(",}", "}") == f"(\n{query % matcher}\n)"
+
+
+def test_the_default_presets_node_and_pod_queries_are_narrowed_in_their_selectors():
+    policy = load_preset("kubelet-psi").policy
+    for name, query in all_queries(policy).items():
+        labels = policy.signals.pod_label if ".pod" in name else policy.signals.node_label
+        assert name.endswith(".workload") or "bayplan_keep" not in narrow(query, labels, "x"), name

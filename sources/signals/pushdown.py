@@ -1,0 +1,83 @@
+"""Find the labels by which a query's selectors can be narrowed without changing the values of the remaining series.
+
+The syntax tree is only read. Printing it would lose escapes, quoted label names and fractions of ranges.
+"""
+
+from collections.abc import Iterator
+from typing import Final
+
+import promql_parser as promql
+
+from sources.signals.queries import with_matcher
+
+_PROBE: Final = "bayplan_probe"
+# What computes a series from series of the same object alone. Anything else, such as `scalar` or `topk`, mixes objects.
+_AGGREGATIONS: Final = frozenset({"sum", "min", "max", "avg", "group", "stddev", "stdvar", "count", "quantile"})
+_RELABELLING: Final = frozenset({"label_replace", "label_join"})
+_FUNCTIONS: Final = frozenset(
+    {"rate", "irate", "delta", "idelta", "increase", "deriv", "changes", "resets", "predict_linear"}
+    | {"time", "timestamp", "clamp", "clamp_min", "clamp_max"}
+    | {"abs", "ceil", "floor", "round", "sqrt", "exp", "ln", "log2", "log10", "sgn"}
+)
+
+
+class _MixesObjectsError(Exception):
+    """The value of one object may depend on the series of another."""
+
+
+def preserved_labels(query: str, labels: frozenset[str]) -> list[str]:
+    """Return those of `labels` that pass unchanged from every selector to the result; none if that is in doubt.
+
+    The query is parsed as `with_matcher` rewrites it, which also shows that the matcher reaches every selector.
+    """
+    try:
+        kept = set(_kept_labels(promql.parse(with_matcher(query, f'{_PROBE}="1"')), labels, kept=labels))
+    except (ValueError, RecursionError, _MixesObjectsError):  # ValueError: a dialect, or newer PromQL
+        return []
+    # In `sum by (pod) (a) or b`, the series of `b` may be named by another of the labels.
+    return sorted(kept.pop()) if len(kept) == 1 else []
+
+
+def _kept_labels(expr: promql.Expr, labels: frozenset[str], *, kept: frozenset[str]) -> Iterator[frozenset[str]]:
+    """Yield for each selector and each `by` in an expression which of `labels` it passes on to the result."""
+    if isinstance(expr, promql.VectorSelector):
+        if expr.matchers.or_matchers or all(one.name != _PROBE for one in expr.matchers.matchers):
+            raise _MixesObjectsError
+        yield kept
+        return
+    if isinstance(expr, promql.AggregateExpr):
+        grouping = expr.modifier
+        named = labels.intersection(grouping.labels if grouping else ())
+        if grouping is None or grouping.type == promql.AggModifierType.By:
+            yield (kept := named)
+        elif named:
+            raise _MixesObjectsError
+    for operand in _operands(expr, labels):
+        yield from _kept_labels(operand, labels, kept=kept)
+
+
+def _operands(expr: promql.Expr, labels: frozenset[str]) -> list[promql.Expr]:
+    """Return the operands of an expression that treats each object by itself."""
+    match expr:
+        case promql.NumberLiteral() | promql.StringLiteral():
+            return []
+        case promql.MatrixSelector():
+            return [expr.vector_selector]
+        case promql.ParenExpr() | promql.UnaryExpr() | promql.SubqueryExpr():
+            return [expr.expr]
+        case promql.AggregateExpr() if str(expr.op) in _AGGREGATIONS:
+            return [expr.expr] if expr.param is None else [expr.param, expr.expr]
+        case promql.BinaryExpr() if expr.modifier is None or expr.modifier.matching is None:
+            return [expr.lhs, expr.rhs]
+        case promql.Call() if _keeps_objects_apart(expr, labels):
+            return expr.args
+    raise _MixesObjectsError
+
+
+def _keeps_objects_apart(call: promql.Call, labels: frozenset[str]) -> bool:
+    name = call.func.name
+    if name in _RELABELLING:
+        written = call.args[1]
+        return isinstance(written, promql.StringLiteral) and written.val not in labels
+    over_time = name.endswith("_over_time") and name != "absent_over_time"
+    return over_time or name in _FUNCTIONS or name.startswith("histogram_")
