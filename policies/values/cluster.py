@@ -6,6 +6,7 @@ from typing import Final
 
 from policies.values.pods import Group, Pod
 from policies.values.resources import NOTHING, LabelSelector, Resources
+from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 
 # Kinds by their resource name in API paths; the keys of `Cluster.unreadable`.
@@ -168,7 +169,8 @@ class Cluster:
 
     `pods` are keyed by UID, `nodes`, `csi_nodes` and the like by name, `claims` by `namespace/name`, `namespace_labels`
     by namespace. `groups` are those that have an object of their own, by their text (`PodGroup ml/train`).
-    `dra_resources` are the extended resources that a DeviceClass serves.
+    `dra_resources` are the extended resources that a DeviceClass serves. `templates` are those of the controllers that
+    want pods, by the controller's UID.
     `workload_of` gives the workload of each pod that has a controller (by pod UID). `unreadable` names the kinds
     that could not be listed, with the cause: such a list is unknown, never empty, and what depends on it refuses.
     """
@@ -189,6 +191,7 @@ class Cluster:
     groups: Mapping[str, Group] = field(default_factory=dict)
     dra_resources: frozenset[str] = frozenset()
     unreadable: Mapping[str, str] = field(default_factory=dict)
+    templates: Mapping[str, PodTemplate] = field(default_factory=dict)
 
     def described(self, group: Group) -> Group:
         """Return a group as its object describes it, or as its pods do where no object is known."""

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final
 
-from policies.values.resources import NOTHING, LabelSelector, NodeSelectorTerm, Resources
+from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
 from policies.values.volumes import Attachment
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
@@ -36,6 +36,7 @@ _DURATION_PART: Final = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]+)?)({'|'.join(_UN
 _DURATION: Final = re.compile(f"(?:{_DURATION_PART.pattern})+")
 _NO_ANNOTATIONS: Final[Mapping[str, str]] = {}
 
+DEFAULT_SCHEDULER: Final = "default-scheduler"
 GATED: Final = "SchedulingGated"  # the reason that PodScheduled has while scheduling gates hold a pod
 _SAME_MOMENT: Final = 1.0  # times of objects and conditions are cut to whole seconds
 
@@ -204,6 +205,8 @@ class Pod:
 
     `requests` is what the scheduler counts: the sidecar formula over containers and init containers, plus
     overhead, plus one `pods` slot; while an in-place resize is unfinished, the larger of wanted and allocated.
+    `request_parts` has its terms, unless there is only one container. `as_created` means that the spec is known not to
+    have changed since admission. `soft_spread` tells of a `ScheduleAnyway` spread constraint.
     `local_storage` names volumes whose data a replacement does not get: they stay on the node (emptyDir, hostPath) or
     end with the pod (ephemeral ones); `claims` names PersistentVolumeClaims, those of ephemeral volumes included;
     `node_volumes` describes the emptyDir and hostPath volumes among `local_storage`;
@@ -225,7 +228,7 @@ class Pod:
     owner: Owner | None = None
     node: str | None = None
     nominated_node: str | None = None
-    scheduler_name: str = "default-scheduler"
+    scheduler_name: str = DEFAULT_SCHEDULER
     phase: Phase = Phase.PENDING
     ready: bool = False
     created_at: float = 0.0
@@ -249,6 +252,9 @@ class Pod:
     disks: tuple[Attachment, ...] = ()
     devices: tuple[str, ...] = ()
     groups: tuple[Group, ...] = ()
+    request_parts: RequestParts = field(default=NO_PARTS, compare=False)
+    as_created: bool = field(default=False, compare=False)
+    soft_spread: bool = False
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

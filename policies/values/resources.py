@@ -128,6 +128,34 @@ def total(parts: Iterable[Resources]) -> Resources:
     return Resources(amounts)
 
 
+@dataclass(frozen=True, slots=True)
+class ContainerRequests:
+    """What one container requests. An init container `ends` before the next one starts, unless it is a sidecar."""
+
+    name: str
+    requests: Resources
+    ends: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RequestParts:
+    """The requests in a pod's spec: of its containers in the order in which they start, and of the pod as a whole."""
+
+    containers: tuple[ContainerRequests, ...] = ()
+    pod_level: Resources = NOTHING
+    overhead: Resources = NOTHING
+
+    def total(self) -> Resources:
+        """Return what kube-scheduler counts for a new pod, its `pods` slot included."""
+        running, peak = NOTHING, self.pod_level  # the API accepts no pod-level request below that of the containers
+        for container in self.containers:
+            together = running + container.requests
+            peak, running = peak.largest_with(together), running if container.ends else together
+        return total((peak, self.overhead, Resources({PODS: 1})))
+
+
+NO_PARTS: Final = RequestParts()
+
 Label = tuple[str, str]
 
 

@@ -7,6 +7,7 @@ from policies.values import pods
 from policies.values.cluster import Cluster, Node
 from policies.values.pods import Constraints, Group, HostPort, Owner, Pod, PodTerm, SpreadConstraint, Toleration
 from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
+from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, StorageClass, Volume
 from simulator.kube.objects import Raw, kind_named, timestamp
 from sources.kube.decode_fields import in_tree_source
@@ -56,6 +57,7 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
     """Return a pod with its requests in one container; a terminating one was deleted `now`."""
     meta: Raw = {"namespace": pod.namespace, "name": pod.name, "uid": pod.uid}
     meta |= {"creationTimestamp": timestamp(pod.created_at), "labels": dict(pod.labels)}
+    meta["generation"] = 1 if pod.as_created else 2
     mirror = {"kubernetes.io/config.mirror": "mirror"} if pod.static else {}
     meta["annotations"] = dict(pod.annotations) | mirror | dict(_group_annotations(pod.groups))
     if pod.owner is not None:
@@ -64,6 +66,22 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
         meta["deletionTimestamp"] = timestamp(now + pod.grace_seconds)
         meta["deletionGracePeriodSeconds"] = int(pod.grace_seconds)
     return manifest("pods", **meta) | {"spec": _pod_spec(pod), "status": _pod_status(pod)}
+
+
+def encode_template(template: PodTemplate) -> Raw:
+    """Return a pod template with its requests in one container."""
+    pod = Pod(
+        namespace="",
+        name="",
+        uid="",
+        node=template.node,
+        scheduler_name=template.scheduler_name,
+        requests=template.request_parts.total(),
+        constraints=template.constraints,
+        soft_spread=template.soft_spread,
+        claims=template.claims,
+    )
+    return {"metadata": {"labels": dict(template.labels)}, "spec": _pod_spec(pod)}
 
 
 def encode_owner(owner: Owner) -> Raw:
@@ -99,6 +117,9 @@ def _pod_spec(pod: Pod) -> Raw:
         "volumes": [*_pod_volumes(pod)],
         **_placement(pod.constraints),
     }
+    if pod.soft_spread:  # its terms are not known, but it switches the scheduler's default constraints off
+        soft = {"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}
+        spec["topologySpreadConstraints"].append(soft)
     if "UserNamespacesHostNetworkSupport" in pod.constraints.node_features:
         spec |= {"hostNetwork": True, "hostUsers": False}
     optional = {

@@ -115,7 +115,10 @@ class Writer:
         kept = {name: before["metadata"][name] for name in _SERVER_OWNED if name in before["metadata"]}
         head = {"apiVersion": kind.api_version, "kind": kind.name}
         versioned = {"resourceVersion": before["metadata"]["resourceVersion"]}
-        return self.store.replace(kind, head | raw | {"metadata": kept | raw["metadata"] | versioned})
+        meta = kept | raw["metadata"] | versioned
+        if _spec_was_edited(kind, before, raw):
+            meta["generation"] = max(meta.get("generation", 1), kept.get("generation", 1) + 1)
+        return self.store.replace(kind, head | raw | {"metadata": meta})
 
     def add_namespace(self, name: str) -> None:
         """Make sure that a namespace exists."""
@@ -283,6 +286,14 @@ def _ungated(current: Raw, wanted: Raw) -> Raw | None:
     rest = {name: value for name, value in spec.items() if name != "schedulingGates"}
     kept = [gate for gate in spec["schedulingGates"] if gate in (left or ())]
     return rest if left is None else rest | {"schedulingGates": kept}
+
+
+def _spec_was_edited(kind: ServedKind, before: Raw, after: Raw) -> bool:
+    """Tell whether a pod's spec changed other than by binding, or a ReplicaSet's template."""
+    old, new = before.get("spec") or {}, after.get("spec") or {}
+    if kind is PODS:
+        return _without(old, "nodeName") != _without(new, "nodeName")
+    return kind.name == "ReplicaSet" and old.get("template") != new.get("template")
 
 
 def _check_kind(kind: ServedKind, raw: Raw) -> None:

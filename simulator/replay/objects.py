@@ -8,12 +8,14 @@ from typing import Final
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
 from policies.values.pods import Owner, Phase, Pod
+from policies.values.templates import PodTemplate
 from simulator.kube.encoding import (
     encode_node,
     encode_owner,
     encode_pod_group,
     encode_selector,
     encode_storage,
+    encode_template,
     manifest,
 )
 from simulator.kube.objects import Raw, kind_named
@@ -93,14 +95,29 @@ def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
     yield from map(encode_pod_group, cluster.groups.values())
     for index, resource in enumerate(sorted(cluster.dra_resources)):
         yield manifest("deviceclasses", name=f"class-{index}") | {"spec": {"extendedResourceName": resource}}
-    yield from (_workload(one) for one in cluster.workloads.values() if one.uid or one.ref.kind in _LISTED_KINDS)
+    for workload in cluster.workloads.values():
+        if workload.uid or workload.ref.kind in _LISTED_KINDS:
+            yield _with_template(_workload(workload), cluster.templates.get(workload.uid))
     controlled: dict[tuple[Owner, WorkloadRef], list[Pod]] = defaultdict(list)
     for uid, pod in cluster.pods.items():
         ref = cluster.workload_of.get(uid)
         if ref is not None and pod.owner is not None and pod.owner.kind != ref.kind:
             controlled[pod.owner, ref].append(pod)
     for (owner, ref), pods in controlled.items():
-        yield _controller(owner, cluster.workloads.get(ref, Workload(ref=ref)), pods)
+        controller = _controller(owner, cluster.workloads.get(ref, Workload(ref=ref)), pods)
+        yield _with_template(controller, cluster.templates.get(owner.uid))
+
+
+def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:
+    if template is None:
+        return controller
+    controller["spec"]["template"] = encode_template(template)
+    if template.selector is not None:
+        controller["spec"]["selector"] = encode_selector(template.selector)
+    if template.edited:
+        controller["metadata"]["generation"] += 1
+        controller["status"]["observedGeneration"] += 1
+    return controller
 
 
 def _workload(workload: Workload) -> Raw:

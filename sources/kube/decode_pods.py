@@ -24,7 +24,19 @@ from policies.values.pods import (
     Toleration,
     relevant_annotations,
 )
-from policies.values.resources import NOTHING, PODS, LabelSelector, Operator, Requirement, Resources, total, whole
+from policies.values.resources import (
+    NO_PARTS,
+    NOTHING,
+    PODS,
+    ContainerRequests,
+    LabelSelector,
+    Operator,
+    RequestParts,
+    Requirement,
+    Resources,
+    total,
+    whole,
+)
 from sources.kube.decode import groups_of
 from sources.kube.decode_fields import (
     IN_TREE_SOURCES,
@@ -54,7 +66,7 @@ _EMPTY: Final[_Raw] = {}
 
 _OWNERS: Final = DecodeCache(Owner)
 _phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
-# `Pod` with the same slots, but not frozen: a frozen class sets each of its 32 fields through a call, which was a
+# `Pod` with the same slots, but not frozen: a frozen class sets each of its fields through a call, which was a
 # quarter of the time to decode a pod.
 _PodDraft: Final = make_dataclass(
     "_PodDraft", [(one.name, one.type, copy(one)) for one in fields(Pod)], slots=True, eq=False, repr=False
@@ -70,6 +82,10 @@ def pod_requests(spec: _Raw, status: _Raw) -> Resources:
     Raises:
         QuantityError, KeyError, TypeError, AttributeError: a part is malformed.
     """
+    return _requests_and_parts(spec, status)[0]
+
+
+def _requests_and_parts(spec: _Raw, status: _Raw) -> tuple[Resources, RequestParts]:
     return _REQUESTS.of(
         [*map(_container, spec["containers"])],
         [*map(_container, spec.get("initContainers") or ())],
@@ -107,7 +123,7 @@ def _total_requests(
     init_granted: list[Any],
     rest: list[Any],
     whole: list[Any],
-) -> Resources:
+) -> tuple[Resources, RequestParts]:
     overhead, infeasible = rest
     statuses = {name: (actuated, allocated) for name, actuated, allocated in (*init_granted, *granted)}
     stages = [_stages(one, statuses, infeasible=infeasible) for one in (*containers, *init)]
@@ -117,7 +133,15 @@ def _total_requests(
         running, starting = stage[: len(containers)], stage[len(containers) :]
         requests = requests.largest_with(_with_init_containers(total(running), zip(init, starting, strict=True)))
     requests = Resources({**requests.amounts, **_pod_level(whole, resources(overhead), infeasible=infeasible)})
-    return requests + resources(overhead) + _ONE_SLOT
+    return requests + resources(overhead) + _ONE_SLOT, _parts(containers, init, whole[0], overhead)
+
+
+def _parts(containers: list[Any], init: list[Any], pod_level: _Raw | None, overhead: _Raw | None) -> RequestParts:
+    if len(containers) == 1 and not (init or pod_level or overhead):
+        return NO_PARTS
+    starting = (ContainerRequests(name or "", resources(given), ends=again != "Always") for name, given, again in init)
+    running = (ContainerRequests(name or "", resources(given)) for name, given, _ in containers)
+    return RequestParts(containers=(*starting, *running), pod_level=resources(pod_level), overhead=resources(overhead))
 
 
 def _with_init_containers(running: Resources, init: Iterable[tuple[list[Any], Resources]]) -> Resources:
@@ -167,6 +191,12 @@ def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) ->
         _host_ports(spec),
         _node_features(spec),
     )
+
+
+def has_soft_spread(spec: _Raw) -> bool:
+    """Tell whether a spec has a spread constraint that `pod_constraints` leaves out."""
+    spread = spec.get("topologySpreadConstraints")
+    return spread is not None and any(one.get("whenUnsatisfiable") != "DoNotSchedule" for one in spread)
 
 
 def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
@@ -299,6 +329,8 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.static = _is_static(annotations, metadata)
     pod.grace_seconds = float(_grace(metadata, spec))
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
+    pod.soft_spread = has_soft_spread(spec)
+    pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
     pod.devices = _devices(spec, status)
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
     if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
@@ -345,7 +377,7 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod.priority = int(spec.get("priority") or 0)
     pod.priority_class = intern_text(spec.get("priorityClassName") or "")
     pod.preempts = spec.get("preemptionPolicy") != "Never"
-    pod.requests = pod_requests(spec, status)
+    pod.requests, pod.request_parts = _requests_and_parts(spec, status)
     return pod
 
 

@@ -65,12 +65,32 @@ _NODE: Final = {
 _CONTROLLER: Final = {
     "metadata": _METADATA,
     "spec": _keep("replicas selector updateStrategy"),
-    "status": _keep("observedGeneration replicas updatedReplicas currentRevision updateRevision"),
+    "status": _keep("observedGeneration replicas updatedReplicas currentRevision updateRevision completionTime"),
 }
+_SIZE: Final = _keep("requests limits")
+_TEMPLATE_CONTAINER: Final = _keep(
+    "name restartPolicy restartPolicyRules",
+    resources=_SIZE,
+    ports=[_keep("containerPort hostPort hostIP protocol")],
+    volumeMounts=[_keep("bindMountOptions")],
+)
+_TEMPLATE: Final = {
+    "metadata": _keep("labels"),
+    "spec": _keep(
+        "nodeName schedulerName overhead hostNetwork hostUsers nodeSelector affinity topologySpreadConstraints",
+        containers=[_TEMPLATE_CONTAINER],
+        initContainers=[_TEMPLATE_CONTAINER],
+        resources=_SIZE,
+        tolerations=[_keep("key operator value effect")],
+        volumes=[_keep("persistentVolumeClaim")],
+    ),
+}
+_POD_CONTROLLER: Final = {**_CONTROLLER, "spec": _keep("replicas selector updateStrategy", template=_TEMPLATE)}
 KEPT: Final[Mapping[str, Fields]] = {
     "Pod": _POD,
     "Node": _NODE,
-    **dict.fromkeys(("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job"), _CONTROLLER),
+    **dict.fromkeys(("Deployment", "DaemonSet"), _CONTROLLER),
+    **dict.fromkeys(("ReplicaSet", "StatefulSet", "Job"), _POD_CONTROLLER),
 }
 
 

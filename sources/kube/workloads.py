@@ -16,10 +16,12 @@ from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
 from policies.values.pods import Owner, Pod, relevant_annotations
 from policies.values.resources import LabelSelector
+from policies.values.templates import PodTemplate
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.decode_fields import MalformedObject, decode_checked, intern_text, label_selector
 from sources.kube.decode_pods import controller_of
+from sources.kube.decode_templates import decode_template
 from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
@@ -52,12 +54,14 @@ _OUTAGES: Final = (api.Unreachable, api.Unanswered, api.TooManyRequests, api.Una
 class PodController:
     """An object that creates pods, with its own controller if it has one (a ReplicaSet under a Deployment).
 
-    `selector` matches its pods whatever labels they acquire later; it is None if it was not read.
+    `selector` matches its pods whatever labels they acquire later; it is None if it was not read. `template` is
+    kept only for a controller that creates pods itself and wants some.
     """
 
     workload: Workload
     owner: Owner | None = None
     selector: LabelSelector | None = None
+    template: PodTemplate | None = None
 
 
 def decode_deployment(raw: _Raw) -> PodController:
@@ -115,7 +119,23 @@ def _controller(kind: str, raw: _Raw, **known: Any) -> PodController:  # noqa: A
     annotations = relevant_annotations(metadata.get("annotations"))
     workload = Workload(ref=ref, uid=metadata["uid"], annotations=annotations, **known)
     selector = label_selector((raw.get("spec") or {}).get("selector"))
-    return PodController(workload=workload, owner=controller_of(metadata), selector=selector)
+    owner = controller_of(metadata)
+    template = _template(raw, workload, selector, owner)
+    return PodController(workload=workload, owner=owner, selector=selector, template=template)
+
+
+def _template(raw: _Raw, workload: Workload, selector: LabelSelector | None, owner: Owner | None) -> PodTemplate | None:
+    match workload.ref.kind:
+        case "ReplicaSet" if workload.wanted:  # most are old revisions without replicas
+            # A Deployment makes a new ReplicaSet for each template.
+            edited = raw["metadata"].get("generation") != 1 and (owner is None or owner.kind != "Deployment")
+            return decode_template(raw, selector=selector, edited=edited)
+        case "StatefulSet" if workload.wanted:
+            revision = {_REVISION: workload.update_revision} if workload.update_revision else {}
+            return decode_template(raw, selector=selector, added_labels=revision)
+        case "Job" if not (raw.get("status") or {}).get("completionTime"):
+            return decode_template(raw, selector=selector)
+    return None
 
 
 def _wanted(raw: _Raw) -> int:
@@ -185,6 +205,12 @@ def assemble_cluster(
         namespace_labels=stores.get(cluster.NAMESPACES, {}),
         groups={str(group): group for kind in _GROUPS for group in stores.get(kind, {}).values()},
         unreadable=dict(unreadable),
+        templates={
+            controller.workload.uid: controller.template
+            for kind in (cluster.REPLICA_SETS, cluster.STATEFUL_SETS, cluster.JOBS)
+            for controller in stores.get(kind, {}).values()
+            if controller.template is not None
+        },
     )
 
 

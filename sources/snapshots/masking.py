@@ -14,6 +14,7 @@ from typing import Any, Final
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.values.cluster import REMOVAL_TAINTS, SCALE
 from policies.values.pods import POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
+from policies.values.resources import RequestParts
 from policies.values.volumes import ATTACHMENTS
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 
@@ -82,11 +83,25 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
 
     Requests for `ignored` resources are dropped, since no policy could name them once they are masked.
     """
-    pods = {uid: replace(pod, requests=pod.requests.without(ignored)) for uid, pod in snapshot.cluster.pods.items()}
-    snapshot = replace(snapshot, cluster=replace(snapshot.cluster, pods=pods))
+    pods = {
+        uid: replace(pod, requests=pod.requests.without(ignored), request_parts=_without(pod.request_parts, ignored))
+        for uid, pod in snapshot.cluster.pods.items()
+    }
+    templates = {
+        uid: replace(template, request_parts=_without(template.request_parts, ignored))
+        for uid, template in snapshot.cluster.templates.items()
+    }
+    snapshot = replace(snapshot, cluster=replace(snapshot.cluster, pods=pods, templates=templates))
     plain = ADAPTER.dump_python(document(snapshot), mode="json")
     masked = {key: _Mask(salt).value(value, member=key) for key, value in plain.items() if key != "kind"}
     return snapshot_of(ADAPTER.validate_python({"kind": "Snapshot", **masked}))
+
+
+def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:
+    if not ignored:
+        return parts
+    containers = tuple(replace(one, requests=one.requests.without(ignored)) for one in parts.containers)
+    return replace(parts, containers=containers, overhead=parts.overhead.without(ignored))
 
 
 def name_masker(salt: str) -> Callable[[str], str]:

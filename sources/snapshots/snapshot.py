@@ -17,6 +17,7 @@ from policies.values.cluster import Cluster, Node, Pdb, Workload, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Constraints, Group, Pod
 from policies.values.signals import NodeStanding
+from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 
 VERSION: Final = 1
@@ -46,6 +47,7 @@ class SnapshotDocument:
     pods: tuple[Pod, ...] = ()
     workloads: tuple[Workload, ...] = ()
     workload_of: Mapping[str, WorkloadRef] = field(default_factory=dict)
+    templates: tuple[PodTemplate, ...] = ()
     pdbs: tuple[Pdb, ...] = ()
     claims: tuple[Claim, ...] = ()
     volumes: tuple[Volume, ...] = ()
@@ -76,6 +78,7 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
         pods=tuple(cluster.pods.values()),
         workloads=tuple(cluster.workloads.values()),
         workload_of=cluster.workload_of,
+        templates=tuple(cluster.templates.values()),
         pdbs=cluster.pdbs,
         claims=tuple(cluster.claims.values()),
         volumes=tuple(cluster.volumes.values()),
@@ -103,6 +106,7 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
         pods={pod.uid: pod for pod in pods},
         workloads={workload.ref: workload for workload in saved.workloads},
         workload_of=saved.workload_of,
+        templates={template.controller_uid: template for template in saved.templates},
         pdbs=saved.pdbs,
         claims={f"{claim.namespace}/{claim.name}": claim for claim in saved.claims},
         volumes={volume.name: volume for volume in saved.volumes},
