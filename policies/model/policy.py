@@ -3,7 +3,7 @@
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import pairwise
-from statistics import median
+from statistics import median_low
 from typing import Any, Final, Literal
 
 from pydantic import Field
@@ -27,6 +27,7 @@ _NEEDS_LOOP: Final = (
     "metrics-server keeps no history, so the descheduler must run as a Deployment: under --once nobody is evicted"
 )
 _MOST_NAMED: Final = 3
+_JITTER: Final = 3.0  # factor by which the times between samples may differ; cAdvisor dates its samples unevenly
 _HYSTERESIS_LOOKBACK: Final = 600.0  # so that the hysteresis sees how a breach began
 
 _MINUTE: Final = 60.0
@@ -214,9 +215,17 @@ class Policy(Section):
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:
-    """Return the median time between samples, which tolerates a lost one; None for fewer than two samples."""
+    """Return the usual time between samples, or None until two such times agree: a single one may be an outage.
+
+    Lost scrapes only lengthen these times, so the short ones count. The very shortest may come from a restart of
+    Prometheus; it counts only if it is the newest, as after a series of outages.
+    """
     gaps = [later - earlier for earlier, later in pairwise(sorted(set(moments)))]
-    return float(median(gaps)) if gaps else None
+    if len(gaps) <= 1:
+        return None
+    short = min(sorted(gaps)[1], gaps[-1])
+    usual = [gap for gap in gaps if short / _JITTER <= gap <= short * _JITTER]
+    return float(median_low(usual)) if len(usual) > 1 else None
 
 
 def rate_window(between: float) -> float:

@@ -53,6 +53,11 @@ class _NodeHistory:
         del self._times[:forgotten]
         del self._uses[:forgotten]
 
+    @property
+    def newest(self) -> float:
+        """When the newest sample was taken."""
+        return self._times[-1]
+
     def before(self, moment: float) -> UsageSample | None:
         """Return the newest sample that existed at a moment."""
         at = bisect_right(self._times, moment)
@@ -81,7 +86,9 @@ class MetricsServerReader:
         times = at - step * np.arange(int(span / step + 1e-9), -1, -1, dtype=np.float64)
         resources = {name: ResourceReadings(node=self._nodes(name, times)) for name in self._policy.signals.resources}
         failures = self.failures()
-        lost = "" if self._past else failures.get(_NODES, "")
+        with self._lock:
+            fresh = any(at - one.newest <= self._policy.signals.stale_after for one in self._past.values())
+        lost = "" if fresh else failures.get(_NODES, "")
         return SignalHistory(times=times, step=step, resources=resources, failures=failures, lost=lost)
 
     def pods(self, resource: str, at: float) -> Grid:
@@ -115,8 +122,9 @@ class MetricsServerReader:
         with self._lock:
             for use in uses:
                 self._past.setdefault(use.name, _NodeHistory()).add(use, keep_from=keep_from)
-            for name in self._past.keys() - self._inventory().nodes.keys():
-                del self._past[name]
+            nodes = self._inventory().nodes
+            # As in Prometheus, a series that has ended is stale first and missing later.
+            self._past = {name: one for name, one in self._past.items() if name in nodes and one.newest >= keep_from}
 
     def _nodes(self, resource: str, times: Floats) -> Grid:
         nodes = self._inventory().nodes

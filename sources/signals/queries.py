@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Final, Protocol
 
 from policies.model.policy import Policy, adaptive_queries, rate_window, scrape_interval
+from policies.model.signals import DEFAULT_RATE_WINDOW
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span
 from sources.runtime import Clock
 from sources.signals.grids import NameResolver, align_to_step
@@ -64,7 +65,8 @@ _LOOK_BACK: Final = 600.0
 RESOLUTION: Final = 5.0  # shorter scrape intervals are measured as 5 s
 _REMEASURE_AFTER: Final = 600.0  # scrape intervals change with an upgrade, if ever
 _MEASURE_WORKERS: Final = 8
-_MEASURE_RETRY_AFTER: Final = 60.0  # before retrying a measurement that gave no interval
+_MEASURE_RETRY_AFTER: Final = 60.0  # before repeating a measurement that failed or is in doubt
+_DOUBTFUL_INTERVAL: Final = _LOOK_BACK / 4  # above it there are so few samples that outages could explain them
 
 
 def resource_queries(policy: Policy, fields: Iterable[str], *, resource: str | None = None) -> dict[str, str]:
@@ -278,6 +280,7 @@ class ScrapeIntervals:
         self._clock = clock
         self._selectors = {name: selectors(query) for name, query in adaptive_queries(policy).items()}
         self._between: dict[str, float] = {}  # by selector
+        self._by_job: dict[str, dict[str, float]] = {}
         self._absent: dict[str, bool] = {}
         self._due = {one: -math.inf for some in (*self._selectors.values(), *map(selectors, also)) for one in some}
 
@@ -303,34 +306,69 @@ class ScrapeIntervals:
     def _measure(self, due: Sequence[str], at: float) -> None:
         """Measure the selectors in parallel, because reading the signals waits for this."""
         with ThreadPoolExecutor(_MEASURE_WORKERS, thread_name_prefix="sampling") as pool:
-            answers = dict(zip(due, pool.map(lambda one: self._slowest(one, at), due), strict=True))
+            answers = dict(zip(due, pool.map(lambda one: self._of_jobs(one, at), due), strict=True))
         now = self._clock.monotonic()
         for selector, found in answers.items():
-            self._due[selector] = now + (_REMEASURE_AFTER if isinstance(found, float) else _MEASURE_RETRY_AFTER)
-            if isinstance(found, float):
-                self._between[selector] = found
+            settled = not isinstance(found, QueryError) and self._remember(selector, found)
+            self._due[selector] = now + (_REMEASURE_AFTER if settled else _MEASURE_RETRY_AFTER)
         problems = [found for found in answers.values() if isinstance(found, QueryError)]
         if problems:
-            _LOG.warning("how often series are sampled could not be asked: %s", problems[0])
+            _LOG.warning("cannot measure scrape intervals: %s", problems[0])
 
-    def _slowest(self, selector: str, at: float) -> float | QueryError | None:
-        """Return the longest scrape interval among a selector's jobs, measured on one series of each."""
+    def _remember(self, selector: str, found: Mapping[str, float | None]) -> bool:
+        """Store the jobs' intervals, and return whether none is in doubt. One that is unknown keeps its last value."""
+        last = self._by_job.get(selector, {})
+        known = {job: interval for job in found if (interval := found[job] or last.get(job))}
+        if not known:
+            return False
+        self._by_job[selector], self._between[selector] = known, max(known.values())
+        return all(found.values()) and last.keys() <= found.keys() and self._between[selector] <= _DOUBTFUL_INTERVAL
+
+    def _of_jobs(self, selector: str, at: float) -> dict[str, float | None] | QueryError:
+        """Return the scrape interval of each job of a selector, None where the samples do not show it.
+
+        One series of each job is measured. If its samples are rare, its target may be losing scrapes, so others of the
+        job are measured too.
+        """
         try:
-            some = [one.labels for one in self._source.instant(f"topk by (job) (1, {selector})", at)]
-            self._absent[selector] = not some
-            if not some:
-                return None
-            end = align_to_step(at, RESOLUTION)
-            told = self._source.range(_timestamps_query(some), Span(start=end - _LOOK_BACK, end=end, step=RESOLUTION))
+            first = [one.labels for one in self._source.instant(f"topk by (job) (1, {selector})", at)]
+            self._absent[selector] = not first
+            found = self._shortest_by_job(first, at)
+            rare = [one for one in first if "instance" in one and _is_rare(found[one.get("job", "")])]
+            if rare:
+                others = [one.labels for one in self._source.instant(_other_targets_query(selector, rare), at)]
+                for job, interval in self._shortest_by_job(others, at).items():
+                    found[job] = min(filter(None, (interval, found.get(job))), default=None)
         except QueryError as problem:
             misread = isinstance(problem, QueryRefused) and problem.status == _HTTP_BAD_REQUEST
-            return None if misread else problem  # a dialect's keyword mistaken for a metric has no samples
-        return max((found for one in told if (found := scrape_interval(one.values)) is not None), default=None)
+            return {} if misread else problem  # a dialect's keyword mistaken for a metric has no samples
+        return found
+
+    def _shortest_by_job(self, series: Sequence[Mapping[str, str]], at: float) -> dict[str, float | None]:
+        found: dict[str, float | None] = dict.fromkeys(one.get("job", "") for one in series)
+        end = align_to_step(at, RESOLUTION)
+        span = Span(start=end - _LOOK_BACK, end=end, step=RESOLUTION)
+        for one in self._source.range(_timestamps_query(series), span) if series else ():
+            job = one.labels.get("job", "")
+            found[job] = min(filter(None, (scrape_interval(one.values), found.get(job))), default=None)
+        return found
+
+
+def _is_rare(interval: float | None) -> bool:
+    return interval is None or rate_window(interval) > DEFAULT_RATE_WINDOW
+
+
+def _other_targets_query(selector: str, series: Iterable[Mapping[str, str]]) -> str:
+    """Return the query for a series from each of two other targets in the jobs of these series."""
+    matchers = (f"job={_quoted(one.get('job', ''))},instance!={_quoted(one['instance'])}" for one in series)
+    return " or ".join(f"topk(2, topk by (instance) (1, {with_matcher(selector, one)}))" for one in matchers)
+
+
+def _quoted(value: str) -> str:
+    return json.dumps(value, ensure_ascii=False)
 
 
 def _timestamps_query(series: Iterable[Mapping[str, str]]) -> str:
     """Return the query for when these series were sampled."""
-    matchers = (
-        ",".join(f"{name}={json.dumps(value, ensure_ascii=False)}" for name, value in one.items()) for one in series
-    )
+    matchers = (",".join(f"{name}={_quoted(value)}" for name, value in one.items()) for one in series)
     return " or ".join(f"timestamp({{{one}}})" for one in matchers)

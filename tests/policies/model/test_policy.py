@@ -20,6 +20,24 @@ def test_a_lost_sample_does_not_change_the_interval() -> None:
     assert scrape_interval([7.0]) is None
 
 
+@pytest.mark.parametrize(
+    ("moments", "interval"),
+    [
+        ([0, 570], None),
+        ([0, 570, 585], None),
+        ([0, 15, 585], None),
+        ([0, 570, 585, 600], 15),
+        ([0, 200, 400, 600, 615], None),
+        ([0, 200, 400, 600, 615, 630], 15),
+        ([0, 15, 30, 300, 600], 15),
+        ([0, 60, 67, 127, 187], 60),
+        ([0, 300, 600], 300),
+    ],
+)
+def test_outages_and_restarts_are_not_taken_for_the_interval(moments, interval):
+    assert scrape_interval(moments) == interval
+
+
 def test_a_preset_follows_scrapes_that_come_once_a_minute() -> None:
     policy = load_preset("kubelet-psi").policy
     windows = dict.fromkeys(adaptive_queries(policy), 240.0) | {"cpu.pod": 60.0}

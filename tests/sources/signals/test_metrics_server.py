@@ -155,3 +155,17 @@ def test_malformed_object_is_named_and_the_others_are_read(reader: MetricsServer
     assert history.resources["cpu"].node.newest("n1") == 0.25
     assert "2 malformed: n2: QuantityError" in history.failures["metrics-server nodes"]
     reader.close()
+
+
+def test_an_outage_is_reported_as_lost_once_nothing_is_fresh_and_ends_with_the_next_sample(reader, api):
+    api.lists[NODES_PATH] = [use("n1", "1", at=AT)]
+    reader.latest(AT)
+    api.down = True
+
+    assert not reader.latest(AT + 30).lost
+    assert "could not find" in reader.latest(AT + 90).lost
+    assert reader.latest(AT + 3600).resources["cpu"].node.state("n1") is Freshness.MISSING
+
+    api.down, api.lists[NODES_PATH] = False, [use("n1", "1", at=AT + 3610)]
+    back = reader.latest(AT + 3615)
+    assert (back.lost, back.resources["cpu"].node.state("n1")) == ("", Freshness.FRESH)

@@ -188,6 +188,41 @@ def test_what_cannot_be_asked_is_asked_again_soon_and_what_is_known_is_kept(sour
     assert sampling.windows(AT) == {"cpu.node": 240.0}
 
 
+AFTER_OUTAGE = {AT - 600: AT - 665, AT: AT - 5}
+
+
+def test_the_first_scrape_after_an_outage_does_not_stretch_the_windows(source, policy):
+    source.answers[MOMENTS] = [(SLOW, AFTER_OUTAGE), (QUICK, AFTER_OUTAGE)]
+
+    assert ScrapeIntervals(policy, source, ManualClock()).windows(AT) == {}
+
+
+def test_a_job_with_a_gap_keeps_its_interval_and_is_measured_again_soon(source, policy):
+    clock = ManualClock()
+    sampling = ScrapeIntervals(policy, source, clock)
+    sampling.windows(AT)
+    source.answers[MOMENTS] = [(SLOW, AFTER_OUTAGE), (QUICK, told(15))]
+    clock.advance(601)
+    assert sampling.windows(AT) == {"cpu.node": 240.0}
+
+    source.answers[MOMENTS] = [(SLOW, told(30)), (QUICK, told(15))]
+    clock.advance(61)
+    assert sampling.windows(AT) == {"cpu.node": 120.0}
+
+
+@pytest.mark.parametrize(("other", "window"), [(15, 60.0), (120, 420.0)])
+def test_one_target_that_loses_scrapes_does_not_set_the_windows_of_all(policy, other, window):
+    flaky, sound = {"job": "node", "instance": "n1"}, {"job": "node", "instance": "n2"}
+    answers = {
+        TOP: [(flaky, 1.0)],
+        'timestamp({job="node",instance="n1"})': [(flaky, told(120))],
+        'topk(2, topk by (instance) (1, use{job="node",instance!="n1"}))': [(sound, 1.0)],
+        'timestamp({job="node",instance="n2"})': [(sound, told(other))],
+    }
+
+    assert ScrapeIntervals(policy, FakeSource(**answers), ManualClock()).windows(AT) == {"cpu.node": window}
+
+
 def test_a_policy_that_leaves_nothing_open_asks_nothing(source: FakeSource) -> None:
     assert ScrapeIntervals(policy_of(cpu={"node": "rate(use[1m])"}), source, ManualClock()).windows(AT) == {}
     assert source.asked == []
