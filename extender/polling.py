@@ -15,12 +15,12 @@ from policies.model.policy import Policy
 from policies.scoring.node_scores import NO_SLACKS, NodeSlacks
 from policies.values.pods import Pod
 from policies.values.signals import SignalHistory
-from sources import runtime
 from sources.kube.api import KubeApi
 from sources.runtime import Clock, Health, supervise
 from sources.signals.opening import open_signals
 from sources.signals.reader import InventoryProvider, QueryErrorLog
 from sources.signals.slack import SlackPoller
+from sources.workers import Worker
 
 # The poll interval while pods are refused for buoyancy: they must be woken within 2 s of a sample showing recovery.
 EAGER: Final = 1.0
@@ -165,8 +165,9 @@ class SubprocessSignalReader:
     def __init__(self, policy: Policy, inventory: InventoryProvider) -> None:
         self._policy = policy
         self._inventory = inventory
-        self._patience = 2 * policy.signals.prometheus.timeout + _DECODING
-        self._child: _Child | None = None
+        self._timeout = 2 * policy.signals.prometheus.timeout + _DECODING
+        self._worker: Worker | None = None
+        self._sent: Addresses | None = None
         self._closed = False
         self._troubles = QueryErrorLog()
         self._lock = threading.Lock()
@@ -185,21 +186,28 @@ class SubprocessSignalReader:
             return history
 
     def close(self) -> None:
-        """End the child, which unblocks any reading in progress."""
+        """Kill the worker, which unblocks any reading in progress."""
         self._closed = True
-        child = self._child
-        if child is not None:
-            child.kill()
+        worker = self._worker
+        if worker is not None:
+            worker.close()
         with self._lock:
-            self._end()
+            self._close_worker()
 
     def _ask(self, at: float) -> SignalHistory:
+        messages: list[object] = []
         try:
-            self._child = self._child or _Child(self._policy)
-            return self._child.ask(at, self._addresses(), patience=self._patience)
-        except (EOFError, OSError) as problem:
-            self._end()
-            return self._nothing(at, f"the child was ended and is started again: {problem}")
+            if self._worker is None:
+                self._worker, self._sent = Worker("extender.signal_reader"), None
+                messages.append(dump(self._policy))
+            addresses = self._addresses()
+            messages.append(SignalReadRequest(at, None if addresses == self._sent else addresses))
+            history: SignalHistory = self._worker.request(messages, timeout=self._timeout)
+        except OSError as error:
+            self._close_worker()
+            return self._nothing(at, f"the worker failed and will be restarted: {error}")
+        self._sent = addresses
+        return history
 
     def _addresses(self) -> Addresses:
         """Return the addresses by which series are matched to each node."""
@@ -208,41 +216,10 @@ class SubprocessSignalReader:
     def _nothing(self, at: float, cause: str) -> SignalHistory:
         return SignalHistory(times=np.array([at]), step=self._policy.signals.step, failures={"reading": cause})
 
-    def _end(self) -> None:
-        if self._child is not None:
-            self._child.end()
-            self._child = None
-
-
-class _Child:
-    """The child process, our end of its pipe, and the node addresses last sent to it."""
-
-    def __init__(self, policy: Policy) -> None:
-        self._told: Addresses | None = None
-        self._line, self._process = runtime.spawn_with_pipe("extender.signal_reader")
-        self._line.send(dump(policy))
-
-    def ask(self, at: float, addresses: Addresses, *, patience: float) -> SignalHistory:
-        """Return its answer.
-
-        Raises:
-            EOFError, OSError: it has died, or does not answer in time.
-        """
-        self._line.send(SignalReadRequest(at, None if addresses == self._told else addresses))
-        if not self._line.poll(patience):
-            raise TimeoutError(f"no answer within {patience:.0f} s")
-        answer: SignalHistory = self._line.recv()
-        self._told = addresses
-        return answer
-
-    def kill(self) -> None:
-        """Kill the process; a thread waiting for its answer sees the pipe close."""
-        self._process.kill()
-
-    def end(self) -> None:
-        """Close the pipe, and kill the process if it does not exit."""
-        self._line.close()
-        runtime.wait_or_kill(self._process)
+    def _close_worker(self) -> None:
+        if self._worker is not None:
+            self._worker.close()
+            self._worker = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,12 +1,10 @@
 """The child process of `polling.SubprocessSignalReader`: runs the policy's queries and returns arrays.
 
-Run as `python -m extender.signal_reader DESCRIPTOR`. The first message is the policy text; read requests follow.
+The first message is the policy text; read requests follow.
 """
 
 import gc
 import logging
-import signal
-import sys
 from collections.abc import Mapping
 from multiprocessing.connection import Connection
 
@@ -15,6 +13,7 @@ from policies.model.loading import load
 from policies.values.cluster import Node
 from sources.signals.opening import open_signals
 from sources.signals.reader import Inventory
+from sources.workers import parent_connection
 
 
 class KnownNodes:
@@ -50,11 +49,11 @@ def serve(line: Connection) -> None:
 
 
 def main() -> None:
-    """Serve on the descriptor given as the argument."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C and closes the pipe
+    """Serve the parent process."""
     logging.disable()  # failures are returned with each answer, and the parent logs them
     gc.disable()  # decoding makes many objects at a time and no cycles
-    serve(Connection(int(sys.argv[1])))
+    with parent_connection() as connection:
+        serve(connection)
 
 
 if __name__ == "__main__":

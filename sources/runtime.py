@@ -1,23 +1,16 @@
-"""Process-level utilities: clocks, supervised background tasks, child processes and memory management."""
+"""Process-level utilities: clocks, supervised background tasks and memory management."""
 
 import ctypes
 import gc
 import logging
-import os
 import random
-import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from multiprocessing.connection import Connection, Pipe
-from pathlib import Path
-from typing import Final, Protocol, TypeAlias
-
-import sources
+from typing import Final, Protocol
 
 _LOG = logging.getLogger("sources.supervising")
 
@@ -30,10 +23,6 @@ _LONGEST_PAUSE: Final = 30.0
 _SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure starts the back-off anew
 
 _M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3  # glibc's malloc.h
-
-WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
-_ROOT: Final = Path(sources.__file__).resolve().parent.parent
-_CHILD_EXIT_GRACE: Final = 1.0  # seconds for a child to exit after its pipe is closed (arbitrary)
 
 
 class Clock(Protocol):
@@ -151,40 +140,6 @@ def _run_once(name: str, run: Callable[[], None]) -> str:
 def _pause(failures: int) -> float:
     longest = min(_LONGEST_PAUSE, _FIRST_PAUSE * 2.0 ** min(failures - 1, 10))
     return longest * random.uniform(0.5, 1.0)  # noqa: S311  # jitter against restarts in step, not a secret
-
-
-def spawn_with_pipe(module: str, *arguments: str) -> tuple[Connection, WorkerPopen]:
-    """Run a module in a child, with a pipe's descriptor as its first argument; return our end and the process."""
-    ours, theirs = Pipe()
-    with theirs:
-        descriptor = theirs.fileno()
-        return ours, subprocess.Popen(  # noqa: S603  # this interpreter, with trusted arguments
-            [sys.executable, "-m", module, str(descriptor), *arguments],
-            stdin=subprocess.DEVNULL,
-            pass_fds=[descriptor],
-            env=_environment(),
-        )
-
-
-def spawn_with_stdio(module: str) -> WorkerPopen:
-    """Run a module in a child process with pipes on its standard input and output."""
-    return subprocess.Popen(  # noqa: S603  # this interpreter
-        [sys.executable, "-m", module], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=_environment()
-    )
-
-
-def wait_or_kill(child: WorkerPopen) -> None:
-    """Wait briefly for a child whose pipe was closed, then kill it if it has not exited."""
-    try:
-        child.wait(_CHILD_EXIT_GRACE)
-    except subprocess.TimeoutExpired:
-        child.kill()
-        child.wait()
-
-
-def _environment() -> dict[str, str]:
-    """Return the environment with our packages on PYTHONPATH, so that a child finds them from any directory."""
-    return {**os.environ, "PYTHONPATH": os.pathsep.join([str(_ROOT), os.environ.get("PYTHONPATH", "")])}
 
 
 class GcControl:

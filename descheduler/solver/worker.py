@@ -5,14 +5,13 @@ stall the parent's threads.
 """
 
 import threading
-import time
 from dataclasses import dataclass
 from typing import Final
 
 from descheduler.solver import solution
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Solution, SolverReport, Stop, doing_nothing
-from sources import runtime
+from sources.workers import Worker, WorkerError, WorkerTimeoutError
 
 _POLL: Final = 0.01
 # A search was measured to stop in 52 ms. A slower worker is killed, so cancelling takes at most 0.1 s.
@@ -64,7 +63,8 @@ class ResidentSolver:
         self._late_after = late_after
         self._number = 0
         self._solving = threading.Lock()
-        self._worker: _Worker | None = _Worker(name)
+        self._worker: Worker | None = self._start_worker()
+        self._ready_worker: Worker | None = None
 
     @property
     def name(self) -> str:
@@ -92,93 +92,32 @@ class ResidentSolver:
         """End the worker; a solve that is under way becomes doing nothing."""
         worker, self._worker = self._worker, None
         if worker is not None:
-            worker.end()
+            worker.close()
 
-    def _ask(self, task: Task, stop: Stop) -> "Solution | str":
+    def _start_worker(self) -> Worker:
+        return Worker("descheduler.solver.worker_main", self._name, stop_interval=_POLL)
+
+    def _ask(self, task: Task, stop: Stop) -> Solution | str:
         """Return the answer or the kind of failure. A failed worker is replaced, unless it is still starting."""
-        worker = self._worker = self._worker or _Worker(self._name)
+        worker = self._worker = self._worker or self._start_worker()
+        failure = "stuck"  # what a timeout means at this stage
         try:
-            return worker.ask(task, stop, late_after=self._late_after)
-        except _NotStarted:
-            return "starting"
-        except _Overdue as overdue:
-            fate = overdue.fate
-        except (EOFError, OSError):
-            fate = "crashed"
-        worker.end()
-        if self._worker is worker:
-            self._worker = _Worker(self._name)  # ready for the next one
-        return fate
-
-
-class _Overdue(Exception):  # noqa: N818  # named for the worker's state
-    """The worker has not answered in time."""
-
-    def __init__(self, fate: str) -> None:
-        super().__init__(fate)
-        self.fate = fate
-
-
-class _NotStarted(Exception):  # noqa: N818  # named for the worker's state
-    """The solve was cancelled during the worker's start-up, which continues."""
-
-
-class _Worker:
-    """The worker process and the parent's end of its pipe."""
-
-    def __init__(self, name: str) -> None:
-        self._ready = False
-        self._line, self._process = runtime.spawn_with_pipe("descheduler.solver.worker_main", name)
-
-    @property
-    def pid(self) -> int:
-        """Return its process id."""
-        return self._process.pid
-
-    def ask(self, task: Task, stop: Stop, *, late_after: float) -> Solution:
-        """Return its answer.
-
-        Raises:
-            EOFError, OSError: it has died.
-            _Overdue: it is late, or does not stop.
-            _NotStarted: the solve was cancelled before it began.
-        """
-        self._await_start(stop)
-        self._line.send(task)
-        ends = time.monotonic() + _longest(task.options) + late_after
-        while not self._line.poll(_POLL):
-            if stop.is_set():
-                return self._cancel(task)
-            if time.monotonic() > ends:
-                raise _Overdue("late")
-        return self._receive()
-
-    def _await_start(self, stop: Stop) -> None:
-        """Wait for `Ready`, so that import time is not charged to the first solve."""
-        ends = time.monotonic() + STARTS_WITHIN
-        while not self._ready:
-            if self._line.poll(_POLL):
-                self._ready = isinstance(self._line.recv(), Ready)
-            elif stop.is_set():
-                raise _NotStarted
-            elif time.monotonic() > ends:
-                raise _Overdue("stuck")
-
-    def end(self) -> None:
-        """End the process at once; it keeps nothing that could be lost."""
-        self._process.kill()
-        self._process.wait()
-        self._line.close()
-
-    def _cancel(self, task: Task) -> Solution:
-        self._line.send(Cancel(task.number))
-        if not self._line.poll(_CANCELLED_WITHIN):
-            raise _Overdue("killed")
-        return self._receive()
-
-    def _receive(self) -> Solution:
-        answer: Solution = self._line.recv()
-        return answer
+            # Wait for `Ready` first, so that import time is not charged to the solve.
+            if worker is not self._ready_worker and worker.request(timeout=STARTS_WITHIN, stop=stop) is None:
+                return "starting"
+            self._ready_worker, failure = worker, "late"
+            timeout = _longest(task.options) + self._late_after
+            answer: Solution | None = worker.request([task], timeout=timeout, stop=stop)
+            if answer is not None:
+                return answer
+            failure = "killed"
+            cancelled: Solution = worker.request([Cancel(task.number)], timeout=_CANCELLED_WITHIN)
+        except WorkerError as error:
+            worker.close()
+            if self._worker is worker:
+                self._worker = self._start_worker()  # ready for the next solve
+            return failure if isinstance(error, WorkerTimeoutError) else "crashed"
+        return cancelled
 
 
 def _longest(options: Options) -> float:

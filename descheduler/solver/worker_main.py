@@ -1,10 +1,9 @@
 """Entry point of `ResidentSolver`'s worker process, which solves one problem at a time.
 
-Run as `python -m descheduler.solver.worker_main DESCRIPTOR SOLVER`. An exception in the solver ends the process with a
-traceback on standard error; the parent sees the pipe close and starts a clean worker.
+An exception in the solver ends the process with a traceback on standard error; the parent sees the pipe close and
+starts a clean worker.
 """
 
-import signal
 import sys
 import threading
 from multiprocessing.connection import Connection
@@ -13,6 +12,7 @@ from typing import Final
 from descheduler.solver.opening import in_process
 from descheduler.solver.solution import Solution, Solver
 from descheduler.solver.worker import Cancel, Ready, Task
+from sources.workers import parent_connection
 
 _POLL: Final = 0.005
 
@@ -50,9 +50,9 @@ def _solve(task: Task, line: Connection, solver: Solver) -> Solution | None:
 
 
 def main() -> None:
-    """Serve on the descriptor given, with the solver named."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C and closes the pipe
-    serve(Connection(int(sys.argv[1])), in_process(sys.argv[2]))
+    """Serve the parent process with the solver named by the last argument."""
+    with parent_connection() as connection:
+        serve(connection, in_process(sys.argv[-1]))
 
 
 if __name__ == "__main__":

@@ -6,23 +6,19 @@ requests (docs/decisions/0007).
 
 import logging
 import os
-import pickle
-import signal
-import sys
 import threading
 import time
 from collections.abc import Callable
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import replace
-from multiprocessing.connection import Connection
 from typing import Final, TypeAlias
 
 from policies.model.policy import Policy
 from policies.values.cluster import Node
-from sources import runtime
 from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
 from sources.signals.probing import Report, Targets, probe_prometheus
+from sources.workers import Worker, WorkerError, WorkerTimeoutError, parent_connection
 
 NOT_YET: Final = "signals: the queries of this policy have not been checked yet"
 _PERIOD: Final = 600.0
@@ -92,38 +88,27 @@ def probe_in_child(policy: Policy, targets: Targets, stop: threading.Event) -> R
     """Run the probes in a child process and return its report, or None if `stop` is set first."""
     began = time.monotonic()
     nodes = {name: Node(name=name, addresses=node.addresses) for name, node in targets.inventory.nodes.items()}
-    line, child = runtime.spawn_with_pipe(__name__)
-    try:
-        # Streamed: `line.send` would pickle every pod's name in one go, during which no other thread runs.
-        with open(line.fileno(), "wb", closefd=False) as pipe:
-            pickle.dump((policy, replace(targets, inventory=replace(targets.inventory, nodes=nodes)), began), pipe)
-        while not line.poll(_TICK):
-            if stop.is_set():
-                return None
-            if time.monotonic() - began > _PERIOD:
-                return Report(policy=policy, troubles=(f"signals: the check did not end within {_PERIOD:.0f} s",))
-        report: Report = line.recv()
-    except (EOFError, OSError):
-        return Report(policy=policy, troubles=("signals: the process that checks the queries has died",))
-    finally:
-        line.close()
-        child.kill()
-        child.wait()
+    request = policy, replace(targets, inventory=replace(targets.inventory, nodes=nodes)), began
+    with closing(Worker(__name__)) as worker:
+        try:
+            report: Report | None = worker.request([request], timeout=_PERIOD, stop=stop)
+        except WorkerTimeoutError:
+            return Report(policy=policy, troubles=(f"signals: the query check timed out after {_PERIOD:.0f} s",))
+        except WorkerError:
+            return Report(policy=policy, troubles=("signals: the process that checks the queries has died",))
     return report
 
 
 def main() -> None:
-    """Serve one probe request on the file descriptor given as the argument."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is the parent's to handle
+    """Serve one probe request of the parent process."""
     logging.disable()
     os.nice(_NICENESS)
-    with suppress(EOFError, ConnectionError, pickle.UnpicklingError), Connection(int(sys.argv[1])) as line:
-        with open(line.fileno(), "rb", closefd=False) as pipe:
-            policy, targets, began = pickle.load(pipe)  # noqa: S301  # from the parent process
+    with parent_connection() as connection:
+        policy, targets, began = connection.recv()
         # The time that this process took to start would look like clock skew.
         targets = replace(targets, at=targets.at + time.monotonic() - began)
         with closing(PrometheusSource(policy.signals.prometheus)) as source:
-            line.send(probe_prometheus(policy, source, targets))
+            connection.send(probe_prometheus(policy, source, targets))
 
 
 if __name__ == "__main__":

@@ -9,8 +9,8 @@ import logging
 import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from itertools import islice
-from typing import IO, Any, Final, Protocol, cast
+from itertools import chain, islice
+from typing import Any, Final, Protocol
 
 from policies.eviction.rules.objectives import slo_matcher
 from policies.model.loading import dump
@@ -18,11 +18,10 @@ from policies.model.policy import Policy
 from policies.scope import workload_of
 from policies.scoring.node_scores import NO_SLACKS, NodeSlacks, SloCompliance
 from policies.values.pods import Pod
-from sources import runtime
 from sources.runtime import Clock, SystemClock
-from sources.signals import slack_worker
 from sources.signals.reader import QueryErrorLog
-from sources.signals.slack_worker import polled_slos, read_frame, write_frame
+from sources.signals.slack_worker import polled_slos
+from sources.workers import Worker
 
 _LOG = logging.getLogger("sources.signals.folding")
 _CHUNK: Final = 2000  # pod placements per message: holds the GIL for about a millisecond
@@ -62,14 +61,12 @@ class SlackPoller:
         self._by_workload = by_workload
         self._slos = polled_slos(policy, by_workload=by_workload)
         self._policy = policy
-        self._patience = 2 * policy.signals.prometheus.timeout * max(1, len(self._slos)) + decoding
+        self._timeout = 2 * policy.signals.prometheus.timeout * max(1, len(self._slos)) + decoding
         self._pods = pods
         self._clock = clock or SystemClock()
         self._reaches = [slo_matcher(slo, policy) for slo in self._slos]
         self._troubles = QueryErrorLog()
-        self._open_child = open_child or (
-            lambda: _SlackProcess(policy, patience=self._patience, by_workload=by_workload)
-        )
+        self._open_child = open_child or (lambda: _SlackProcess(policy, timeout=self._timeout, by_workload=by_workload))
         self._child: SlackWorker | None = None
         self._newest = NO_SLACKS
         self._answered_at = -float("inf")
@@ -102,9 +99,9 @@ class SlackPoller:
         try:
             self._child = self._child or self._open_child()
             answer = self._child.ask(self._places(), at=self._clock.now())
-        except (slack_worker.PipeClosed, OSError) as problem:
+        except OSError as error:
             self._end_child()
-            self._troubles.tell("slack folding", f"the child was ended and is started again: {problem}")
+            self._troubles.tell("slack folding", f"the worker failed and will be restarted: {error}")
             return
         objectives = {name: SloCompliance(*each) for name, each in answer["objectives"].items()}
         self._newest = NodeSlacks(
@@ -145,39 +142,26 @@ class SlackPoller:
 class _SlackProcess:
     """The worker process, and the pod placements last sent to it."""
 
-    def __init__(self, policy: Policy, *, patience: float, by_workload: bool = False) -> None:
-        self._patience = patience
-        self._told: dict[Key, Place] = {}
-        self._process = runtime.spawn_with_stdio("sources.signals.slack_worker")
-        self._to, self._from = cast("IO[bytes]", self._process.stdin), cast("IO[bytes]", self._process.stdout)
-        write_frame(self._to, {"policy": dump(policy), "byWorkload": by_workload})
+    def __init__(self, policy: Policy, *, timeout: float, by_workload: bool) -> None:
+        self._timeout = timeout
+        self._settings = [{"policy": dump(policy), "byWorkload": by_workload}]  # sent with the first request
+        self._sent: dict[Key, Place] = {}
+        self._worker = Worker("sources.signals.slack_worker")
 
     def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the child's answer
-        """Send the changed placements and wait for the result, for at most `patience` seconds.
+        """Send the changed placements and return the result.
 
         Raises:
-            PipeClosed: it died, or was killed because it took too long.
+            WorkerError: the worker exited or timed out.
         """
-        watchdog = threading.Timer(self._patience, self._process.kill)
-        watchdog.start()
-        try:
-            for message in placement_messages(self._told, places):
-                write_frame(self._to, message)
-            write_frame(self._to, {"fold": at})
-            answer = read_frame(self._from)
-        finally:
-            watchdog.cancel()
-        self._told = dict(places)
-        return answer
+        messages = chain(self._settings, placement_messages(self._sent, places), [{"fold": at}])
+        result = self._worker.request(messages, timeout=self._timeout)
+        self._settings, self._sent = [], dict(places)
+        return result
 
     def end(self) -> None:
-        """End the process: its input closes, and if that is not enough it is killed."""
-        for pipe in (self._to, self._from):
-            try:
-                pipe.close()
-            except OSError:  # what was still to be written has no reader any more
-                continue
-        runtime.wait_or_kill(self._process)
+        """Kill the process."""
+        self._worker.close()
 
 
 def placement_messages(told: Mapping[Key, Place], places: Mapping[Key, Place]) -> Iterator[dict[str, Any]]:

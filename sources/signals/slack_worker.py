@@ -1,22 +1,20 @@
 """The worker process of `sources.signals.slack`: queries per-pod SLO series and returns the minimum slack per node.
 
-It reads length-prefixed JSON messages from standard input until that closes, and responds on standard output. `{"pods":
-…, "gone": …}` updates pod placements; `{"fold": at}` requests a result.
+The first message has the policy. After it, `{"pods": …, "gone": …}` updates pod placements and `{"fold": at}` requests
+a result.
 """
 
 import gc
 import logging
 import math
-import os
-import signal
-import struct
 import sys
 from collections.abc import Iterator, Mapping
+from contextlib import closing
 from itertools import islice
-from typing import IO, Any, Final
+from multiprocessing.connection import Connection
+from typing import Any, Final
 
 import numpy as np
-import orjson
 
 from policies.eviction.rules.objectives import soft_limit
 from policies.model.loading import load
@@ -42,52 +40,11 @@ from sources.signals.grids import (
 )
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.queries import ScrapeIntervals
+from sources.workers import parent_connection
 
-_LENGTH: Final = struct.Struct("<I")
 # Limits of the result by workload, so that the parent decodes it in about a millisecond.
 _MAX_WORKLOADS: Final = 500
 _MAX_PODS: Final = 5000
-
-
-class PipeClosed(Exception):  # noqa: N818  # the other side is gone: nothing was wrong here
-    """The other side has closed the pipe, or died."""
-
-
-def write_frame(pipe: IO[bytes], message: object) -> None:
-    """Send one message.
-
-    Raises:
-        PipeClosed: the reader has closed the pipe.
-    """
-    payload = orjson.dumps(message)
-    try:
-        pipe.write(_LENGTH.pack(len(payload)) + payload)
-        pipe.flush()
-    except (OSError, ValueError) as problem:  # ValueError: our own end was closed meanwhile
-        raise PipeClosed(str(problem)) from problem
-
-
-def read_frame(pipe: IO[bytes]) -> Any:  # noqa: ANN401  # whatever JSON the other side sent
-    """Wait for one message.
-
-    Raises:
-        PipeClosed: the pipe ended or did not contain a message.
-    """
-    (length,) = _LENGTH.unpack(_exactly(pipe, _LENGTH.size))
-    try:
-        return orjson.loads(_exactly(pipe, length))
-    except orjson.JSONDecodeError as problem:
-        raise PipeClosed(f"the other side sent no message: {problem}") from problem
-
-
-def _exactly(pipe: IO[bytes], size: int) -> bytes:
-    try:
-        found = pipe.read(size)
-    except (OSError, ValueError) as problem:
-        raise PipeClosed(str(problem)) from problem
-    if len(found) < size:
-        raise PipeClosed("end of the pipe")
-    return found
 
 
 class SlackColumns:
@@ -302,34 +259,26 @@ def _lower(totals: dict[str, float], least: Mapping[str, float]) -> None:
         totals[node] = min(slack, totals.get(node, slack))
 
 
-def serve(folder: SlackAggregator, incoming: IO[bytes], outgoing: IO[bytes]) -> None:
-    """Answer until the parent is gone."""
+def serve_requests(connection: Connection, aggregator: SlackAggregator) -> None:
+    """Apply placement updates and reply to requests, until the closed connection raises `EOFError`."""
     while True:
-        try:
-            message = read_frame(incoming)
-        except PipeClosed:
-            return
+        message = connection.recv()
         if "fold" in message:
-            write_frame(outgoing, folder.fold(message["fold"]))
+            connection.send(aggregator.fold(message["fold"]))
             gc.collect()
         else:
-            folder.take(message)
+            aggregator.take(message)
 
 
 def main() -> None:
-    """Run as `python -m sources.signals.slack_worker`; the first message is the policy as text."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is the parent's to handle: it closes our input
-    incoming, outgoing = sys.stdin.buffer, os.fdopen(os.dup(sys.stdout.fileno()), "wb")
-    os.dup2(sys.stderr.fileno(), sys.stdout.fileno())  # whatever prints must not end up between two messages
-    settings = read_frame(incoming)
-    policy = load(settings["policy"], file="the parent's policy").policy
-    source = PrometheusSource(policy.signals.prometheus)
+    """Serve the parent process."""
     logging.disable()  # errors are returned with each result, and the parent logs them
     gc.disable()  # decoding makes 500,000 objects at a time and no cycles: looking for them takes longer than decoding
-    try:
-        serve(SlackAggregator(policy, source, by_workload=settings.get("byWorkload", False)), incoming, outgoing)
-    finally:
-        source.close()
+    with parent_connection() as connection:
+        settings = connection.recv()
+        policy = load(settings["policy"], file="the parent's policy").policy
+        with closing(PrometheusSource(policy.signals.prometheus)) as source:
+            serve_requests(connection, SlackAggregator(policy, source, by_workload=settings["byWorkload"]))
 
 
 if __name__ == "__main__":

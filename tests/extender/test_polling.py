@@ -310,14 +310,14 @@ def test_a_failing_query_is_told_and_not_raised(scene: Scene) -> None:
 def test_a_child_that_died_is_replaced(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
-    child = scene.reading._child
+    child = scene.reading._worker
     assert child is not None
 
     child._process.kill()
     child._process.wait()
     missed = scene.reading.latest(NOW)
 
-    assert missed.failures["reading"].startswith("the child was ended and is started again")
+    assert missed.failures["reading"].startswith("the worker failed and will be restarted")
     assert missed.times.tolist() == [NOW]
     assert scene.values()["n1"] == 0.5
 
@@ -326,18 +326,18 @@ def test_a_child_that_is_late_is_ended(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
     scene.fake.script(QUERY, Reply(wait=1.5))
-    scene.reading._patience = 0.1
+    scene.reading._timeout = 0.1
 
     missed = scene.reading.latest(NOW)
 
-    assert missed.failures["reading"].endswith("no answer within 0 s")
-    assert scene.reading._child is None
+    assert missed.failures["reading"].endswith("no reply within 0.1 s")
+    assert scene.reading._worker is None
 
 
 def test_once_closed_the_child_is_gone_and_nothing_is_read(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
-    child = scene.reading._child
+    child = scene.reading._worker
     assert child is not None
 
     began = time.monotonic()

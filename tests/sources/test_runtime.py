@@ -1,4 +1,4 @@
-"""Supervised background tasks, child processes, garbage collector pauses and the allocator."""
+"""Supervised background tasks, garbage collector pauses and the allocator."""
 
 import gc
 import platform
@@ -7,12 +7,10 @@ import sys
 import threading
 import time
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 
 from simulator.clock import ManualClock
-from sources import runtime
 from sources.runtime import Clock, GcControl, Health, SystemClock, TaskState, supervise
 
 FAULTS_OF_TWO_ROUNDS = """
@@ -121,43 +119,6 @@ def test_system_clock_counts_while_the_machine_sleeps() -> None:
     seen = SystemClock().monotonic()
 
     assert before <= seen <= time.clock_gettime(time.CLOCK_BOOTTIME)
-
-
-ECHO = "tests.sources.echo_child"
-
-
-def test_child_gets_its_words_and_answers_on_its_line(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)  # our packages are found all the same
-    line, child = runtime.spawn_with_pipe(ECHO, "one", "two")
-
-    line.send({"three": 3})
-
-    assert line.recv() == (["one", "two"], {"three": 3})
-    line.close()
-    runtime.wait_or_kill(child)
-    assert child.returncode == 0
-
-
-def test_child_on_standard_streams_answers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-    child = runtime.spawn_with_stdio(ECHO)
-
-    answer, _ = child.communicate(b"words\n", timeout=20)
-
-    assert answer == b"WORDS\n"
-
-
-def test_child_that_goes_on_after_its_line_has_ended_is_killed() -> None:
-    line, child = runtime.spawn_with_pipe(ECHO, "stubborn")
-    line.send("are you there?")
-    line.recv()
-    line.close()
-    began = time.monotonic()
-
-    runtime.wait_or_kill(child)
-
-    assert child.returncode == -9
-    assert time.monotonic() - began < 10
 
 
 def test_overlapping_pauses_end_with_the_last_one() -> None:

@@ -98,7 +98,7 @@ class BenchEnvironment:
         """Return a stub server from `bench.loads`."""
         port = str(self.run.port(name))
         return self.program(
-            name, [sys.executable, "-m", f"bench.loads.{name}", "--port", port, *arguments], ready=ready
+            name, [sys.executable, "-P", "-m", f"bench.loads.{name}", "--port", port, *arguments], ready=ready
         )
 
     def prometheus(self, plan: dict[str, Any]) -> Program:

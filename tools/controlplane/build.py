@@ -142,8 +142,8 @@ def _version_of(go: Path) -> Version:
 def _install(folder: Path, wanted: str) -> None:
     python = folder / "bin" / "python"
     steps = (
-        [sys.executable, "-m", "venv", "--clear", str(folder)],
-        [str(python), "-m", "pip", "install", "--quiet", "--disable-pip-version-check", wanted],
+        [sys.executable, "-P", "-m", "venv", "--clear", str(folder)],
+        [str(python), "-P", "-m", "pip", "install", "--quiet", "--disable-pip-version-check", wanted],
     )
     for step in steps:
         done = subprocess.run(step, capture_output=True, text=True, check=False)

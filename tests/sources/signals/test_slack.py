@@ -1,12 +1,13 @@
 """Folding with a real child process that asks a real HTTP server."""
 
-import io
 import os
 import signal
+import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from multiprocessing.connection import Pipe
 from typing import Any
 
 import pytest
@@ -20,10 +21,9 @@ from policies.scoring.node_scores import NO_SLACKS, NodeSlacks
 from policies.values.pods import Phase, Pod
 from simulator.clock import ManualClock
 from sources.prometheus.responses import QueryRefused
-from sources.signals import slack_worker
 from sources.signals.queries import age_as_timestamp
 from sources.signals.slack import SlackPoller
-from sources.signals.slack_worker import SlackAggregator, read_frame, serve, write_frame
+from sources.signals.slack_worker import SlackAggregator, serve_requests
 from tests.builders import make_pod
 from tests.sources.http_fake import HttpFake, Reply
 from tests.sources.signals.source_fake import AT, FakeSource
@@ -150,11 +150,11 @@ def test_child_that_dies_is_replaced_and_told_everything_again(
     folder = folding(slo())
     folder.fold()
     assert folder._child is not None
-    os.kill(folder._child._process.pid, signal.SIGKILL)
+    os.kill(folder._child._worker._process.pid, signal.SIGKILL)
     clock.advance(1)
 
     folder.fold()
-    assert "the child was ended and is started again" in folder.failures()["slack folding"]
+    assert "the worker failed and will be restarted" in folder.failures()["slack folding"]
     folder.fold()
 
     assert folder.newest().any == {"n1": 0.5}
@@ -166,8 +166,8 @@ def test_child_that_is_stuck_is_killed(folding: Folding, server: HttpFake) -> No
     folder = folding(slo(), decoding=5.0)
     folder.fold()
     assert folder._child is not None
-    folder._child._patience = 0.3
-    process = folder._child._process
+    folder._child._timeout = 0.3
+    process = folder._child._worker._process
     os.kill(process.pid, signal.SIGSTOP)
     began = time.monotonic()
 
@@ -175,7 +175,7 @@ def test_child_that_is_stuck_is_killed(folding: Folding, server: HttpFake) -> No
 
     assert time.monotonic() - began < 3
     assert process.returncode == -signal.SIGKILL
-    assert "started again" in folder.failures()["slack folding"]
+    assert "no reply within 0.3 s" in folder.failures()["slack folding"]
 
 
 def test_answer_that_is_too_old_means_nothing(folding: Folding, server: HttpFake, clock: ManualClock) -> None:
@@ -199,7 +199,7 @@ def test_run_folds_until_told_to_stop_and_ends_the_child(folding: Folding, serve
 
     eventually(lambda: folder.newest().any, within=20)
     assert folder._child is not None
-    process = folder._child._process
+    process = folder._child._worker._process
     stop.set()
     thread.join(20)
 
@@ -230,23 +230,24 @@ def test_without_need_there_is_no_child(policy: Policy) -> None:
 def test_child_answers_over_pipes_until_its_input_ends() -> None:
     source = FakeSource(slow=[({"namespace": "shop", "pod": "a"}, 0.5)], slow2=QueryRefused(400, "bad"))
     folder = SlackAggregator(policy_with(slo(), slo(name="two", indicator="slow2", age="slow2")), source)
-    incoming, outgoing = io.BytesIO(), io.BytesIO()
+    ours, theirs = Pipe()
     for message in (
         {"pods": [[0, "shop/a", "n1", 0.0], [1, "shop/a", "n1", 0.0], [0, "shop/b", "n2", None]]},
         {"gone": [[0, "shop/b"]]},
         {"fold": AT},
     ):
-        write_frame(incoming, message)
-    incoming.seek(0)
+        ours.send(message)
+    with socket.socket(fileno=os.dup(ours.fileno())) as sending:
+        sending.shutdown(socket.SHUT_WR)
 
-    serve(folder, incoming, outgoing)
+    with pytest.raises(EOFError):
+        serve_requests(theirs, folder)
 
-    outgoing.seek(0)
-    assert read_frame(outgoing) == {
+    assert ours.recv() == {
         "any": {"n1": 0.5},
         "verified": {},
         "failures": {"slo/two": "HTTP 400: bad", "slo/two.age": "HTTP 400: bad"},
-        "objectives": {"p99": [0.5, 1.0]},
+        "objectives": {"p99": (0.5, 1.0)},
     }
 
 
@@ -264,20 +265,6 @@ def test_child_names_series_it_cannot_use() -> None:
     folder = SlackAggregator(policy_with(slo()), source)
 
     assert folder.fold(AT)["failures"]["slo/p99"].startswith("1 of 1 series do not say their pod")
-
-
-def test_closed_pipes_are_told() -> None:
-    closed = io.BytesIO()
-    closed.close()
-
-    with pytest.raises(slack_worker.PipeClosed):
-        write_frame(closed, {})
-    with pytest.raises(slack_worker.PipeClosed):
-        read_frame(closed)
-    with pytest.raises(slack_worker.PipeClosed, match="end of the pipe"):
-        read_frame(io.BytesIO(b"\x05\x00\x00\x00ab"))
-    with pytest.raises(slack_worker.PipeClosed, match="sent no message"):
-        read_frame(io.BytesIO(b"\x02\x00\x00\x00{["))
 
 
 def test_slack_by_workload_includes_objectives_per_workload_which_say_nothing_of_nodes(folding, server, pods):

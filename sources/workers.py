@@ -1,0 +1,141 @@
+"""Worker processes: run a module in a child process and exchange pickled messages with it.
+
+Workers do what would hold this process's GIL for too long. They keep no state that matters, so any may be killed.
+"""
+
+import os
+import pickle
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
+from multiprocessing.connection import Connection, Pipe
+from pathlib import Path
+from typing import Any, Final, Protocol, TypeAlias
+
+WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
+
+_IMPORT_ROOT: Final = Path(__file__).resolve().parents[1]
+_TRANSFER_GRACE: Final = 1.0  # seconds that a message in transit gets beyond the timeout (arbitrary)
+
+
+class WorkerError(OSError):
+    """The worker did not reply, and cannot be used again."""
+
+
+class WorkerTimeoutError(WorkerError):
+    """The worker did not reply in time."""
+
+
+class StopFlag(Protocol):
+    """A cancellation flag, such as a `threading.Event`."""
+
+    def is_set(self) -> bool:
+        """Return whether to stop waiting."""
+        ...
+
+
+class Worker:
+    """A child process that runs `module`, whose `main` serves `parent_connection()`.
+
+    The process starts on construction. A request that is waiting checks its stop flag every `stop_interval` seconds.
+    """
+
+    def __init__(self, module: str, *arguments: str, stop_interval: float = 0.5) -> None:
+        self._stop_interval = stop_interval
+        self._lock = threading.RLock()
+        self._connection, self._process = spawn_with_pipe(module, *arguments)
+
+    @property
+    def pid(self) -> int:
+        """Return the process ID."""
+        return self._process.pid
+
+    def request(self, messages: Iterable[object] = (), *, timeout: float, stop: StopFlag | None = None) -> Any:  # noqa: ANN401  # each worker has its own replies
+        """Send the messages and return the worker's next reply.
+
+        Returns None if `stop` is set first; the worker keeps running, and the next request receives its reply.
+
+        Raises:
+            WorkerTimeoutError: there was no reply within `timeout` seconds.
+            WorkerError: the worker has exited.
+        """
+        deadline = time.monotonic() + timeout
+        # Sending and receiving block if the worker hangs in the middle of a message. Killing it unblocks them.
+        watchdog = threading.Timer(timeout + _TRANSFER_GRACE, self._process.kill)
+        watchdog.daemon = True
+        watchdog.start()
+        try:
+            with self._lock:
+                for message in messages:
+                    self._connection.send_bytes(_serialize(message))
+                return self._receive(deadline, stop)
+        except (EOFError, OSError) as error:
+            if time.monotonic() >= deadline:
+                raise WorkerTimeoutError(f"no reply within {timeout:g} s") from error
+            raise WorkerError("the process exited") from error
+        finally:
+            watchdog.cancel()
+
+    def close(self) -> None:
+        """Kill the process and wait for it. A request in another thread fails at once."""
+        self._process.kill()
+        self._process.wait()
+        with self._lock:
+            self._connection.close()
+
+    def _receive(self, deadline: float, stop: StopFlag | None) -> object:
+        while True:
+            remaining = max(0.0, deadline - time.monotonic())
+            if self._connection.poll(remaining if stop is None else min(remaining, self._stop_interval)):
+                return self._connection.recv()
+            if stop is not None and stop.is_set():
+                return None
+            if time.monotonic() >= deadline:
+                raise TimeoutError
+
+
+class _Frames(list[bytes]):
+    """Collects the output of a pickler, which writes about 64 KiB at a time."""
+
+    def write(self, frame: bytes) -> None:
+        self.append(frame)
+
+
+def _serialize(message: object) -> bytes:
+    """Pickle a message without stalling other threads.
+
+    `pickle.dumps` holds the GIL until it is done. Each call of a `write` written in Python lets other threads run.
+    """
+    frames = _Frames()
+    pickle.dump(message, frames)
+    return b"".join(frames)
+
+
+@contextmanager
+def parent_connection() -> Iterator[Connection]:
+    """In a worker process, open the connection to the parent. The block ends quietly once the parent is gone."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C reaches the whole process group; the parent handles it
+    with suppress(EOFError, ConnectionError), Connection(int(sys.argv[1])) as connection:
+        yield connection
+
+
+def spawn_with_pipe(module: str, *arguments: str) -> tuple[Connection, WorkerPopen]:
+    """Run a module in a child, with a pipe's descriptor as its first argument; return our end and the process."""
+    ours, theirs = Pipe()
+    with theirs:
+        descriptor = theirs.fileno()
+        return ours, spawn_module(module, str(descriptor), *arguments, stdin=subprocess.DEVNULL, pass_fds=[descriptor])
+
+
+def spawn_module(module: str, *arguments: str, **options: Any) -> WorkerPopen:  # noqa: ANN401  # those of Popen
+    """Run a module with this interpreter, so that it finds our packages and imports nothing from the working directory.
+
+    Python adds the working directory to the import path for `-m` without `-P`, and for an empty entry in PYTHONPATH.
+    """
+    inherited = filter(None, os.environ.get("PYTHONPATH", "").split(os.pathsep))
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join([str(_IMPORT_ROOT), *inherited])}
+    return subprocess.Popen([sys.executable, "-P", "-m", module, *arguments], env=environment, **options)  # noqa: S603
