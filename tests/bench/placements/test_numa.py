@@ -33,12 +33,6 @@ def test_broken_rule_is_reported(machine, fault):
     assert fault in numa.faults(BEFORE, NumaCluster(CAPACITY, BEFORE.machines | {"a": machine}), limit=0)
 
 
-def test_shipped_cluster_is_read():
-    cluster = numa.load(datasets.file("bytedance_43_hosts.json"))
-
-    assert (len(cluster.machines), cluster.places, round(cluster.fragment_rate, 3)) == (155, 2, 0.95)
-
-
 def test_rows_are_skipped_without_their_data(monkeypatch, tmp_path):
     monkeypatch.setenv(datasets.VARIABLE, str(tmp_path))
     lab = Lab()

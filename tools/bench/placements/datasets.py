@@ -1,10 +1,7 @@
 """Placement problems built from two public data sets, both Apache-2.0.
 
-ByteDance (bytedance/DRL-based-VM-Rescheduling; see data/NOTICE.md) has two clusters of virtual machines. Alibaba's
-openb (hkust-adsl/kubernetes-scheduler-simulator, cluster-trace-gpu-v2023) is a GPU cluster.
-
-Only the small ByteDance cluster ships with the project. Other files are read from BAYPLAN_DATA, by default
-`../shared/data` beside the checkout; instances whose data is missing are reported as skipped.
+ByteDance's has three clusters of virtual machines, Alibaba's openb one GPU cluster. Their files (`SOURCES`) are read
+from the folder named by BAYPLAN_DATA; benchmarks whose files are missing are reported as skipped.
 """
 
 import csv
@@ -21,13 +18,18 @@ from numpy.typing import NDArray
 from descheduler.solver.problem import Item, Problem, Site
 
 VARIABLE: Final = "BAYPLAN_DATA"
-_CHECKOUT: Final = Path(__file__).resolve().parents[3]
-_SHIPPED: Final = Path(__file__).with_name("data")
+_BYTEDANCE: Final = "https://github.com/bytedance/DRL-based-VM-Rescheduling/blob/a1232df1/data"
+_OPENB: Final = "https://github.com/hkust-adsl/kubernetes-scheduler-simulator/blob/8f3d6417/data/csv"
+SOURCES: Final = {
+    "bytedance_vm_snapshots.json": f"{_BYTEDANCE}/reset_vm_pm_id_clear2.json",
+    "reset_vm_pm_id_clear_big2.json": f"{_BYTEDANCE}/reset_vm_pm_id_clear_big2.json",
+    "openb_nodes.csv": f"{_OPENB}/openb_node_list_all_node.csv",
+    "openb_pods.csv": f"{_OPENB}/openb_pod_list_default.csv",
+}
 
 BYTEDANCE_RESOURCES: Final = ("cpu", "memory")
 BYTEDANCE_SMALL: Final = 43
 BYTEDANCE_LARGE: Final = 236
-_FILES: Final = {BYTEDANCE_SMALL: "bytedance_43_hosts.json", BYTEDANCE_LARGE: "bytedance_vm_snapshots.json"}
 _CORE: Final = 1000
 _MIB: Final = 2**20
 MachineAmounts = tuple[int, int]
@@ -42,25 +44,22 @@ _MAX_PACKING_STEPS: Final = 20_000
 
 
 class Missing(Exception):  # noqa: N818  # it says what the data set is
-    """A data set that is not here; the text says where it was looked for."""
+    """A data file is missing; the message says where to get it."""
 
 
-def folder(environment: Mapping[str, str] = os.environ) -> Path:
-    """Return the folder of the data sets, whether it exists or not."""
-    return Path(environment.get(VARIABLE) or _CHECKOUT.parent / "shared" / "data")
-
-
-def file(name: str, *, environment: Mapping[str, str] = os.environ) -> Path:
-    """Return the path of a data file, preferring the shipped copy.
+def file(name: str) -> Path:
+    """Return the path of a data file.
 
     Raises:
-        Missing: the file is in neither folder.
+        Missing: BAYPLAN_DATA is not set, or its folder lacks the file.
     """
-    wanted = [_SHIPPED / name, folder(environment) / name]
-    for path in wanted:
-        if path.is_file():
-            return path
-    raise Missing(f"{name} is not in {wanted[1].parent} (set {VARIABLE} to its folder; docs/benchmarks-placements.md)")
+    folder = os.environ.get(VARIABLE)
+    if not folder:
+        raise Missing(f"{VARIABLE} is not set: set it to a folder that has {name} (download {SOURCES[name]})")
+    path = Path(folder) / name
+    if not path.is_file():
+        raise Missing(f"{name} not found in {folder} ({VARIABLE}): download {SOURCES[name]} and save it as {path}")
+    return path
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -77,7 +76,7 @@ def load_bytedance(hosts: int) -> BytedanceCluster:
     Raises:
         Missing: its file is not here.
     """
-    clusters = orjson.loads(file(_FILES[hosts]).read_bytes())["cluster_list"]
+    clusters = orjson.loads(file("bytedance_vm_snapshots.json").read_bytes())["cluster_list"]
     return parse_bytedance(next(one for one in clusters if len(one["host_info"]) == hosts))
 
 

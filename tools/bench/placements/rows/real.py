@@ -32,6 +32,8 @@ def measure(lab: Lab) -> Iterator[BenchResult]:
 
 def _small(lab: Lab) -> Iterator[BenchResult]:
     instances = [*lab.instances(f"bytedance-{BYTEDANCE_SMALL}-98", _SMALL_SEEDS)]
+    if not instances:
+        return
     ours = [lab.answer(one, _PROVEN) for one in instances]
     theirs = [lab.answer(one, RELEASED) for one in instances[: lab.compared()]]
     repaired = [lab.answer(one, REPAIRED) for one in instances[: lab.compared()]]
