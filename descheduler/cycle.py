@@ -13,6 +13,7 @@ from functools import partial
 from typing import Final, Protocol
 
 from descheduler import decisions, evicting, evictor, ledger, metrics, observing, verifying
+from descheduler.controls import ControlsReader
 from descheduler.cycle_signals import CycleSignals
 from descheduler.decisions import CycleResult
 from descheduler.events import EventWriter
@@ -30,6 +31,7 @@ from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
 from policies.values.evictions import Outcome, Proposal, Refusal, Scope, Victim
+from policies.values.pods import Pod
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.workloads import ScaleReader, controller_refs
@@ -68,7 +70,7 @@ class CycleDependencies:
     `signals` returns the reader for a policy, restricted to an inventory; it is reused while the policy is unchanged.
     `policy` returns the current policy, which may be newer than the cycle's. `gate` keeps single evictions and plans
     apart. `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements
-    to the planner.
+    to the planner. `rejection` returns what is wrong with the newest policy, if it is not in force.
     """
 
     api: KubeApi
@@ -89,6 +91,12 @@ class CycleDependencies:
     gate: EvictionGate = field(default_factory=EvictionGate)
     ask: Callable[[PlanRequest], None] = lambda _: None
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
+    rejection: Callable[[], str | None] = lambda: None
+
+    @property
+    def controls(self) -> ControlsReader:
+        """The reader of the pause and the other controls."""
+        return ControlsReader(api=self.api, namespace=self.own_namespace, clock=self.clock, rejection=self.rejection)
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,7 +134,8 @@ class Recheck:
                 )
         elif not all(rule.needs_signals for rule in rules) and not _proposes(now, victim, rules):
             return Refusal(NO_LONGER_PROPOSED, f"the cluster has changed; {victim.candidate.rule} no longer applies")
-        situation = replace(now.situation(own_namespace=self.tools.own_namespace), victims=done)
+        controls = self.tools.controls.read(now.policy)
+        situation = replace(now.situation(own_namespace=self.tools.own_namespace), victims=done, controls=controls)
         return choosing.recheck(victim, situation, now.standings, now.troubled) or victim
 
 
@@ -188,7 +197,8 @@ class Cycle:
         with self._timed("snapshot"):
             cluster, known = observing.on_one_clock(tools.clusters.snapshot(), ledger)
             cluster = self._scales.add_to(cluster, loaded.policy)
-        return self._signals.evaluate(cluster, known, loaded)
+            controls = tools.controls.read(loaded.policy)
+        return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
 
     def _decide(self, scene: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
@@ -242,10 +252,15 @@ class Cycle:
         def outdated() -> bool:
             return tools.policy().hash != loaded.hash
 
+        def halted(pod: Pod) -> Refusal | None:
+            candidate = next(victim.candidate for victim in victims if victim.candidate.pod.uid == pod.uid)
+            return tools.controls.check(candidate, scene.policy)
+
         barred = last_check_for(leads=tools.leads, stopping=tools.stopping, outdated=outdated)
+        door = ApiEvictor(tools.api, barred=barred, halted=halted)
         orders = EvictionOptions(
             observing=scene.observing,
-            evictor=RecordingEvictor(tools.api) if scene.observing else ApiEvictor(tools.api, barred=barred),
+            evictor=RecordingEvictor(tools.api) if scene.observing else door,
             retry_for=min(scene.policy.eviction.retry_for, patience),
             good_for=scene.policy.signals.stale_after,
             draft=lambda victim: evicting.draft_record(victim, policy_hash=loaded.hash),

@@ -9,8 +9,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Final, Protocol
 
+from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import veto_since_decision
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import EvictionRecord, RecordState, Refusal
 from policies.values.pods import Phase, Pod
 from sources.kube import api
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerError, TooManyRequests, Unanswered, Unreachable
@@ -157,15 +158,33 @@ class Evictor(Protocol):
 
 
 class ApiEvictor:
-    """Evicts through the Eviction API, unless `barred` returns a reason not to."""
+    """Evicts through the Eviction API, unless `halted` or `barred` returns a reason not to.
 
-    def __init__(self, api: KubeApi, *, barred: Callable[[], str | None]) -> None:
+    `halted` reads the pause and the other controls from the cluster. `barred` comes last and must not wait.
+    """
+
+    def __init__(
+        self,
+        api: KubeApi,
+        *,
+        barred: Callable[[], str | None],
+        halted: Callable[[Pod], Refusal | None] = lambda _: None,
+    ) -> None:
         self._api = api
         self._barred = barred
+        self._halted = halted
 
     def evict(self, pod: Pod) -> EvictionAnswer:
         """Read the pod, then evict it if it is still the one that was meant."""
-        return recheck_pod(self._api, pod) or self._too_late() or self._call(pod)
+        return recheck_pod(self._api, pod) or self._check_controls(pod) or self._too_late() or self._call(pod)
+
+    def _check_controls(self, pod: Pod) -> EvictionAnswer | None:
+        refusal = self._halted(pod)
+        if refusal is None:
+            return None
+        return EvictionAnswer(
+            AnswerKind.NOT_REACHED if refusal.rail == READABLE else AnswerKind.NOT_CALLED, str(refusal)
+        )
 
     def _too_late(self) -> EvictionAnswer | None:
         """Check `barred` right before the call: the lease may have expired while the pod was read."""

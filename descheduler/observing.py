@@ -24,6 +24,7 @@ from policies.scoring.assumed_load import LoadEstimator, PodTransition, use_rati
 from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import coverage
 from policies.values.cluster import RECORDS, Cluster
+from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
 from policies.values.pods import Pod, live_pods
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
@@ -53,6 +54,7 @@ class CycleState:
     coverage: float | None = None
     troubles: Mapping[str, str] = field(default_factory=dict)
     mixed: str | None = None
+    controls: Controls = field(default_factory=Controls)
 
     @property
     def observing(self) -> bool:
@@ -82,6 +84,7 @@ class CycleState:
             observing=self.observing,
             records=self.ledger.records,
             own_namespace=own_namespace,
+            controls=self.controls,
         )
 
     @property

@@ -332,6 +332,7 @@ class Process:
             gate=self._gate,
             ask=desk.ask,
             tell_plans=desk.tell,
+            rejection=lambda: setting.policy.trouble,
         )
         return CycleRunner(
             cycle=Cycle(tools),
@@ -371,6 +372,7 @@ class Process:
             failed_solves=setting.failed_solves,
             open_solver=setting.open_solver,
             on_failed_event=self.metrics.events_failed.inc,
+            rejection=lambda: setting.policy.trouble,
         )
         return service.PlanService(made, self._gate)
 

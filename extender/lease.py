@@ -1,19 +1,20 @@
 """The replica's own Lease: a heartbeat renewed every 2 s, not a leader election.
 
-Its annotations name the plan that the replica obeys and the last one it dropped, and are written as soon as they
-change.
+Its annotations name the schedulers that the replica serves, the plan that it obeys and the last one it dropped. They
+are written as soon as they change.
 """
 
 import logging
 import math
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, Protocol
 
 from extender.plans import PlanTracker
 from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound, ServerError, Unanswered
 from sources.kube.decode_fields import rfc3339
+from sources.kube.leases import REPLICA_PREFIX, SCHEDULERS, leases_path
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.replica_lease")
@@ -27,15 +28,18 @@ _LOOK_EVERY: Final = 0.02
 
 @dataclass(frozen=True, slots=True)
 class PlanAcknowledgement:
-    """Supplies the Lease's plan annotations. A replica acknowledges no plan until its caches are synced."""
+    """Supplies the Lease's annotations. A replica serves no scheduler and no plan until its caches are synced."""
 
     plans: PlanTracker
     synced: Callable[[], bool]
     clock: Clock
+    schedulers: Callable[[], Iterable[str]] = tuple
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations to write."""
-        return self.plans.words(synced=self.synced(), now=self.clock.monotonic())
+        synced = self.synced()
+        served = ",".join(self.schedulers()) if synced else ""
+        return {**self.plans.words(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
         """Record the annotations sent and those the Lease now has."""
@@ -52,7 +56,7 @@ class Replica:
     @property
     def lease(self) -> str:
         """Return the name of its Lease."""
-        return f"bayplan-extender-{self.name}"
+        return f"{REPLICA_PREFIX}{self.name}"
 
 
 class LeaseAnnotations(Protocol):
@@ -178,5 +182,4 @@ class ReplicaLease:
         return {"apiVersion": "v1", "kind": "Pod", "name": self._replica.name, "uid": pod["metadata"]["uid"]}
 
     def _path(self, *, named: bool) -> str:
-        base = f"/apis/coordination.k8s.io/v1/namespaces/{self._replica.namespace}/leases"
-        return f"{base}/{self._replica.lease}" if named else base
+        return leases_path(self._replica.namespace, self._replica.lease if named else None)

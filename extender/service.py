@@ -106,7 +106,11 @@ class ExtenderService:
             clock=around.clock,
         )
         replica = Replica(around.namespace, around.identity)
-        self._lease = ReplicaLease(self._api, replica, clock=self._clock, word=self._make_acknowledgement())
+        # By the API server's clock, so that one read of the Lease tells whether this replica is alive.
+        server_time = self._watch.server_time
+        self._lease = ReplicaLease(
+            TimedApi(self._api, server_time), replica, clock=server_time, word=self._make_acknowledgement()
+        )
         self._judge = self._make_handler()
         self.readiness = self._make_readiness()
         self.memory.meters.registry.register(Gauges(self.memory, around.policy_file, clock=self._clock))
@@ -295,7 +299,12 @@ class ExtenderService:
         )
 
     def _make_acknowledgement(self) -> PlanAcknowledgement:
-        return PlanAcknowledgement(self.memory.plans, synced=lambda: self._watch.synced, clock=self._clock)
+        return PlanAcknowledgement(
+            self.memory.plans,
+            synced=lambda: self._watch.synced,
+            clock=self._clock,
+            schedulers=lambda: self.memory.rulings.current.policy.scope.scheduler_names,
+        )
 
     def _make_readiness(self) -> Readiness:
         return Readiness(

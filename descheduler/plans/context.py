@@ -9,6 +9,7 @@ from typing import Final, Protocol, TypeAlias
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
+from descheduler.controls import ControlsReader
 from descheduler.events import EventWriter
 from descheduler.evicting import EvictionGate
 from descheduler.ledger import LedgerKeeper
@@ -113,7 +114,7 @@ class PlanDependencies:
 
     `keeper` is separate from the cycles' ledger keeper, which would otherwise settle a record whose eviction a plan is
     about to request. `policy` returns the current policy, which may be newer than the plan's. `pause` sleeps and
-    returns True if the process is stopping.
+    returns True if the process is stopping. `rejection` returns what is wrong with the newest policy, if anything.
     """
 
     api: KubeApi
@@ -133,3 +134,9 @@ class PlanDependencies:
     policy: Callable[[], LoadedPolicy]
     pause: Callable[[float], bool]
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
+    rejection: Callable[[], str | None] = lambda: None
+
+    @property
+    def controls(self) -> ControlsReader:
+        """The reader of the pause and the other controls."""
+        return ControlsReader(api=self.api, namespace=self.namespace, clock=self.clock, rejection=self.rejection)

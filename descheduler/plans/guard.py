@@ -19,7 +19,7 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
 from descheduler.solver.solution import Stop
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.cluster import NO_EXTENDER, POLICY_REJECTED, READABLE
 from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.workload import ROLLOUT
 from policies.model.loading import LoadedPolicy
@@ -42,7 +42,9 @@ _OVERTAKEN: Final = frozenset(
     {OVERTAKEN, validation.DRIFT, validation.PENDING_FIRST, validation.ROOM_GAIN, end_state.NO_ROOM, end_state.NO_NODE}
 )
 # A controller says for a moment that it is being scaled, until it has replaced the last victim.
-_TRANSIENT_RAILS: Final = frozenset({evicting.LEDGER, READABLE, PDB, ROLLOUT, gains.ABSENT, validation.DOOMED})
+_TRANSIENT_RAILS: Final = frozenset(
+    {evicting.LEDGER, READABLE, NO_EXTENDER, PDB, ROLLOUT, gains.ABSENT, validation.DOOMED}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,13 +82,15 @@ class PlanGuard:
         return None if silent is None else StopReason(word="replicas", reason=silent)
 
     def going(self) -> StopReason | None:
-        """Check for shutdown, a lost lease, a changed policy and stale signals."""
+        """Check for shutdown, a lost lease, a changed or rejected policy and stale signals."""
         if self.tools.stopping():
             return StopReason(word="stopping", reason="the descheduler is ending")
         if not self.tools.leads():
             return StopReason(word="lease", reason="this process does not hold the lease")
         if self.tools.policy().hash != self.policy_hash:
             return StopReason(word="policy-changed", reason="another policy has come into force")
+        if (rejection := self.tools.rejection()) is not None:
+            return StopReason(word=POLICY_REJECTED, reason=f"the newest policy was rejected: {rejection}")
         if self.tools.clock.monotonic() > self.good_until:
             old = self.tools.policy().policy.signals.stale_after
             return StopReason(word=STALE, reason=f"the nodes to relieve were measured more than {old:.0f} s ago")
@@ -196,12 +200,20 @@ class GuardedEvictor:
         if self.stay is not None:
             kind = AnswerKind.NOT_REACHED if self.stay.passing else AnswerKind.NOT_CALLED
             return EvictionAnswer(kind, self.stay.reason)
-        return self._retryable(ApiEvictor(self.guard.tools.api, barred=self._barred).evict(pod))
+        return self._retryable(ApiEvictor(self.guard.tools.api, barred=self._barred, halted=self._halted).evict(pod))
 
     def _retryable(self, answer: EvictionAnswer) -> EvictionAnswer:
         """Make the answer retryable if the call was withheld only because reading the pod was slow."""
         slow = self.stay is not None and self.stay.passing
         return replace(answer, kind=AnswerKind.NOT_REACHED) if slow else answer
+
+    def _halted(self, pod: Pod) -> Refusal | None:
+        deps = self.guard.tools
+        candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
+        refusal = deps.controls.check(candidate, deps.policy().policy)
+        if refusal is not None:
+            self.stay = StopReason(word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT_RAILS)
+        return refusal
 
     def _barred(self) -> str | None:
         self.stay = self.guard.known()
@@ -310,6 +322,7 @@ class PlanEvictions:
             records=ledger.records,
             victims=tuple(self._done),
             own_namespace=self._tools.namespace,
+            controls=self._tools.controls.read(self._loaded.policy),
         )
 
 

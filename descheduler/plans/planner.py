@@ -37,6 +37,7 @@ from descheduler.plans.solving import (
 from descheduler.plans.store import closed
 from descheduler.plans.why_not import explain, waiting
 from descheduler.solver.solution import Proof
+from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.plans import KEEP_ROOM, RELIEF, Plan, PlanPhase
@@ -306,6 +307,8 @@ class Planner:
         # Where evictions are enforced, cycles measure only in the process that leads; plans that are shown follow them.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
+        if (halted := self._check_controls(loaded.policy)) is not None:
+            return halted
         if not observing and self.memory.succession.stopped_by_hand(self.tools.sight.now()):
             return PlanningResult(outcome=RESTING, detail="a person has ended a plan less than five minutes ago")
         if asked.trigger == KEEP_ROOM and self.memory.succession.room_plan_failed(self.tools.sight.now()):
@@ -325,6 +328,15 @@ class Planner:
         attempt = PlanRun(inquiry)
         blocks = loaded.policy.plan.blocking and not observing and asked.trigger != KEEP_ROOM
         return attempt.blocking() if blocks else attempt.plain()
+
+    def _check_controls(self, policy: Policy) -> PlanningResult | None:
+        """Make no plan during a pause or under a rejected policy: it would hold pods back, and then abort."""
+        controls = self.tools.controls.read(policy)
+        if controls.pause is not None:
+            return PlanningResult(outcome=PAUSED, detail=str(controls.pause))
+        if controls.rejection is not None:
+            return PlanningResult(outcome=POLICY_REJECTED, detail=controls.rejection)
+        return None
 
     def _too_late(self, asked: PlanRequest, policy: Policy) -> PlanningResult | None:
         """Reject a queued request whose trigger is now off or whose relief measurements are stale."""

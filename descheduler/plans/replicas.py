@@ -11,13 +11,13 @@ from typing import Any, Final
 
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
+from sources.kube.leases import REPLICA_PREFIX, leases_path
 from sources.runtime import Clock
 
 LIVES_FOR: Final = 6.0
 PLAN: Final = "bayplan.dev/plan"
 DROPPED: Final = "bayplan.dev/plan-dropped"
 LEFT_OUT: Final = "bayplan.dev/plan-left-out"
-_PREFIX: Final = "bayplan-extender-"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -51,7 +51,7 @@ class Replicas:
 
     def __init__(self, api: KubeApi, *, namespace: str, clock: Clock) -> None:
         self._api = api
-        self._path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases"
+        self._path = leases_path(namespace)
         self._clock = clock
         self._lock = threading.Lock()
         self._looking = threading.Lock()  # out-of-order responses would make a dead replica look alive
@@ -71,7 +71,7 @@ class Replicas:
                 found = {}
                 for raw in page.items:
                     name = str(raw["metadata"]["name"])
-                    if name.startswith(_PREFIX):
+                    if name.startswith(REPLICA_PREFIX):
                         found[name] = self._sighting(raw, self._seen.get(name), began)
                 self._seen, self._looked_at = found, began
                 shown = {_uid(one.plan) for one in found.values() if one.plan}
@@ -166,4 +166,4 @@ def _uid(version: str) -> str:
 
 
 def _short(name: str) -> str:
-    return f"replica {name.removeprefix(_PREFIX)}"
+    return f"replica {name.removeprefix(REPLICA_PREFIX)}"

@@ -21,6 +21,7 @@ from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting import Reporter
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.solution import Solver
+from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.plan import Plan
 from policies.values.plans import KEEP_ROOM, PlanPhase
@@ -33,7 +34,7 @@ _WAIT: Final = 1.0
 _LOOK_EVERY: Final = 2.0  # a new leader closes what is open, whether or not a plan is wanted
 _MAX_BACKOFF: Final = 300.0  # arbitrary: a plan that fails for a reason that stays costs a solve every five minutes
 _FAILED: Final = frozenset({str(PlanPhase.ABORTED), str(PlanPhase.TIMED_OUT)})
-_NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE})
+_NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE, PAUSED, POLICY_REJECTED})
 
 ONCE: Final = "once"
 _CLEANUP_TRIES: Final = 5
@@ -140,6 +141,7 @@ class PlanServiceSettings:
     failed_solves: Path | None = None
     open_solver: OpenSolver | None = None
     on_failed_event: Callable[[], None] = lambda: None
+    rejection: Callable[[], str | None] = lambda: None
 
 
 class PlanService:
@@ -189,6 +191,7 @@ class PlanService:
             stopping=setting.stop.is_set,
             policy=setting.policy,
             pause=setting.stop.wait,
+            rejection=setting.rejection,
             rng=random.Random(setting.seed),  # noqa: S311  # names and jitter, not secrets
         )
 

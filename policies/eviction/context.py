@@ -6,6 +6,7 @@ from itertools import filterfalse
 
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster, Workload, WorkloadRef
+from policies.values.controls import Controls
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
@@ -23,6 +24,7 @@ class EvictionContext:
     the part of the policy that refusals name: that of plans has values of its own. `per_workload` is how many pods of
     one workload may be in flight at once: only plans may allow more than one.
     `hypothetical` judges pods of other schedulers as if they were in scope; it has an effect only while `observing`.
+    `controls` are the pause, the live extenders and a rejected policy, as last read.
     """
 
     cluster: Cluster
@@ -35,6 +37,7 @@ class EvictionContext:
     section: str = "eviction"
     per_workload: float = 1
     hypothetical: bool = False
+    controls: Controls = field(default_factory=Controls)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
 
     def __post_init__(self) -> None:

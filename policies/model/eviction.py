@@ -311,3 +311,9 @@ class Steering(Section):
         "while another node is left. 0s: not at all. Default 10m: longer than a replacement takes to bind, shorter "
         "than the load of a node stays what it was.",
     )
+    require_extender: Flag = Field(
+        default=True,
+        description="Whether evictions for load wait for a live extender replica that serves the pod's scheduler. "
+        "Plans always need a live replica. Default: true; kube-scheduler alone does not see load, and may put the "
+        "replacement on a node that is as busy.",
+    )

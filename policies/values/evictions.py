@@ -53,7 +53,8 @@ class Candidate:
     `rule` is the rule's name (`soft-slo`, `buoyancy`), `reason` one sentence with the numbers that decided,
     `evidence` those numbers by name. `scores` are the pod's own `R_i` by additive resource against its node's
     capacity, for the arithmetic about moves; a resource that was not measured is left out. `hypothetical` marks
-    another scheduler's pod that an observing run judges as if it were in scope.
+    another scheduler's pod that an observing run judges as if it were in scope. `needs_extender` is False if its rule
+    needs no signals, so that kube-scheduler alone places the replacement well.
     """
 
     pod: Pod
@@ -65,6 +66,7 @@ class Candidate:
     scores: Mapping[str, float] = field(default_factory=dict)
     hypothetical: bool = False
     gain: PlacementGain | None = None  # its rule's; None: measured headroom
+    needs_extender: bool = True
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,6 +9,7 @@ from simulator.kube.objects import Failure, Raw, Target, copied, parse_path
 from simulator.kube.rbac import Rights
 from simulator.kube.watches import Stream, Watches
 from sources.kube.api import ApiResponse, status_error
+from sources.kube.reviews import ACCESS_PATH, IDENTITY_PATH
 
 
 class ApiBackend(Protocol):
@@ -47,6 +48,8 @@ class Connection:
         timeout: float = 10.0,
     ) -> ApiResponse:
         """Answer one call."""
+        if method == "POST" and path in {IDENTITY_PATH, ACCESS_PATH}:
+            return ApiResponse(201, {"status": self._review(copied(body))})
         try:
             target = parse_path(path)
             call = self._recorded(method, path, target, dict(query or {}), copied(body))
@@ -74,6 +77,12 @@ class Connection:
         except Failure as failure:
             raise _error(failure) from failure
         return self._server.watches.events(opened, timeout)
+
+    def _review(self, review: Raw) -> Raw:
+        """Return the status of a review about this user. Reviews store nothing and are not in the call log."""
+        if review["kind"] == "SelfSubjectReview":
+            return {"userInfo": {"username": self.user}}
+        return {"allowed": self._rights is None or self._rights.allow(review["spec"]["resourceAttributes"])}
 
     def _recorded(self, method: str, path: str, target: Target, query: dict[str, str], body: Any) -> RecordedCall:  # noqa: ANN401  # any JSON value
         at = self._server.clock.now()

@@ -45,6 +45,18 @@ class Rights:
 
     grants: tuple[Grant, ...]
 
+    def allow(self, attributes: Raw) -> bool:
+        """Answer an access review with these `resourceAttributes`."""
+        resource = "/".join(filter(None, (attributes["resource"], attributes.get("subresource"))))
+        return any(
+            grant.namespace in {None, attributes.get("namespace")}
+            and attributes.get("group", "") in grant.groups
+            and resource in grant.resources
+            and attributes["verb"] in grant.verbs
+            and (not grant.names or attributes.get("name") in grant.names)
+            for grant in self.grants
+        )
+
     def check(self, call: RecordedCall) -> None:
         """Authorize a call.
 

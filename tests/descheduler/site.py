@@ -20,7 +20,7 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers
-from simulator.kube.objects import Raw, merged
+from simulator.kube.objects import Raw, merged, timestamp
 from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange
@@ -29,9 +29,10 @@ from sources.signals.reader import Inventory, SignalReader
 from tests.descheduler.builders import make_policy
 from tests.descheduler.scripted import ScriptedSignals, demand
 from tests.manifests import rights
-from tests.raw import raw_node, raw_workload
+from tests.raw import raw_lease, raw_node, raw_workload
 
 OWN = "bayplan-system"
+EXTENDER = "bayplan-extender-0"  # the Lease of a replica that stays alive
 CPU = {
     "node": "node_cpu",
     "age": "node_age",
@@ -80,6 +81,7 @@ class Site:
     place: Callable[[Raw], str | None] = lambda _: "n2"
     start_after: float = 2.0
     policy_hash: str = "abc"
+    rejection: str | None = None
     rights: Rights = field(default_factory=lambda: rights("descheduler"))
 
     def __post_init__(self) -> None:
@@ -91,6 +93,7 @@ class Site:
         taint = [{"key": "case/rest", "effect": "NoSchedule"}]
         self.server.put(*(raw_node(name) for name in ("n1", "n2", "n3")))
         self.server.put(raw_node("rest", patch={"spec": {"taints": taint}}))
+        self.server.put(raw_lease(EXTENDER, renewTime=timestamp(self.clock.now()), leaseDurationSeconds=10**9))
 
     def _place(self, pod: Raw) -> str | None:
         """Ask the scheduler of the moment, which a test may exchange."""
@@ -182,6 +185,7 @@ class Process:
                 rules=self.rules,
                 ask=self.desk.ask,
                 tell_plans=self.desk.tell,
+                rejection=lambda: site.rejection,
             )
         )
         self.elector.step()

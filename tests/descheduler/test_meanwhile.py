@@ -180,7 +180,6 @@ def test_a_stateful_sets_pod_that_came_again_under_its_name_is_another_pod() -> 
 def test_a_policy_that_pauses_stops_what_the_last_one_decided_up_to_the_very_call() -> None:
     calls = calls_of_a_cycle()
     last = next(at for at, name in enumerate(calls) if name.endswith("create pods/eviction"))
-    assert calls[last - 1].endswith("get pods")  # the last look at the pod
     for name in calls[:last]:
         site = scene()
         process = site.process("a")

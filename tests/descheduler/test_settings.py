@@ -20,7 +20,7 @@ from sources.kube.custom_resources import encode_record
 from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
 from tests.descheduler.scripted import At, ScriptedSignals
-from tests.descheduler.site import CPU, OWN, WIDE, Site
+from tests.descheduler.site import CPU, EXTENDER, OWN, WIDE, Site
 from tests.raw import raw_claim, raw_volume
 
 SLO: Final = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": 0.2, "window": "60s"}
@@ -142,6 +142,11 @@ FULL: Final[Mapping[str, float | At]] = {"n2": 0.85, "n3": 0.85}
 SCENARIOS: Final = (
     Scenario(setting="eviction.mode", values=("enforce", "observe")),
     Scenario(setting="eviction.paused", values=(False, True)),
+    Scenario(
+        setting="steering.requireExtender",
+        values=(True, False),
+        prepare=lambda site: site.server.remove("leases", EXTENDER, OWN),
+    ),
     Scenario(setting="eviction.limits", values=(WIDE, [{"scope": "cluster", "max": 0, "window": "1h"}])),
     Scenario(setting="eviction.victimsPerNode", values=(1, 2), slos=breach("api-0")),
     Scenario(setting="eviction.minReadyReplicas", values=(2, 3)),

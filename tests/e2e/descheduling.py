@@ -93,6 +93,7 @@ class Descheduling:
                 "staleAfter": "5s",
                 "resources": {"cpu": CPU},
             },
+            "steering": {"requireExtender": False},  # these scenes have none
             "buoyancy": {"descheduleAfter": "3s"},
             "eviction": {"mode": "enforce", "limits": _WIDE} | fast | eviction,
         }

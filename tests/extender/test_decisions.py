@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from tests.policies.placement.test_scope import make_record
 
 from extender.codec import Victims
 from extender.decisions import ExtenderHandler, HandlerState, explain
@@ -27,7 +28,6 @@ from tests.extender.fakes import FakeNodes, make_state, retune
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.cases import make_standing
 from tests.policies.placement.measured import make_history
-from tests.policies.placement.test_scope import make_record
 from tests.policies.plans.making import make_entry, make_plan, make_quota, pending
 
 POD = make_pod(node=None, owner=Owner("ReplicaSet", "web-7d4"), labels={"pod-template-hash": "7d4"})

@@ -1,6 +1,7 @@
 """Watch events reach the right caches."""
 
 import pytest
+from tests.policies.placement.test_scope import WEB, make_record
 
 from extender.memory import REPORTS, ReplicaState, WatchDispatcher
 from extender.node_scores import Readings
@@ -11,7 +12,6 @@ from sources.kube.informers import ObjectChange
 from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.measured import make_history
-from tests.policies.placement.test_scope import WEB, make_record
 from tests.policies.plans.making import make_plan, make_quota
 
 

@@ -3,6 +3,7 @@
 import threading
 
 import pytest
+from tests.policies.placement.test_scope import WEB, make_record
 
 from extender.state import LedgerCache, PodAndNodeCache
 from policies.scoring.assumed_load import PodTransition
@@ -10,7 +11,6 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
 from tests.builders import HOUR, NOW, make_pod, make_resources
-from tests.policies.placement.test_scope import WEB, make_record
 
 LABELS = {"pod-template-hash": "7d4"}
 OWNER = Owner("ReplicaSet", "web-7d4")

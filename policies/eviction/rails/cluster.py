@@ -11,13 +11,30 @@ PAUSED: Final = "paused"
 
 
 def check_paused(_candidate: Candidate, situation: EvictionContext) -> Refusal | None:
-    """No pod is evicted while `eviction.paused` is set; evaluation and reporting continue.
+    """No pod is evicted after `bayplan pause`, or while `eviction.paused` is set; evaluation and reporting continue.
 
-    Set it during an upgrade or an incident. It takes effect with the next cycle, without a restart.
+    The command takes effect before the next eviction and lasts until `bayplan resume`. The setting takes effect when
+    the changed policy has reached the descheduler, in about a minute.
     """
+    if (pause := situation.controls.pause) is not None:
+        return Refusal(PAUSED, f"{pause}; `bayplan resume` ends it", Scope.CLUSTER)
     if not situation.policy.eviction.paused:
         return None
     return Refusal(PAUSED, "eviction.paused is set in the policy", Scope.CLUSTER)
+
+
+POLICY_REJECTED: Final = "policy-rejected"
+
+
+def check_policy_rejected(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """No pod is evicted while the newest policy is invalid, empty or unreadable: it may have been meant to protect it.
+
+    The extender goes on with the last valid policy.
+    """
+    rejection = context.controls.rejection
+    if rejection is None:
+        return None
+    return Refusal(POLICY_REJECTED, f"the newest policy was rejected: {rejection}", Scope.CLUSTER)
 
 
 READABLE: Final = "unreadable"
@@ -34,8 +51,12 @@ def check_readable(candidate: Candidate, situation: EvictionContext) -> Refusal 
     """An eviction is refused if it depends on a list that could not be read.
 
     Every eviction depends on nodes, pods, PDBs and eviction records. Controllers, volumes and attach limits (CSINodes,
-    CSIDrivers, VolumeAttachments) matter only for the pods that have them.
+    CSIDrivers, VolumeAttachments) matter only for the pods that have them. Enforcing also depends on the Leases in
+    Bayplan's namespace, which hold the pause.
     """
+    if situation.controls.unreadable is not None and not situation.observing:
+        message = f"leases could not be read, so evictions count as paused: {situation.controls.unreadable}"
+        return Refusal(READABLE, message, Scope.CLUSTER)
     for kind, scope in _needed(candidate):
         cause = situation.cluster.unreadable.get(kind)
         if cause is not None:
@@ -88,3 +109,22 @@ def check_unusable_nodes(_candidate: Candidate, situation: EvictionContext) -> R
         return None
     message = f"{unusable} of {len(nodes)} nodes take no pods (cordoned, not Ready or going), at most {most:.0%} may"
     return Refusal(UNUSABLE_NODES, message, Scope.CLUSTER)
+
+
+NO_EXTENDER: Final = "no-extender"
+
+
+def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """No pod is evicted for load or by a plan while no live extender replica serves its scheduler.
+
+    kube-scheduler alone does not see load, so the replacement may fare worse. A replica is live if it has listed the
+    cluster and renewed its Lease within 6 s; it serves the `scope.schedulerNames` of its policy. Observing runs only
+    remark on it. `steering.requireExtender: false` lifts this rail.
+    """
+    served, scheduler, policy = context.controls.schedulers, candidate.pod.scheduler_name, context.policy
+    if served is None or scheduler in served or scheduler not in policy.scope.scheduler_names:
+        return None
+    if context.observing or not candidate.needs_extender or not policy.steering.require_extender:
+        return None
+    # The scope is the pod, because the candidates of other rules and schedulers may still go.
+    return Refusal(NO_EXTENDER, f"no live extender replica serves {scheduler}, so nothing would steer a replacement")

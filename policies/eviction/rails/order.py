@@ -17,11 +17,15 @@ from typing import Final, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import (
     LEDGER,
+    NO_EXTENDER,
     PAUSED,
+    POLICY_REJECTED,
     READABLE,
     UNUSABLE_NODES,
+    check_extender,
     check_ledger,
     check_paused,
+    check_policy_rejected,
     check_readable,
     check_unusable_nodes,
 )
@@ -108,12 +112,18 @@ def _rail(name: str, check: Callable[[Candidate, EvictionContext], Refusal | Non
     return Rail(name, check, inspect.cleandoc(check.__doc__ or ""))
 
 
-RAILS: Final[tuple[Rail, ...]] = (
-    # Cluster-wide stops.
+# Cluster-wide stops. The report's state shows whichever of them holds, with or without a candidate.
+CLUSTER_RAILS: Final[tuple[Rail, ...]] = (
     _rail(PAUSED, check_paused),
+    _rail(POLICY_REJECTED, check_policy_rejected),
     _rail(READABLE, check_readable),
     _rail(LEDGER, check_ledger),
     _rail(UNUSABLE_NODES, check_unusable_nodes),
+    _rail(NO_EXTENDER, check_extender),
+)
+
+RAILS: Final[tuple[Rail, ...]] = (
+    *CLUSTER_RAILS,
     # The pod's kind and state.
     _rail(STATIC, check_static),
     _rail(DAEMON_SET, check_daemon_set),
@@ -160,6 +170,11 @@ def first_refusal(candidate: Candidate, situation: EvictionContext) -> Refusal |
         if (refusal := rail.check(candidate, situation)) is not None:
             return refusal
     return None
+
+
+def first_halt(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """Return the first refusal among the cluster-wide stops alone."""
+    return next(filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS)), None)
 
 
 MAX_GRACE: Final = "max-grace"

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final
 
 from policies.eviction.rules import buoyancy, soft_slo
@@ -44,10 +45,8 @@ class Rule:
         """Return the rule's proposals, with its name and its gain on each candidate."""
         if self.needs_signals and given.analysis is None:
             return ()
-        return tuple(
-            replace(one, candidates=tuple(replace(each, rule=self.name, gain=self.gain) for each in one.candidates))
-            for one in self.propose(given)
-        )
+        mark = partial(replace, rule=self.name, gain=self.gain, needs_extender=self.needs_signals)
+        return tuple(replace(one, candidates=tuple(map(mark, one.candidates))) for one in self.propose(given))
 
 
 # A breached objective comes first, so that contention alone does not use up the limits before it.

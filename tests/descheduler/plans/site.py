@@ -90,6 +90,7 @@ class Site:
     replicas: tuple[str, ...] = ("one",)
     start_after: float = 0.5
     policy_hash: str = "abc"
+    rejection: str | None = None
     solver: ScriptedSolver = field(default_factory=ScriptedSolver)
     rights: Rights = field(default_factory=lambda: rights("descheduler"))
     scheduler_type: type[Scheduler] = Scheduler
@@ -217,6 +218,7 @@ class Process:
             stopping=self.stop.is_set,
             policy=lambda: site.loaded,
             pause=self.pause,
+            rejection=lambda: site.rejection,
         )
         self.planner = Planner(tools=self.tools, computer=PlanSolver(solver=lambda: site.solver, clock=site.clock))
         self._renewed = self._looked = site.clock.monotonic()

@@ -185,7 +185,7 @@ def test_slow_api_server_lets_no_eviction_outlive_what_it_rests_on() -> None:
     site = two_victims()
     process = started(site)
     site.server.faults.add(Delayed(1.9), path="*/planslots/*", method="PUT", times=float("inf"))
-    site.server.faults.add(Delayed(1.9), path="*/leases*", times=float("inf"))
+    in_phase(site, INSTALLING, lambda: site.server.faults.add(Delayed(1.9), path="*/leases*", times=float("inf")))
 
     result = process.attempt()
 

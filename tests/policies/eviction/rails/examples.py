@@ -14,6 +14,7 @@ from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster, Node, Pdb, Taint, Workload
+from policies.values.controls import Controls, Pause
 from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Victim
 from policies.values.pods import Group, Owner, Phase, Pod
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
@@ -43,6 +44,7 @@ KEYS = frozenset(
         "volumes",
         "groups",
         "unreadable",
+        "controls",
         "refused",
         "scope",
     ]
@@ -74,6 +76,7 @@ class Example:
         named = {pod.name: pod for pod in (subject, *others)}
         situation = make_situation(
             cluster,
+            controls=_controls(given.get("controls", {})),
             policy=_policy(given),
             observing=given.get("observing", False),
             records=tuple(_record(each) for each in given.get("records", [])),
@@ -108,6 +111,10 @@ def _cluster(given: Mapping[str, Any], pods: list[Pod]) -> Cluster:
     if given.get("unknown"):
         return replace(cluster, workload_of={}, workloads={})
     return replace(cluster, workloads={}) if given.get("unread") else cluster
+
+
+def _controls(data: Mapping[str, Any]) -> Controls:
+    return Controls(**{**data, "pause": Pause(**data["pause"]) if "pause" in data else None})
 
 
 def _policy(given: Mapping[str, Any]) -> Policy:

@@ -1,0 +1,71 @@
+"""`bayplan pause` and `bayplan resume`: stop and restart all evictions. Neither reads the policy."""
+
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.common import kubeconfig_option, namespace_option
+from bayplan.live import cluster_connection
+from policies.values.controls import Pause
+from sources.kube import leases, reviews
+from sources.kube.api import AlreadyExists, ApiError, KubeApi, NotFound
+
+_LEADER_LEASE: Final = "bayplan-descheduler"
+_NAMESPACE_HINT: Final = "give Bayplan's namespace with --namespace"
+
+
+@click.command()
+@click.option("--reason", default="", help="Why, for the report, `explain` and `doctor`.")
+@kubeconfig_option
+@namespace_option
+def pause(*, reason: str, kubeconfig: Path | None, namespace: str) -> None:
+    """Stop all evictions, those of plans included, until `bayplan resume`. Scheduling goes on.
+
+    Creates the Lease bayplan-pause with your own rights; the descheduler reads it before every eviction. If evictions
+    are already paused, that pause stays as it is.
+    """
+    with cluster_connection(kubeconfig) as api:
+        body = leases.encode_pause(Pause(by=reviews.who_am_i(api) or "", reason=reason), namespace)
+        try:
+            created = api.request("POST", leases.leases_path(namespace), body=body).body
+        except AlreadyExists:
+            click.echo(f"Evictions are already {_read_pause(api, namespace) or 'paused'}")
+        except NotFound as error:
+            raise click.UsageError(f"nothing was paused: {error.message}; {_NAMESPACE_HINT}") from error
+        else:
+            click.echo(f"Evictions are {leases.decode_pause(created)}")
+        _warn_if_no_descheduler(api, namespace)
+
+
+@click.command()
+@kubeconfig_option
+@namespace_option
+def resume(*, kubeconfig: Path | None, namespace: str) -> None:
+    """End a `bayplan pause`, by deleting its Lease. `eviction.paused` in the policy still holds."""
+    with cluster_connection(kubeconfig) as api:
+        ended = _read_pause(api, namespace)
+        try:
+            api.request("DELETE", leases.leases_path(namespace, leases.PAUSE))
+        except NotFound:
+            click.echo(f"There is no pause in {namespace}")
+        else:
+            click.echo(f"Evictions may resume; they were {ended or 'paused'}")
+
+
+def _read_pause(api: KubeApi, namespace: str) -> Pause | None:
+    """Return the pause if it can be read; both commands work without the right to."""
+    try:
+        return leases.decode_pause(api.request("GET", leases.leases_path(namespace, leases.PAUSE)).body)
+    except ApiError:
+        return None
+
+
+def _warn_if_no_descheduler(api: KubeApi, namespace: str) -> None:
+    """Warn about a pause in the wrong namespace, which stops nothing."""
+    try:
+        api.request("GET", leases.leases_path(namespace, _LEADER_LEASE))
+    except NotFound:
+        click.echo(f"warning: no descheduler has ever run in {namespace}; {_NAMESPACE_HINT}", err=True)
+    except ApiError:
+        pass  # the pause holds either way

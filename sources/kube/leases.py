@@ -1,0 +1,77 @@
+"""The Leases in Bayplan's namespace that control evictions: the pause, and the extender's heartbeats.
+
+The pause is a Lease because the descheduler may list those anyway, and no manifest contains it: neither Helm nor a
+GitOps sync takes it away.
+"""
+
+from collections.abc import Collection, Mapping
+from typing import Any, Final
+
+from policies.values.controls import Controls, Pause
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.decode_fields import unix_seconds_or_none
+
+PAUSE: Final = "bayplan-pause"
+PAUSE_REASON: Final = "bayplan.dev/pause-reason"
+REPLICA_PREFIX: Final = "bayplan-extender-"
+SCHEDULERS: Final = "bayplan.dev/schedulers"
+_READ_SECONDS: Final = 2.0
+
+
+def leases_path(namespace: str, name: str | None = None) -> str:
+    """Return the path of a namespace's Leases, or of one."""
+    return f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases" + (f"/{name}" if name else "")
+
+
+def encode_pause(pause: Pause, namespace: str) -> dict[str, Any]:
+    """Return the Lease of a pause. It has no labels, by which a sync with pruning could take it for its own."""
+    return {
+        "apiVersion": "coordination.k8s.io/v1",
+        "kind": "Lease",
+        "metadata": {"namespace": namespace, "name": PAUSE, "annotations": {PAUSE_REASON: pause.reason}},
+        "spec": {"holderIdentity": pause.by},
+    }
+
+
+def decode_pause(raw: Mapping[str, Any]) -> Pause:
+    """Read the Lease of a pause; its name alone is enough."""
+    metadata = raw["metadata"]
+    return Pause(
+        by=(raw.get("spec") or {}).get("holderIdentity") or "",
+        at=unix_seconds_or_none(metadata.get("creationTimestamp")),
+        reason=(metadata.get("annotations") or {}).get(PAUSE_REASON) or "",
+    )
+
+
+def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], now: float) -> Controls:
+    """List the Leases once; a failure is returned in `unreadable`.
+
+    A replica of an older release does not name its schedulers, and is taken to serve `schedulers`. `now` stands in for
+    the server's time if the response has none.
+    """
+    try:
+        response = api.request("GET", leases_path(namespace), timeout=_READ_SECONDS)
+    except ApiError as error:
+        return Controls(unreadable=str(error))
+    try:
+        leases = {raw["metadata"]["name"]: raw for raw in response.body["items"] or ()}
+        now = now if response.date is None else response.date
+        live = (raw for name, raw in leases.items() if name.startswith(REPLICA_PREFIX) and _is_live(raw, now))
+        return Controls(
+            pause=decode_pause(leases[PAUSE]) if PAUSE in leases else None,
+            schedulers=frozenset(name for raw in live for name in _served(raw, schedulers)),
+        )
+    except (KeyError, TypeError, ValueError, AttributeError) as error:
+        return Controls(unreadable=f"expected a list of Leases, got a malformed response ({error!r})")
+
+
+def _is_live(raw: Mapping[str, Any], now: float) -> bool:
+    """Judge a heartbeat from one read: replicas write the API server's time. A time far ahead proves nothing."""
+    spec = raw.get("spec") or {}
+    renewed = unix_seconds_or_none(spec.get("renewTime"))
+    return renewed is not None and bool(abs(now - renewed) <= (spec.get("leaseDurationSeconds") or 0))
+
+
+def _served(raw: Mapping[str, Any], default: Collection[str]) -> Collection[str]:
+    names = (raw["metadata"].get("annotations") or {}).get(SCHEDULERS)
+    return default if names is None else [name for name in names.split(",") if name]

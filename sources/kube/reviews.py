@@ -1,0 +1,35 @@
+"""Asks the API server who the caller is and what it may do. Every authenticated user may ask, and nothing is stored."""
+
+from typing import Final
+
+from sources.kube.api import ApiError, KubeApi
+
+IDENTITY_PATH: Final = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
+ACCESS_PATH: Final = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+_SECONDS: Final = 2.0
+
+
+def who_am_i(api: KubeApi) -> str | None:
+    """Return the caller's user name, or None if the server does not tell."""
+    review = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
+    try:
+        status = api.request("POST", IDENTITY_PATH, body=review, timeout=_SECONDS).body.get("status") or {}
+    except ApiError:
+        return None
+    return (status.get("userInfo") or {}).get("username") or None
+
+
+def may_evict(api: KubeApi, namespace: str) -> bool | None:
+    """Return whether the caller may evict pods in a namespace ("" for all), or None if the server does not tell."""
+    attributes = {"namespace": namespace, "verb": "create", "group": "", "resource": "pods", "subresource": "eviction"}
+    review = {
+        "apiVersion": "authorization.k8s.io/v1",
+        "kind": "SelfSubjectAccessReview",
+        "spec": {"resourceAttributes": attributes},
+    }
+    try:
+        status = api.request("POST", ACCESS_PATH, body=review, timeout=_SECONDS).body.get("status") or {}
+    except ApiError:
+        return None
+    allowed = status.get("allowed")
+    return allowed if isinstance(allowed, bool) else None
