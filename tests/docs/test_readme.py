@@ -68,20 +68,14 @@ def test_quick_start_asks_for_objects_and_events_that_exist() -> None:
 
 # By link text: a pattern for the linked page, whose groups are the headline's figures in order.
 HEADLINES = {
-    "Filter call": r"`filter` \| filter, (\S+) names.*client: p50 (\S+), p90 \S+ p99 (\S+),",
-    "Filter call during a plan": r"`planned` \| filter.*plan of (\d+) .*client: p50 (\S+), p90 \S+ p99 (\S+),",
-    "Pods bound per second": (
-        r"(\d+) nodes: Bayplan ÷ Go echo.*\| ([\d.]+) \|(?s:.*)Bayplan ÷ no extender.*\| ([\d.]+) \|"
-    ),
-    "Extender memory": r"extender, (\S+) nodes and (\S+) pods.*\| (\d+) MiB \|",
-    "Descheduler cycle": r"cycle, (\S+) nodes and (\S+) pods.*\| (\S+) s \|.*\n.*\| (\d+) MiB \|",
-    "Beside kubernetes-sigs/descheduler": r".*÷ kubernetes-sigs.*\| ([\d.]+) \|.*\n" * 3,
-    "Plans": (
-        r"`large` \| (1,000) nodes.* in (\d+) s;(?=.*; \+(\d+) / \d+, \+(\d+) / \d+, \+(\d+) / )"
-        r".*plan in (\S+) s; (?:100.00%[,;] ){3}(\S+) a pod.*\| (?P<run>\d+) \|\n"
-        r"(?s:.*)\*Run (?P=run)\*(?s:.*?)factor: (\S+)"
-    ),
-    "Plans within a limit": r"`limits` \| ByteDance, (1,176) .* after (\d+),.* (\d+) moves.*\| yes \|.*within (\S+) s",
+    "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms \| (\S+) / (\S+) ms",
+    "Filter call during a plan": r"\| filter, .* during a plan \| (\S+) / (\S+) ms \| (\S+) / (\S+) ms",
+    "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) .*? \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
+    "Extender memory": r"extender memory \| (\d+) MiB \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
+    "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB(?s:.*)server with (\S+) nodes and (\S+) ",
+    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 3,
+    "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",
+    "Plans within a limit": r"on (1,176) hosts after (\d+),.* (\d+) moves \| (?P<best>.*) \| (\S+) s.*bound (?P=best) ",
     "Binding after an eviction": r"are bound\s(\S+) to (\S+) s after",
 }
 
@@ -93,7 +87,7 @@ def test_headline_figures_are_those_of_their_page(item):
     found = re.search(HEADLINES[name], (ROOT / page).read_text())
 
     assert found, f"{page} does not support this headline"
-    published = [figure for at, figure in enumerate(found.groups(), 1) if at != found.re.groupindex.get("run")]
+    published = [figure for at, figure in enumerate(found.groups(), 1) if at != found.re.groupindex.get("best")]
     assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == published
 
 

@@ -7,10 +7,9 @@ import argparse
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, datetime
-from pathlib import Path
 from typing import Final
 
-from bench import results, setup
+from bench import publishing, results, setup
 from bench.results import BenchResult, machine_facts
 from bench.rows import bind, cycle, explain, extender, page
 from bench.setup import BenchEnvironment
@@ -18,7 +17,6 @@ from controlplane.processes import RunSandbox
 
 _PLACEMENTS: Final = "placements"
 _SIMULATED: Final = "simulated"
-_PAGE: Final = Path(__file__).parents[2] / "docs" / "benchmarks.md"
 Measure = Callable[[BenchEnvironment, frozenset[str]], Iterator[BenchResult]]
 # Rows that share a set-up are measured in one go.
 GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
@@ -60,8 +58,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     print(results.table(found))
     print(results.format_facts(facts))
     if not given.rows:
-        _PAGE.write_text(results.page(found, facts))
-        print(f"written to {_PAGE}")
+        publishing.publish(publishing.BenchRun(facts, found))
+        print(f"written to {publishing.PAGE}")
     return 0
 
 

@@ -1,4 +1,4 @@
-"""Benchmark results and a description of the machine, rendered as Markdown for `docs/benchmarks.md`."""
+"""Benchmark results and a description of the machine, rendered as Markdown."""
 
 import os
 import platform
@@ -14,7 +14,6 @@ import numpy as np
 _PACKAGES: Final = ("flask", "gunicorn", "numpy", "orjson")
 
 _MET: Final = {True: "yes", False: "**no**", None: ""}
-_TEMPLATE: Final = Path(__file__).with_name("page.md")
 
 
 def load_average() -> str:
@@ -43,7 +42,10 @@ def _processor() -> str:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BenchResult:
-    """One line of the table. `ratio` compares with a reference in the same run, where there is one."""
+    """One measurement. `ratio` compares with a reference in the same run, where there is one.
+
+    `cells` are its row on the published page, if it has one. Targets are only printed and stored.
+    """
 
     row: str
     what: str
@@ -52,6 +54,7 @@ class BenchResult:
     met: bool | None  # None: there is no target
     ratio: str = ""
     remarks: str = ""
+    cells: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +71,11 @@ class DurationSample:
     def largest(self) -> float:
         """Return the largest."""
         return max(self.values)
+
+    @property
+    def brief(self) -> str:
+        """Return p50 and p99."""
+        return f"{self.at(50) * 1e3:.1f} / {self.at(99) * 1e3:.1f} ms"
 
     def __str__(self) -> str:
         parts = [f"p{percent} {self.at(percent) * 1e3:.1f}" for percent in (50, 90, 99)]
@@ -93,8 +101,3 @@ def markdown(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 def format_facts(values: Mapping[str, str]) -> str:
     """Format the conditions of a measurement as a Markdown list."""
     return "".join(f"* {name}: {value}\n" for name, value in values.items())
-
-
-def page(found: Iterable[BenchResult], facts: Mapping[str, str]) -> str:
-    """Return the page."""
-    return _TEMPLATE.read_text().replace("{table}", table(found)).replace("{facts}", format_facts(facts))

@@ -47,8 +47,7 @@ def test_other_rows_keep_their_figures_date_and_machine(run):
     assert [row for row in sheet.rows if row.row != "real"] == [row for row in PUBLISHED.rows if row.row != "real"]
     assert all(old in PUBLISHED.runs for old in sheet.runs[:-1])
     assert [(row.seen, row.date) for row in real(sheet)] == [("new figure", sheet.runs[-1]["date"])]
-    assert f"| new figure |  | yes |  | {len(sheet.runs)} |" in report._PAGE.read_text()
-    assert "machine: another machine" in report._PAGE.read_text()
+    assert "; another machine;" in report._PAGE.read_text()
 
 
 def test_answer_measured_again_replaces_the_published_one(run):
@@ -64,6 +63,12 @@ def test_rows_that_a_run_leaves_out_are_kept(run, flags, skipped):
     first, *rest = real(run("real", *flags, skipped=skipped))
 
     assert (first.seen, rest) == ("new figure", real(PUBLISHED)[1:])
+
+
+def test_an_invalid_plan_is_published_as_no_gain():
+    answers = [{**one, "status": "invalid: capacity"} for one in PUBLISHED.answers]
+
+    assert "| 1,000 nodes | 10 s, price 6 | 3 | 0 of " in report.page(replace(PUBLISHED, answers=answers))
 
 
 def test_quick_run_writes_nothing(run):

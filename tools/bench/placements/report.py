@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from bench import results
-from bench.placements import sheets
+from bench.placements import sheets, tables
 from bench.placements.lab import Lab, Scale
 from bench.placements.rows import large, limits, machinery, prices, real, room, safety, small
 from bench.placements.rows.machinery import time_model_build
@@ -74,7 +74,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 def page(sheet: sheets.Sheet) -> str:
     """Return the whole page."""
-    return _TEMPLATE.read_text(encoding="utf-8").format(table=sheets.table(sheet), runs=sheets.runs(sheet))
+    return _TEMPLATE.read_text(encoding="utf-8").format(**tables.by_name(sheet))
 
 
 def _write_page() -> None:

@@ -1,15 +1,16 @@
-"""The data file of the placement benchmark, and the Markdown that is made from it; measures nothing."""
+"""Reads, merges and writes the data file of the placement benchmark."""
 
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
 from bench.placements.lab import Setup, SolverTrial
 from bench.results import BenchResult
 
-Answer = Mapping[str, object]
+Answer = Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -73,25 +74,6 @@ def merge(old: Sheet, new: Sheet, *, complete: bool) -> Sheet:
     used = {row.date for row in rows} | {one["date"] for one in answers.values()}
     runs = {run["date"]: run for run in [*old.runs, *new.runs] if run["date"] in used}
     return Sheet(runs=list(runs.values()), rows=rows, answers=list(answers.values()))
-
-
-def table(sheet: Sheet) -> str:
-    """Return the table of results; its last column refers to `runs`."""
-    numbers = {run["date"]: str(number) for number, run in enumerate(sheet.runs, 1)}
-    head = ["row", "what", "target", "seen", "ratio", "met", "remarks", "run"]
-    lines = [head, ["---"] * len(head)]
-    for one in sheet.rows:
-        met = "yes" if one.met else "**no**"
-        lines.append([f"`{one.row}`", one.what, one.target, one.seen, one.ratio, met, one.remarks, numbers[one.date]])
-    return "".join(f"| {' | '.join(line)} |\n" for line in lines)
-
-
-def runs(sheet: Sheet) -> str:
-    """Return a list with the command, date and machine of each run."""
-    return "".join(
-        f"* **Run {number}**\n" + "".join(f"  * {name}: {value}\n" for name, value in run.items())
-        for number, run in enumerate(sheet.runs, 1)
-    )
 
 
 def curve(outcomes: Iterable[tuple[Setup, SolverTrial]]) -> Iterator[BenchResult]:

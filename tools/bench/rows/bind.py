@@ -76,6 +76,10 @@ class RateComparison:
             ratio=f"{ratio:.2f}",
             met=None if self.least is None else ratio >= self.least,
             remarks=f"median of {len(ratios)} rounds, {min(ratios):.2f} to {max(ratios):.2f}",
+            cells=(
+                f"bind rate, {self.measured.label} ÷ {self.reference.label}",
+                f"{ratio:.2f} ({min(ratios):.2f} to {max(ratios):.2f})",
+            ),
         )
 
 

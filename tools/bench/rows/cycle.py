@@ -260,6 +260,7 @@ def _results(ours: _Costs, theirs: _Costs) -> Iterator[BenchResult]:
         seen=f"{median(ours.cycles):.2f} s",
         met=median(ours.cycles) <= 0.35,  # noqa: PLR2004  # the target
         remarks=f"median of {len(ours.cycles)} cycles; mean ms by step: {by_step}",
+        cells=("descheduler cycle", f"{median(ours.cycles):.2f} s"),
     )
     yield BenchResult(
         row="cycle",
@@ -268,6 +269,7 @@ def _results(ours: _Costs, theirs: _Costs) -> Iterator[BenchResult]:
         seen=f"{median(ours.resident):.0f} MiB",
         met=median(ours.resident) <= 200,  # noqa: PLR2004  # the target
         remarks=f"peak {max(ours.peak):.0f} MiB",
+        cells=("descheduler memory", f"{median(ours.resident):.0f} MiB"),
     )
     if theirs.runs:
         cycle = _ratio("cycle, s", ours.cycles, theirs.cycles, target=0.5)
@@ -287,4 +289,5 @@ def _ratio(what: str, ours: list[float], theirs: list[float], *, target: float) 
         ratio=f"{ratio:.2f}",
         met=ratio <= target,
         remarks="ranges " + " and ".join(f"{min(one):.3g} to {max(one):.3g}" for one in (ours, theirs)),
+        cells=(f"{what}: Bayplan ÷ peer", f"{median(ours):.3g} ÷ {median(theirs):.3g} = {ratio:.2f}"),
     )

@@ -50,13 +50,15 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
             seconds, outputs = zip(*(_run(subject, name, *options) for _ in range(_RUNS)), strict=True)
             stage.run.write(f"explain-{subject}.txt", outputs[-1])
             complete = all(expected in one and "buoyancy wants it moved" in one for one in outputs)
+            seen = f"{statistics.median(seconds):.1f} s" if complete else "an incomplete answer"
             yield BenchResult(
                 row="explain",
                 what=f"`bayplan explain {subject}`, {SIZES.nodes:,} nodes and {SIZES.pods:,} pods, start to exit",
                 target=f"≤ {_TARGET:g} s",
-                seen=f"{statistics.median(seconds):.1f} s" if complete else "an incomplete answer",
+                seen=seen,
                 met=complete and statistics.median(seconds) <= _TARGET,
                 remarks=f"median of {_RUNS} runs, {min(seconds):.1f} to {max(seconds):.1f}",
+                cells=(f"`bayplan explain {subject}`", seen),
             )
 
 

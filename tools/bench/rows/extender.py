@@ -34,6 +34,7 @@ _SECONDS: Final = "bayplan_extender_request_seconds"
 _REFUSED: Final = "bayplan_extender_refused_nodes_total"
 _PLANNED: Final = "planned"
 _WITH: Final = {"filter": "", "preempt": "", _PLANNED: f", active plan of {policies.ENTRIES} entries"}
+_DURING: Final = {"filter": "", "preempt": "", _PLANNED: ", during a plan"}
 
 
 def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchResult]:
@@ -91,6 +92,7 @@ def _filter_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[
             ratio=f"{median / echo:.2f}",
             met=median / echo <= _MOST_OF_GO,
             remarks=f"server side {servers}; the echo: {theirs.client}",
+            cells=(f"{verb}, Go echo", theirs.client.brief),
         )
 
 
@@ -120,6 +122,7 @@ def _latency(verb: str, seen: DurationSample, served: setup.Histogram, *, row: s
         seen=f"{served.share_within(0.01):.2%} within 10 ms, all within {served.all_within() * 1e3:g} ms",
         met=served.share_within(0.01) >= 0.99 and served.all_within() <= 0.1,  # noqa: PLR2004  # the target
         remarks=f"at the client: {seen}; {len(seen.values)} calls",
+        cells=(f"{verb}, 5,000 nodes{_DURING[row]}", seen.brief),
     )
 
 
@@ -138,6 +141,7 @@ def _preempt_row(stage: BenchEnvironment, extender: ServiceProcess, offer: Preem
         seen=f"{histogram.share_within(0.02):.2%} within 20 ms",
         met=histogram.share_within(0.02) >= 0.99,  # noqa: PLR2004  # the target
         remarks=f"at the client: {seen['bayplan', 'preempt'].client}; {rounds} calls",
+        cells=(f"preempt, victims per node: {offer.victims}{_DURING[row]}", seen["bayplan", "preempt"].client.brief),
     )
 
 
@@ -150,6 +154,7 @@ def _memory_rows(extender: ServiceProcess, started_in: float) -> Iterator[BenchR
         seen=f"{held / _MIB:.0f} MiB",
         met=held <= 1024 * _MIB,
         remarks=f"their peaks added up: {setup.tree_peak_bytes(extender.program.pid) / _MIB:.0f} MiB",
+        cells=("extender memory", f"{held / _MIB:.0f} MiB"),
     )
     yield BenchResult(
         row="memory",
@@ -157,4 +162,5 @@ def _memory_rows(extender: ServiceProcess, started_in: float) -> Iterator[BenchR
         target="≤ 60 s",
         seen=f"{started_in:.0f} s",
         met=started_in <= 60,  # noqa: PLR2004  # the target
+        cells=("extender, start to ready", f"{started_in:.0f} s"),
     )

@@ -26,9 +26,9 @@ _RATE, _ROUNDS, _TURNS = 25.0, 375, 3
 _MAX_P99: Final = 0.01
 # What is timed, its target in seconds, the element clicked, and the one whose appearance ends it.
 _STEPS: Final = (
-    ("from opening the page until 5,000 nodes are drawn", 2.0, None, f".cells button:nth-child({SIZES.nodes})"),
+    ("drawing 5,000 nodes", 2.0, None, f".cells button:nth-child({SIZES.nodes})"),
     ("sorting them by headroom", 0.5, ".switch :nth-child(2)", ".switch :nth-child(2)[aria-pressed=true]"),
-    ("opening a node, with its pods out of 150,000", 1.0, ".cells button", "dialog td .link"),
+    ("opening a node", 1.0, ".cells button", "dialog td .link"),
 )
 _TIME_STEP: Final = """async ([click, wanted]) => {
   const began = click ? performance.now() : 0;
@@ -55,6 +55,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
                 seen=f"{median:.2f} s",
                 met=median <= target,
                 remarks=f"median of {_VISITS}; slowest {max(times):.2f} s",
+                cells=(f"page, {what}", f"{median:.2f} s"),
             )
         yield _webhook_row(stage, extender.admin)
 
@@ -91,6 +92,7 @@ def _webhook_row(stage: BenchEnvironment, admin: str) -> BenchResult:
         ratio=f"{viewed.at(50) / idle.at(50):.2f}",
         met=viewed.at(99) <= _MAX_P99,
         remarks=f"without a viewer: {idle}; {len(beside)} calls each",
+        cells=("filter, page closed → in use", f"{idle.brief} → {viewed.brief}"),
     )
 
 

@@ -61,6 +61,12 @@ def _fragment_rates(states: Sequence[NumaCluster]) -> Iterator[BenchResult]:
             met=rate <= target and all(one.valid for one in ours),
             remarks=f"published, on other states: Gurobi {gurobi}, VMR2L {vmr2l}; "
             f"before {fmean(state.fragment_rate for state in states):.3f}; {_remarks(ours)}",
+            cells=(
+                f"fragment rate after {limit} moves",
+                f"{rate:.3f}, optimal in {optimal} of {len(ours)}",
+                f"{max(one.found_at for one in ours):.1f} s",
+                f"Gurobi {gurobi}, VMR2L {vmr2l}",
+            ),
         )
 
 
@@ -75,6 +81,12 @@ def _recorded(cluster: NumaCluster) -> BenchResult:
         seen=_listed(places),
         met=places == bounds,
         remarks=f"before {cluster.places}; {_remarks(ours)}",
+        cells=(
+            f"places on {len(cluster.hosts):,} hosts after {_listed(_LIMITS)} moves",
+            _listed(places),
+            f"{max(one.found_at for one in ours):.1f} s",
+            f"{cluster.places} before; upper bound {_listed(bounds)}",
+        ),
     )
 
 

@@ -214,6 +214,12 @@ def compare(what: str, nodes: Sequence[Node], trace: Sequence[RecordedPod], *, b
         met=plans.moves <= most * days and not plans.invalid and plans.large_at_once >= none.large_at_once,
         remarks=f"extender alone, without moves: {extender.large_at_once}; smaller pods that had to wait: "
         f"{plans.others_waited} (no room kept: {none.others_waited})",
+        cells=(
+            what,
+            *(f"{replay.large_at_once} of {replay.large}" for replay in replays),
+            f"{plans.moves / days:.1f}",
+            f"{none.others_waited} → {plans.others_waited}",
+        ),
     )
 
 
