@@ -28,7 +28,7 @@ def piece(folder, seconds):
 @pytest.fixture
 def evaluate(tmp_path, monkeypatch):
     (tmp_path / "evaluation").mkdir()
-    (tmp_path / "evaluation" / "runs.md").write_text("<!-- runs --><!-- /runs -->\n")
+    (tmp_path / "evaluation" / "runs.md").write_text("# Running\n")
     (tmp_path / "evaluation.md").write_text("It is <!-- mean -->old<!-- /mean -->.\n")
     study = pages.Study(
         experiments=[SUMS, replace(SUMS, name="more", optional=True)],
@@ -37,6 +37,7 @@ def evaluate(tmp_path, monkeypatch):
     monkeypatch.setattr(command, "STUDIES", [study])
     monkeypatch.setattr(command, "RESULTS", tmp_path / "results")
     monkeypatch.setattr(pages, "DOCS", tmp_path)
+    monkeypatch.setattr(pages, "TABLES", tmp_path / "results" / "tables")
     return lambda *arguments: CliRunner().invoke(command.main, arguments)
 
 
@@ -81,7 +82,7 @@ def test_the_command_says_how_long_it_takes_runs_and_writes_the_page(evaluate, t
     assert "The rest takes about 12.0 min" in evaluate("--status", "--all").output
     assert evaluate().output.endswith("sums: 6 of 6 runs\nNothing is left to run.\n")
     assert (tmp_path / "evaluation.md").read_text() == "It is <!-- mean -->21 ± 9<!-- /mean -->.\n"
-    assert "| `more` | 0 of 6 |" in (tmp_path / "evaluation" / "runs.md").read_text()
+    assert "\n`more`,0 of 6," in (tmp_path / "results" / "tables" / "runs.csv").read_text()
 
 
 def test_a_sample_of_seeds_counts_towards_the_whole(evaluate):
@@ -109,6 +110,6 @@ def test_errors_name_their_place(evaluate, tmp_path):
     assert "no experiment matches less; there are: sums, more" in evaluate("less").output
 
 
-def test_committed_pages_show_the_committed_results():
+def test_committed_pages_and_tables_show_the_committed_results():
     for page, text in pages.render(command.STUDIES, pages.load_all(command.STUDIES, RESULTS)).items():
         assert page.read_text() == text, "make evaluate ARGS=--report"

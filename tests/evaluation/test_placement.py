@@ -65,7 +65,7 @@ def finished(name, count, figures):
     return {f"placement-{name}": ResultSet(done, every[count:])}
 
 
-def test_the_summary_uses_whole_seeds_and_counts_the_cells_that_meet_each_goal():
+def test_the_summary_uses_whole_seeds():
     def ours(run):
         usage = 0.838 if run.settings["gap"] == 16 else 0.826
         return {"usage": usage, "latency": 2 + SEEDS.index(run.seed), "evictions": run.settings["priorities"]}
@@ -81,9 +81,8 @@ def test_the_summary_uses_whole_seeds_and_counts_the_cells_that_meet_each_goal()
         "in the paper": "+1.5",
         "share of the solver's ceiling": "75%",
         "share of min(1, demand)": "60%",
-        "**goal: 90 % of the ceiling**": "4 of 12 cells",
         "difference, s": "-2.5 ± 6.4",
-        "**goal: at most one**": "6 of 12 cells",
+        "evictions per pod placed": "2.50",
     }.items()
 
 
@@ -100,6 +99,6 @@ def test_losses_are_shares_of_the_possible_gain_and_prices_are_compared_on_the_s
 
     assert "| scheduling-failure | 4 | 40% | 10% | 20% |" in blocks["placement-losses"]
     assert blocks["placement-prices"].splitlines()[2:] == [
-        "| `price: 8` | 75% | 0 of 12 cells | 2 | 2.00 | 0 of 12 cells |",
-        "| `price: 1` | 50% | 0 of 12 cells | 1 | 1.00 | 12 of 12 cells |",
+        "| `price: 8` | 75% | 2 | 2.00 |",
+        "| `price: 1` | 50% | 1 | 1.00 |",
     ]

@@ -1,18 +1,21 @@
-"""Fills the generated parts of `docs/evaluation.md` and of the pages in `docs/evaluation/`.
+"""Fills the generated parts of the evaluation's pages, and writes every table as CSV beside the results.
 
 A generated part stands between `<!-- NAME -->` and `<!-- /NAME -->`: a table, or one figure inside a sentence. The text
 around it is edited in the page itself. Inside a sentence a marker must not begin a line: Markdown would see raw HTML.
 """
 
+import csv
+import io
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evaluation.experiments import Experiment, ResultSet, load
+from evaluation.experiments import RESULTS, Experiment, ResultSet, load
 
 DOCS: Final = Path(__file__).parents[2] / "docs"
+TABLES: Final = RESULTS / "tables"
 _BLOCK: Final = re.compile(r"<!-- ([^\s/]\S*) -->.*?<!-- /\1 -->", re.DOTALL)
 _MOST_MINUTES: Final = 120
 
@@ -61,16 +64,25 @@ def fill(text: str, blocks: Mapping[str, str]) -> str:
 
 
 def render(studies: Sequence[Study], results: ResultsByName, docs: Path = DOCS) -> dict[Path, str]:
-    """Return the text that each page should have."""
+    """Return the text that each page and each table's file should have."""
     blocks = {"runs": _runs(results)}
     for study in studies:
         blocks |= study.blocks(results)
     pages = [docs / "evaluation.md", *sorted(docs.glob("evaluation/*.md"))]
-    return {page: fill(page.read_text(encoding="utf-8"), blocks) for page in pages}
+    tables = {TABLES / f"{name}.csv": _as_csv(block) for name, block in blocks.items() if block.startswith("| ")}
+    return {page: fill(page.read_text(encoding="utf-8"), blocks) for page in pages} | tables
+
+
+def _as_csv(markdown: str) -> str:
+    head, _, *rows = (line[2:-2].split(" | ") for line in markdown.splitlines())
+    text = io.StringIO()
+    csv.writer(text, lineterminator="\n").writerows([head, *rows])
+    return text.getvalue()
 
 
 def write(studies: Sequence[Study], results: ResultsByName, docs: Path = DOCS) -> None:
-    """Write tables and plots."""
+    """Write pages, tables and plots."""
+    TABLES.mkdir(parents=True, exist_ok=True)
     for page, text in render(studies, results, docs).items():
         page.write_text(text, encoding="utf-8")
     for study in studies:
@@ -90,9 +102,8 @@ def _runs(results: ResultsByName) -> str:
         ]
         for name, found in results.items()
     ]
-    facts = [f"* {name}: {_distinct(results.values(), name) or 'none'}\n" for name in ("date", "machine", "versions")]
     head = ["experiment", "runs", "complete seeds", "processor time", "the rest takes", "commit"]
-    return f"{table(head, rows)}\n{''.join(facts)}"
+    return table(head, rows)
 
 
 def _distinct(results: Iterable[ResultSet], fact: str) -> str:

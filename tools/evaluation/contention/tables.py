@@ -6,7 +6,7 @@ from typing import Final
 
 from evaluation.contention.model import SERVICES, sizing
 from evaluation.contention.runs import GROUPS, SIZES
-from evaluation.contention.variants import BALANCERS, SWEEP, VARIANTS, soft_limit
+from evaluation.contention.variants import SWEEP, VARIANTS, soft_limit
 from evaluation.experiments import ResultSet, RunResult
 from evaluation.intervals import MeanInterval, mean_interval, paired
 from evaluation.pages import ResultsByName, table
@@ -127,11 +127,6 @@ def _verdicts(results: ResultSet, variants: Iterable[str]) -> str:
     return table([f"seeds: {len(results.where(variant='defaults'))}", "better than the defaults", "worse"], rows)
 
 
-def _quoted(results: ResultSet, variant: str, column: str, baseline: str = "stock") -> str:
-    """Return a figure for a sentence, with its number of seeds."""
-    return f"{_cell(results, variant, column, baseline)} (n = {len(results.where(variant=variant))})"
-
-
 def _sizing() -> str:
     head = ["service", "cores", "cache, MB", "GB/s per busy core", "sensitivity: CPU, cache, bandwidth"]
     rows = [
@@ -167,29 +162,25 @@ def blocks(results: ResultsByName) -> dict[str, str]:
             baseline=waiting,
             only=[planned],
         ),
-        "plans-gain": _quoted(sizes[8], planned, "Δcompliant_cpu", waiting),
-        "plans-gain-100": _quoted(sizes[100], planned, "Δcompliant_cpu", waiting),
+        "plans-gain": _cell(sizes[8], planned, "Δcompliant_cpu", waiting),
+        "plans-gain-100": _cell(sizes[100], planned, "Δcompliant_cpu", waiting),
         "balancers": _comparison(balancers, ("compliance", "Δcompliance", "violation", "evictions")),
         "balancers-against-defaults": _comparison(balancers, (*_MOVES, "Δevictions", "pending"), baseline="defaults"),
-        "balancers-ahead": _differing(balancers, BALANCERS, "Δcompliance", 1),
-        "balancers-behind": _differing(balancers, BALANCERS, "Δcompliance", -1),
-        "defaults-overload": _quoted(sizes[8], "defaults", "Δcompliance"),
-        "defaults-overload-32": _quoted(sizes[32], "defaults", "Δcompliance"),
-        "defaults-overload-100": _quoted(sizes[100], "defaults", "Δcompliance"),
-        "defaults-turnover": _quoted(balancers, "defaults", "Δcompliance"),
-        "oracle-turnover": _quoted(balancers, "oracle", "Δcompliance"),
+        "defaults-overload": _cell(sizes[8], "defaults", "Δcompliance"),
+        "defaults-overload-32": _cell(sizes[32], "defaults", "Δcompliance"),
+        "defaults-overload-100": _cell(sizes[100], "defaults", "Δcompliance"),
         "sensitivity-verdicts": _verdicts(sweep, SWEEP),
         "on-destination": f"{estimate(balancers, 'defaults', 'on_destination'):.0f}",
         "upstream": _upstream(results["balancers-upstream"]),
         "sensitivity": _comparison(sweep, (*_MOVES, "Δevictions"), baseline="defaults"),
         "relief": _comparison(relief, (*_MOVES, "plans", "completed")),
-        "relief-gain": _quoted(relief, "defaults + relief", "Δcompliance", "defaults"),
-        "relief-gain-long": _quoted(relief, "long window + relief", "Δcompliance", "long window"),
+        "relief-gain": _cell(relief, "defaults + relief", "Δcompliance", "defaults"),
+        "relief-gain-long": _cell(relief, "long window + relief", "Δcompliance", "long window"),
         "hold": _comparison(
             hold,
             ("usage", "Δusage", "latency", "Δlatency", "Δnever_ran", "plans"),
             baseline="reservations",
         ),
-        "hold-latency": _quoted(hold, "all", "Δlatency", "reservations"),
-        "hold-usage": _quoted(hold, "all", "Δusage", "reservations"),
+        "hold-latency": _cell(hold, "all", "Δlatency", "reservations"),
+        "hold-usage": _cell(hold, "all", "Δusage", "reservations"),
     }

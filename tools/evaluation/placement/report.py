@@ -14,7 +14,6 @@ from evaluation.intervals import MeanInterval, mean_interval
 from evaluation.pages import ResultsByName, Study, table
 from evaluation.placement.runs import CELLS, DEFAULT, EXPERIMENTS, GAPS, NODES, PRIORITIES, TRIGGERS, WAITS
 
-USAGE_GOAL: Final = 0.9
 _CELL: Final = ("nodes", "priorities", "gap")
 
 
@@ -92,11 +91,6 @@ def _published() -> dict[tuple[str, ...], float]:
     return {tuple(row[name] for name in ("metric", "trigger", *_CELL)): float(row["mean"]) for row in rows}
 
 
-def _cells_that(runs: PairedRuns, meet: Callable[[PairedRuns], bool]) -> str:
-    met = [meet(found) for cell in CELLS if (found := runs.cell(*cell))]
-    return f"{sum(met)} of {len(met)} cells"
-
-
 def _both(figure: str, spec: str = ",.0f") -> Callable[[PairedRuns], str]:
     return lambda runs: f"{runs.default(figure):{spec}} → {runs.ours(figure):{spec}}"
 
@@ -115,7 +109,7 @@ _USAGE: Final[_Columns] = _GAIN | {
 _LATENCY: Final[_Columns] = {
     "mean latency, s": _both("latency", ".1f"),
     "difference, s": lambda runs: f"{runs.difference('latency'):+.1f}",
-    "as the paper measures it (paper), s": _beside("sampled_latency", "latency_ms", "+.1f", unit=0.001),
+    "by the paper's measure (its result), s": _beside("sampled_latency", "latency_ms", "+.1f", unit=0.001),
 }
 _COST: Final[_Columns] = {
     "preemptions": _both("preemptions"),
@@ -130,14 +124,9 @@ _PLANS: Final[_Columns] = {
 _SUMMARY: Final[_Columns] = {
     "traces run, of 60": lambda runs: str(len(runs)),
     **_USAGE,
-    "**goal: 90 % of the ceiling**": lambda runs: _cells_that(runs, lambda cell: cell.share() >= USAGE_GOAL),
     **_LATENCY,
-    "**goal: lower latency**": lambda runs: _cells_that(runs, lambda cell: cell.difference("latency").mean < 0),
     "pods that never ran": _both("never_ran"),
     **_COST,
-    "**goal: at most one**": lambda runs: _cells_that(
-        runs, lambda cell: cell.ours("evictions") <= cell.ours("placed_by_plans")
-    ),
 }
 _BY_CELL: Final[_Columns] = {
     "default's usage": lambda runs: f"{runs.default('usage'):.1%}",
@@ -169,14 +158,7 @@ _LOSSES: Final[_Columns] = {
     **{f"lost in the first {wait} s of waits": partial(PairedRuns.lost_within, seconds=wait) for wait in WAITS},
 }
 _TRADE_OFF: Final[_Columns] = {
-    name: _SUMMARY[name]
-    for name in (
-        "share of the solver's ceiling",
-        "**goal: 90 % of the ceiling**",
-        "evictions by plans",
-        "evictions per pod placed",
-        "**goal: at most one**",
-    )
+    name: _SUMMARY[name] for name in ("share of the solver's ceiling", "evictions by plans", "evictions per pod placed")
 }
 
 
