@@ -22,8 +22,9 @@ from bayplan.common import Exit, NotInstalled, console, html_option, in_writable
 from bayplan.policy import preset_text
 from simulator.page import PageRecorder, write_page
 from simulator.story import scenario
+from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import GroundTruth
-from simulator.story.results import ScenarioAssertion, minutes, picture, scenario_assertions
+from simulator.story.results import minutes, picture, scenario_assertions
 from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, ScenarioFrame, ScenarioRun
 from simulator.trials.comparison import format_elapsed
 
@@ -114,7 +115,7 @@ def render_assertions(found: Iterable[ScenarioAssertion]) -> Group:
 
 def _render_assertion(claim: ScenarioAssertion) -> Text:
     mark, style = ("true ", "green") if claim.true else ("FALSE", "bold red")
-    return Text.assemble((mark, style), f" {claim.sentence}")
+    return Text.assemble((mark, style), f" {claim.sentence}", (f" ({claim.evidence})" if claim.evidence else "", "dim"))
 
 
 class Screen(Protocol):

@@ -68,6 +68,11 @@ class RunningPod:
     app: str
     node: str
 
+    @property
+    def short_name(self) -> str:
+        """The name without the namespace."""
+        return self.name.rpartition("/")[2]
+
 
 class ReplaySource(Protocol):
     """Query results that come from a recording instead of scrapes."""

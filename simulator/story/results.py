@@ -5,17 +5,10 @@ from dataclasses import dataclass
 from html import escape
 from typing import Final
 
+from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
 from simulator.story.observations import GroundTruth
 from simulator.story.run import SCENARIO_DURATION, STEP, ScenarioFrame, ScenarioRun
 from simulator.story.scenario import ENCODER, IMPORTER, OBJECTIVE, TRAINER
-
-
-@dataclass(frozen=True, slots=True)
-class ScenarioAssertion:
-    """A statement about the runs, and whether it holds."""
-
-    sentence: str
-    true: bool
 
 
 def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertion]:
@@ -36,10 +29,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
     yield _veto(ours)
     yield _budget(ours)
     lost = len(ours.beginning) + TRAINER.replicas - len(ours.ending)
-    yield ScenarioAssertion(
-        f"{ours.granted} pods were evicted, each has a record that says why, and none was lost",
-        ours.granted == len(ours.moves) == sum(one.landing == "Moved" for one in ours.moves) and lost == 0,
-    )
+    yield check_evictions(ours.granted_pods(), moves=ours.moves, lost=lost)
 
 
 def minutes(story: ScenarioRun, what: str) -> float:
@@ -60,10 +50,7 @@ def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertio
 def _veto(ours: ScenarioRun) -> ScenarioAssertion:
     """Check that the veto rail refused an eviction, and that no vetoed pod was moved."""
     vetoed = {pod for pod in ours.beginning if pod.app in {ENCODER.name, IMPORTER.name}}
-    asked = any(rail == "veto" for _, rail in ours.refused)
-    return ScenarioAssertion(
-        f"{len(vetoed)} pods whose owners veto evictions stand where they stood", asked and vetoed <= {*ours.ending}
-    )
+    return check_vetoes(vetoed, running=ours.ending, refused=any(rail == "veto" for _, rail in ours.refused))
 
 
 def _budget(ours: ScenarioRun) -> ScenarioAssertion:

@@ -6,12 +6,12 @@ from typing import Final
 
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw
-from simulator.loads import DemandModel, Profile
+from simulator.loads import DemandModel
 from simulator.page import PageRecorder
 from simulator.prometheus import RunningPod, running
 from simulator.story import observations, scenario
 from simulator.story.observations import GroundTruth, RecordedMove, ReportedDecision, decisions, move
-from simulator.story.scenario import PodSurge
+from simulator.story.surges import PodSurge
 
 SCENARIO_WARM_UP: Final = 360.0  # pods must have been Ready for five minutes before the shipped policy moves them
 SCENARIO_DURATION: Final = 1200.0
@@ -96,7 +96,11 @@ class ScenarioRun:
             )
             yield self.frames[-1]
         self.ending = self._pods()
-        self.granted = len(self.cluster.server.calls.of("create", "pods/eviction"))
+        self.granted = len(self.granted_pods())
+
+    def granted_pods(self) -> list[str]:
+        """Return the names of the pods whose eviction was requested from the API server."""
+        return [call.target.name or "" for call in self.cluster.server.calls.of("create", "pods/eviction")]
 
     def close(self) -> None:
         """End the cluster."""
@@ -109,9 +113,9 @@ class ScenarioRun:
 
     def _act(self, at: float, slow: PodSurge, hot: PodSurge) -> Iterator[str]:
         if at == _SLOW_AT:
-            self._raise(slow)
+            slow.apply(self.cluster.loads)
             yield (
-                f"{slow.pod.node} gets busy: {_short(slow.pod)} wants {slow.cores:.1f} cores more, and the frontend "
+                f"{slow.pod.node} gets busy: {slow.pod.short_name} wants {slow.cores:.1f} cores more, and the frontend "
                 "beside it gets slow"
             )
         if at == _WAIT_AT:
@@ -123,14 +127,11 @@ class ScenarioRun:
                 f"{free:.0f} are free in all, but on no node so many"
             )
         if at == _HOT_AT:
-            self._raise(hot)
+            hot.apply(self.cluster.loads)
             yield (
-                f"{hot.pod.node} turns hot: {_short(hot.pod)} wants {hot.cores:.1f} cores more than before, and "
+                f"{hot.pod.node} turns hot: {hot.pod.short_name} wants {hot.cores:.1f} cores more than before, and "
                 "that is more than there is. Its owner vetoes evictions"
             )
-
-    def _raise(self, surge: PodSurge) -> None:
-        self.cluster.loads.surges[surge.pod.name] = Profile(cores=surge.cores)
 
     # ------------------------------------------------------------------ event log
 
@@ -178,7 +179,3 @@ class ScenarioRun:
                 yield f"  evicted: {now.pod} on {now.source}: {now.reason}"
         elif now.landing == "Moved" != before.landing and now.rule != "plan":
             yield f"  its replacement {now.replacement} runs on {now.node}"
-
-
-def _short(pod: RunningPod) -> str:
-    return pod.name.rpartition("/")[2]

@@ -10,6 +10,7 @@ from simulator import cluster
 from simulator.kube.objects import Raw, merged
 from simulator.loads import Machine, Profile
 from simulator.prometheus import RunningPod
+from simulator.story.surges import PodSurge, size_surge
 
 NAMESPACE: Final = "shop"
 MACHINE: Final = Machine(cores=16.0)
@@ -74,19 +75,11 @@ INITIAL_WORKLOADS: Final = (
 PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INITIAL_WORKLOADS, TRAINER)}
 
 
-@dataclass(frozen=True, slots=True)
-class PodSurge:
-    """Extra demand of `cores` on a pod that vetoes eviction, so that other pods have to move."""
-
-    pod: RunningPod
-    cores: float
-
-
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
     """Choose the load that makes a frontend slow: its node gets busy, and is not oversubscribed."""
     here = tuple(pods)
     pod = next(one for one in here if one.app == IMPORTER.name)
-    return PodSurge(pod, _BUSY * MACHINE.cores - _wanted(here, pod.node))
+    return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
@@ -95,11 +88,7 @@ def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
     served = {one.node for one in here if one.app in {FRONTEND.name, IMPORTER.name}}
     pod = next(one for one in here if one.app == ENCODER.name and one.node not in served)
     largest = max(PROFILES[one.app].cores for one in here if one.node == pod.node and one.app != ENCODER.name)
-    return PodSurge(pod, MACHINE.cores + _RELIEVED * largest - _wanted(here, pod.node))
-
-
-def _wanted(pods: Iterable[RunningPod], node: str) -> float:
-    return sum(PROFILES[pod.app].cores for pod in pods if pod.node == node)
+    return size_surge(pod, 1 + _RELIEVED * largest / MACHINE.cores, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def policy(preset: str) -> str:

@@ -13,8 +13,9 @@ from rich.panel import Panel
 from rich.table import Table
 from rich.text import Text
 
+from bayplan.demo import render_assertions
 from demo.observations import DemoNode, DemoObservation
-from demo.results import Check, DemoHistory, HealthSummary, Results, figures
+from demo.results import DemoHistory, HealthSummary, Results, figures
 from simulator.story.observations import RecordedMove, ReportedDecision
 
 _BAR: Final = 12
@@ -131,7 +132,7 @@ def ending(found: Results) -> RenderableType:
     for row in rows:
         table.add_row(*row)
     moved = moves(found.memory.last.moves)
-    return Group(table, "", moved, "", decisions(found.memory.decided.values()), "", *map(_checked, found.checks))
+    return Group(table, "", moved, "", decisions(found.memory.decided.values()), "", render_assertions(found.checks))
 
 
 def _columns(found: Results, text: Callable[[HealthSummary], str]) -> tuple[str, str, str]:
@@ -143,11 +144,6 @@ def _new_pods(node: DemoNode) -> Text:
     if node.refused:
         return Text("refused", style="bold red")
     return Text(f"{node.points} of 10", style=colour(node.buoyancy))
-
-
-def _checked(check: Check) -> Text:
-    mark, style = ("true ", "green") if check.true else ("FALSE", "bold red")
-    return Text.assemble((mark, style), f" {check.sentence}", (f" ({check.seen})" if check.seen else "", "dim"))
 
 
 class Display(Protocol):

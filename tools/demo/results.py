@@ -7,9 +7,12 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from demo.load import CpuSurge, DemoPod
+from demo.load import ENCODER
 from demo.observations import DemoObservation
+from simulator.prometheus import RunningPod
+from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
 from simulator.story.observations import RecordedMove, ReportedDecision
+from simulator.story.surges import PodSurge
 
 # Identifies a decision across cycles: kind, rail, pod, node.
 Key = tuple[str, str, str, str]
@@ -95,22 +98,13 @@ def start_history(sight: DemoObservation) -> DemoHistory:
     return DemoHistory(before=figures(sight), worst=figures(sight), last=sight)
 
 
-@dataclass(frozen=True, slots=True)
-class Check:
-    """An expected outcome and whether it holds; `seen` is the evidence."""
-
-    sentence: str
-    true: bool
-    seen: str = ""
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Results:
     """The outcome of the demo. `failure` gives the reason if it ended early."""
 
     memory: DemoHistory
     after: HealthSummary
-    checks: tuple[Check, ...]
+    checks: tuple[ScenarioAssertion, ...]
     seconds: float
     failure: str = ""
 
@@ -128,7 +122,7 @@ def _key(decision: ReportedDecision) -> Key:
 class Relief:
     """A surge, and the eviction that it led to."""
 
-    surge: CpuSurge
+    surge: PodSurge
     move: RecordedMove
 
 
@@ -136,44 +130,37 @@ class Relief:
 class DemoFinalState:
     """The final state, as input to the checks.
 
-    `granted` lists the pods evicted according to the audit log. `closed` maps each replacement to the extender's reason
-    for refusing it the source node, empty if that node is allowed.
+    `beginning` has the pods before the first surge, and `granted` those evicted according to the audit log. `closed`
+    maps each replacement to the extender's reason for refusing it the source node, empty if that node is allowed.
     """
 
     hot: Relief
     slow: Relief
     after: HealthSummary
     memory: DemoHistory
-    pods: tuple[DemoPod, ...]
+    pods: tuple[RunningPod, ...]
     granted: tuple[str, ...]
     closed: Mapping[str, str]
-    wanted_pods: int
+    beginning: tuple[RunningPod, ...]
 
 
-def checks(end: DemoFinalState) -> Iterator[Check]:
+def checks(end: DemoFinalState) -> Iterator[ScenarioAssertion]:
     """Check every expected outcome."""
-    taker, running = end.hot.surge.pod, {pod.name: pod for pod in end.pods}
+    running = {pod.short_name: pod for pod in end.pods}
     moved = [end.hot.move, end.slow.move]
-    yield Check(
-        f"the largest taker, {taker.name}, was refused by the rail `{VETO_RAIL}` and still runs on {taker.node}",
-        end.memory.refused(taker.name, VETO_RAIL) and running.get(taker.name) == taker,
-    )
-    yield Check(
-        "the API server granted exactly the evictions of which there are records",
-        sorted(end.granted) == sorted(one.pod for one in moved),
-        ", ".join(end.granted),
-    )
+    vetoed = {pod for pod in end.beginning if pod.app == ENCODER.name}
+    yield check_vetoes(vetoed, running=end.pods, refused=end.memory.refused(end.hot.surge.pod.short_name, VETO_RAIL))
+    yield check_evictions(end.granted, moves=moved, lost=len(end.beginning) - len(end.pods))
     for one in moved:
-        yield Check(
+        yield ScenarioAssertion(
             f"the replacement of {one.pod} runs on another node than {one.source}",
             one.replacement in running and running[one.replacement].node == one.node != one.source,
             f"{one.replacement} on {one.node}",
         )
-    yield Check(
+    yield ScenarioAssertion(
         "the extender keeps each replacement's workload off the node that was left",
         [end.closed.get(one.replacement) for one in moved] == [STEERING] * len(moved),
         ", ".join(f"{one.source}: {end.closed.get(one.replacement) or 'open'}" for one in moved),
     )
-    yield Check("no node is oversubscribed", end.after.oversubscribed == 0 and end.after.score < 1)
-    yield Check("every objective is kept", end.after.breaching == 0 and end.after.slack > 0)
-    yield Check("no pod was lost", len(end.pods) == end.wanted_pods, f"{len(end.pods)} run")
+    yield ScenarioAssertion("no node is oversubscribed", end.after.oversubscribed == 0 and end.after.score < 1)
+    yield ScenarioAssertion("every objective is kept", end.after.breaching == 0 and end.after.slack > 0)

@@ -19,12 +19,15 @@ from controlplane.objects import NodeShape, Object
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from demo import load, observations
-from demo.load import NAMESPACE, SCHEDULER, CpuSurge, DemoPod, Feeder
+from demo.load import SCHEDULER, Feeder
 from demo.observations import DemoObservation
 from launching import cluster_objects
 from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
 from launching.services import Kind, Launch, ServiceProcess
+from simulator.prometheus import RunningPod
 from simulator.story.observations import RecordedMove, decisions, move
+from simulator.story.scenario import NAMESPACE
+from simulator.story.surges import PodSurge
 
 NODES: Final = 12
 POLICY: Final = Path(__file__).with_name("policy.yaml")
@@ -157,13 +160,13 @@ class LiveDemoCluster:
             cycles=status.get("totals", {}).get("cycles", 0),
         )
 
-    def pods(self) -> tuple[DemoPod, ...]:
+    def pods(self) -> tuple[RunningPod, ...]:
         """Return the running pods."""
         return tuple(load.running(self._api.items(load.PODS_PATH)))
 
-    def heat(self, surge: CpuSurge) -> None:
+    def heat(self, surge: PodSurge) -> None:
         """Apply a surge."""
-        self._stage.feeder.demand.raise_by(surge)
+        surge.apply(self._stage.feeder.demand)
 
     def granted(self) -> tuple[str, ...]:
         """Return the pods whose eviction the API server granted, from its audit log."""

@@ -5,10 +5,14 @@ from typing import Final, Protocol
 
 from demo import load, results
 from demo.display import DemoClock, Display, sentence, status
-from demo.load import FRONTEND, PODS, VETO, CpuSurge, DemoPod
+from demo.load import FRONTEND
 from demo.observations import DemoObservation
-from demo.results import Check, DemoFinalState, DemoHistory, HealthSummary, Relief, Results
+from demo.results import DemoFinalState, DemoHistory, HealthSummary, Relief, Results
+from simulator.prometheus import RunningPod
+from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import RecordedMove, ReportedDecision
+from simulator.story.scenario import VETO
+from simulator.story.surges import PodSurge
 
 _LOOK_SECONDS: Final = 0.7
 _PAUSE_SECONDS: Final = 6.0
@@ -30,11 +34,11 @@ class DemoCluster(Protocol):
         """Return a fresh observation."""
         ...
 
-    def pods(self) -> tuple[DemoPod, ...]:
+    def pods(self) -> tuple[RunningPod, ...]:
         """Return the running pods."""
         ...
 
-    def heat(self, surge: CpuSurge) -> None:
+    def heat(self, surge: PodSurge) -> None:
         """Apply a surge."""
         ...
 
@@ -55,6 +59,7 @@ class ClusterDemoScenario:
         self._display = display
         self._clock = clock
         self._memory: DemoHistory | None = None
+        self._beginning: tuple[RunningPod, ...] = ()
 
     def tell(self) -> Results:
         """Run the scenario until it ends or a step fails."""
@@ -75,10 +80,11 @@ class ClusterDemoScenario:
         self._until(_is_measured, "every node and frontend measured, and three cycles")
         self._pause()
         self._memory = results.start_history(self._observe())
+        self._beginning = self._cluster.pods()
 
     def _hot_node(self) -> Relief:
         surge = load.hot_node_surge(self._cluster.pods())
-        node, pod = surge.pod.node, surge.pod.name
+        node, pod = surge.pod.node, surge.pod.short_name
         self._heat(
             surge,
             f"{node} turns hot: {pod} wants {surge.cores:.1f} cores more, {surge.ratio:.0%} of the node is wanted now. "
@@ -93,7 +99,7 @@ class ClusterDemoScenario:
 
     def _slow_service(self, *, besides: Collection[str]) -> Relief:
         surge = load.slow_service_surge(self._cluster.pods(), besides=besides)
-        node, pod = surge.pod.node, surge.pod.name
+        node, pod = surge.pod.node, surge.pod.short_name
         self._heat(
             surge,
             f"{node} gets busy: {pod} wants {surge.cores:.1f} cores more, {surge.ratio:.0%} of the node is wanted now. "
@@ -106,7 +112,7 @@ class ClusterDemoScenario:
         self._display.tell("every objective is kept again")
         return Relief(surge, self._landed(move))
 
-    def _heat(self, surge: CpuSurge, text: str) -> None:
+    def _heat(self, surge: PodSurge, text: str) -> None:
         self._display.tell(text)
         self._cluster.heat(surge)
 
@@ -164,7 +170,9 @@ class ClusterDemoScenario:
         found = () if failure else self._checks(*reliefs, after=after, memory=memory)
         return Results(memory=memory, after=after, checks=found, seconds=self._clock.seconds, failure=failure)
 
-    def _checks(self, hot: Relief, slow: Relief, *, after: HealthSummary, memory: DemoHistory) -> tuple[Check, ...]:
+    def _checks(
+        self, hot: Relief, slow: Relief, *, after: HealthSummary, memory: DemoHistory
+    ) -> tuple[ScenarioAssertion, ...]:
         end = DemoFinalState(
             hot=hot,
             slow=slow,
@@ -173,7 +181,7 @@ class ClusterDemoScenario:
             pods=self._cluster.pods(),
             granted=self._cluster.granted(),
             closed={one.replacement: self._cluster.closed(one) for one in (hot.move, slow.move)},
-            wanted_pods=PODS,
+            beginning=self._beginning,
         )
         return tuple(results.checks(end))
 

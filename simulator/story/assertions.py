@@ -1,0 +1,32 @@
+"""Assertions about a demo's outcome that hold on the simulated and on the real control plane."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from simulator.prometheus import RunningPod
+from simulator.story.observations import RecordedMove
+
+
+@dataclass(frozen=True, slots=True)
+class ScenarioAssertion:
+    """A statement about the outcome, whether it holds, and optionally the evidence."""
+
+    sentence: str
+    true: bool
+    evidence: str = ""
+
+
+def check_vetoes(vetoed: set[RunningPod], *, running: Collection[RunningPod], refused: bool) -> ScenarioAssertion:
+    """Check that the veto rail `refused` an eviction, and that every vetoed pod is still on its node."""
+    return ScenarioAssertion(
+        f"{len(vetoed)} pods whose owners veto evictions stand where they stood", refused and vetoed <= {*running}
+    )
+
+
+def check_evictions(granted: Collection[str], *, moves: Sequence[RecordedMove], lost: int) -> ScenarioAssertion:
+    """Check that the evicted pods are exactly the recorded ones, that each moved, and that no pod is missing."""
+    recorded = sorted(granted) == sorted(move.pod for move in moves)
+    return ScenarioAssertion(
+        f"{len(granted)} pods were evicted, each has a record that says why, and none was lost",
+        recorded and all(move.landing == "Moved" for move in moves) and lost == 0,
+    )

@@ -1,0 +1,28 @@
+"""Load surges, which both demos use to put a node under pressure."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from simulator.loads import DemandModel, Machine, Profile
+from simulator.prometheus import RunningPod
+
+
+@dataclass(frozen=True, slots=True)
+class PodSurge:
+    """Extra demand of `cores` on a pod, which brings its node's CPU demand to `ratio` of its capacity."""
+
+    pod: RunningPod
+    cores: float
+    ratio: float = 0.0
+
+    def apply(self, model: DemandModel) -> None:
+        """Raise the pod's demand for the rest of its life."""
+        model.surges[self.pod.name] = Profile(cores=self.cores)
+
+
+def size_surge(
+    pod: RunningPod, ratio: float, *, pods: Iterable[RunningPod], profiles: Mapping[str, Profile], machine: Machine
+) -> PodSurge:
+    """Return the surge of `pod` that brings its node's CPU demand to `ratio` of its capacity."""
+    usual = sum(profiles[other.app].cores for other in pods if other.node == pod.node)
+    return PodSurge(pod, ratio * machine.cores - usual, ratio)
