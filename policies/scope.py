@@ -74,7 +74,7 @@ class PodScope:
 
 def owners(pod: Pod) -> tuple[WorkloadRef, ...]:
     """Name the controller of a pod and, for the ReplicaSet of a Deployment, the Deployment; nothing for a bare pod."""
-    if pod.owner is None:
+    if pod.owner is None or pod.owner.kind == "Deployment":  # a Deployment's replicas belong to its ReplicaSets
         return ()
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
     deployment = _deployment(pod.owner, pod.labels.get(_HASH_LABEL))

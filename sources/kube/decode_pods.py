@@ -10,6 +10,7 @@ from dataclasses import fields, make_dataclass
 from functools import cache
 from typing import Any, Final
 
+from policies.values.cluster import LISTS_OF
 from policies.values.pods import (
     GATED,
     UNCONSTRAINED,
@@ -64,7 +65,6 @@ _DEFAULT_GRACE: Final = 30
 STORAGE_SOURCES: Final = _LEFT_BEHIND | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}
 _EMPTY: Final[_Raw] = {}
 
-_OWNERS: Final = DecodeCache(Owner)
 _phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
 # `Pod` with the same slots, but not frozen: a frozen class sets each of its fields through a call, which was a
 # quarter of the time to decode a pod.
@@ -394,8 +394,18 @@ def controller_of(metadata: _Raw) -> Owner | None:
     """
     for one in metadata.get("ownerReferences") or ():
         if one.get("controller"):
-            return _OWNERS.of(one["kind"], one["name"], one.get("uid") or "")
+            return _OWNERS.of(one["kind"], one["name"], one.get("uid") or "", one.get("apiVersion"))
     return None
+
+
+def _owner(kind: str, name: str, uid: str, api_version: str | None) -> Owner:
+    """Qualify another API group's Deployment, ReplicaSet or StatefulSet, to tell it from the built-in kind."""
+    group = (api_version or "apps").partition("/")[0]
+    foreign = kind in LISTS_OF and group not in {"apps", "extensions"}
+    return Owner(f"{kind}.{group}" if foreign else kind, name, uid)
+
+
+_OWNERS: Final = DecodeCache(_owner)
 
 
 def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:

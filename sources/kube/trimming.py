@@ -26,7 +26,7 @@ def _keep(whole: str, **parts: Fields) -> Fields:
 _METADATA: Final = _keep(
     "name namespace uid resourceVersion generation creationTimestamp deletionTimestamp deletionGracePeriodSeconds "
     "labels annotations",
-    ownerReferences=[_keep("kind name uid controller")],
+    ownerReferences=[_keep("apiVersion kind name uid controller")],
 )
 _REQUESTS: Final = _keep("requests")
 _CONTAINER: Final = _keep(

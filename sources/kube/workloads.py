@@ -22,6 +22,7 @@ from sources.kube.api import KubeApi
 from sources.kube.decode_fields import MalformedObject, decode_checked, intern_text, label_selector
 from sources.kube.decode_pods import controller_of
 from sources.kube.decode_templates import decode_template
+from sources.kube.replicas import replica_test
 from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
@@ -62,6 +63,7 @@ class PodController:
     owner: Owner | None = None
     selector: LabelSelector | None = None
     template: PodTemplate | None = None
+    terminating: bool = False
 
 
 def decode_deployment(raw: _Raw) -> PodController:
@@ -121,7 +123,8 @@ def _controller(kind: str, raw: _Raw, **known: Any) -> PodController:  # noqa: A
     selector = label_selector((raw.get("spec") or {}).get("selector"))
     owner = controller_of(metadata)
     template = _template(raw, workload, selector, owner)
-    return PodController(workload=workload, owner=owner, selector=selector, template=template)
+    terminating = metadata.get("deletionTimestamp") is not None
+    return PodController(workload=workload, owner=owner, selector=selector, template=template, terminating=terminating)
 
 
 def _template(raw: _Raw, workload: Workload, selector: LabelSelector | None, owner: Owner | None) -> PodTemplate | None:
@@ -188,12 +191,13 @@ def assemble_cluster(
         broken = skipped.get(kind)
         if broken:
             unreadable = {kind: f"malformed: {'; '.join(broken.values())}", **unreadable}
+    workloads = workloads_of(stores)
     return Cluster(
         now=now,
         nodes=stores.get(cluster.NODES, {}),
         pods=pods,
-        workloads=workloads_of(stores),
-        workload_of=_owners(pods.values(), stores),
+        workloads=workloads,
+        workload_of=_replicas(pods.values(), stores, workloads),
         pdbs=tuple(stores.get(cluster.PDBS, {}).values()),
         claims=stores.get(cluster.CLAIMS, {}),
         volumes=stores.get(cluster.VOLUMES, {}),
@@ -215,7 +219,7 @@ def assemble_cluster(
 
 
 def workload_of(pod: Pod, find: Find) -> WorkloadRef | None:
-    """Return a pod's workload, or None for a bare pod or if the owner's owner is unknown."""
+    """Return the workload that a pod's owner references lead to, or None for a bare pod or an unknown owner."""
     owner = pod.owner
     if owner is None:
         return None
@@ -245,19 +249,24 @@ def _by_template_hash(pod: Pod, controller: str) -> WorkloadRef | None:
     return WorkloadRef("Deployment", pod.namespace, controller.removesuffix(suffix))
 
 
-def _owners(pods: Iterable[Pod], stores: Stores) -> dict[str, WorkloadRef]:
+def _replicas(pods: Iterable[Pod], stores: Stores, workloads: Mapping[WorkloadRef, Workload]) -> dict[str, WorkloadRef]:
+    """Return the workload of each pod that its controller would recreate."""
+
     def find(kind: str, key: str) -> Any:  # noqa: ANN401  # an object of that kind
         return stores.get(kind, {}).get(key)
 
-    known: dict[int, WorkloadRef] = {}  # by owner, which its pods share as one object
+    known: dict[int, tuple[WorkloadRef, Callable[[Pod], bool]]] = {}  # by owner, which its pods share as one object
     found: dict[str, WorkloadRef] = {}
     for pod in pods:
-        ref = known.get(id(pod.owner))
-        if ref is None or ref.namespace != pod.namespace:
-            if (ref := workload_of(pod, find)) is None:
+        entry = known.get(id(pod.owner))
+        if entry is None or entry[0].namespace != pod.namespace:
+            if pod.owner is None or (ref := workload_of(pod, find)) is None:
                 continue
-            known[id(pod.owner)] = ref
-        found[pod.uid] = ref
+            if pod.owner.kind not in cluster.BUILT_IN and ref in workloads:
+                continue  # the replicas of such a workload are the pods of its ReplicaSets
+            entry = known[id(pod.owner)] = ref, replica_test(pod.owner, ref, find)
+        if entry[1](pod):
+            found[pod.uid] = entry[0]
     return found
 
 
@@ -273,7 +282,7 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
             else:
                 below.setdefault(ref, []).append(controller.workload)
     for ref, controllers in below.items():
-        if ref not in found and ref.kind != "Deployment":
+        if ref not in found and ref.kind.partition(".")[0] != "Deployment":
             found[ref] = _made_of(ref, controllers)
     return found
 
@@ -406,8 +415,11 @@ def _decode_scale(raw: Mapping[str, Any], ref: WorkloadRef) -> Workload:
 
 
 def _with_revisions(workload: Workload, pods: Sequence[Pod]) -> Workload:
-    """Detect a rollout from the pods' ControllerRevision labels, since a Scale has no template information."""
+    """Detect from the pods what a Scale does not show: several revisions, or pods that are not replicas."""
     revisions = {pod.labels.get(_REVISION) for pod in pods}
+    owned = sum(not pod.terminating for pod in pods)
+    if workload.rollout is None and workload.wanted is not None and owned > workload.wanted:
+        return replace(workload, rollout=f"it owns {owned} pods but wants {workload.wanted} replicas")
     return replace(workload, rollout=f"its pods are of {len(revisions)} revisions") if len(revisions) > 1 else workload
 
 

@@ -72,6 +72,15 @@ def test_a_kind_is_read_and_evicted_only_once_the_policy_names_it():
     assert site.evictions() == ["web-0"]
 
 
+def test_an_owner_with_more_pods_than_its_scale_counts_keeps_them():
+    site = hot()
+    scale(site, "web", 1, 1)
+
+    (line,) = site.process().run().decisions
+
+    assert "it owns 3 pods but wants 1 replicas" in line.message
+
+
 def other_owner(site):
     reference = {"apiVersion": "example.org/v1", "kind": "CloneSet", "name": "web", "uid": "x", "controller": True}
     site.edit("pods", "web-0", {"metadata": {"ownerReferences": [reference]}})

@@ -102,12 +102,18 @@ BARE: Final = "bare"
 
 
 def check_bare(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
-    """Pods without a controller, failed ones included, are never evicted: nothing would recreate them."""
-    if candidate.pod.owner is None:
-        return Refusal(BARE, f"{candidate.pod} has no controller, so nobody would create it again")
-    if situation.ref(candidate) is None:
-        owner = candidate.pod.owner
-        return Refusal(BARE, f"the workload behind {owner.kind} {candidate.pod.namespace}/{owner.name} is not known")
+    """Pods that no known controller would recreate are never evicted, and do not count as replicas.
+
+    Besides pods without a controller, these are pods that name a Deployment directly (Flink's TaskManagers), do not
+    match their controller's selector, lack a StatefulSet's ordinal, or whose controller is deleted or being deleted.
+    """
+    pod = candidate.pod
+    if pod.owner is None:
+        return Refusal(BARE, f"{pod} has no controller, so nobody would create it again")
+    # Not the candidate's workload: that is as old as the decision.
+    if pod.uid not in situation.cluster.workload_of:
+        owner = f"{pod.owner.kind} {pod.namespace}/{pod.owner.name}"
+        return Refusal(BARE, f"the workload behind {owner} is not known, or would not recreate {pod}")
     return None
 
 

@@ -34,7 +34,13 @@ def raw_pod(name: str = "web-0", **changes: Any) -> dict[str, Any]:
             "creationTimestamp": "2027-01-15T07:00:00Z",
             "labels": {"app": "web"},
             "ownerReferences": [
-                {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web-rs", "uid": "uid-rs", "controller": True}
+                {
+                    "apiVersion": "apps/v1",
+                    "kind": "ReplicaSet",
+                    "name": "web-rs",
+                    "uid": "uid-web-rs",
+                    "controller": True,
+                }
             ],
         },
         "spec": {

@@ -279,7 +279,7 @@ def test_running_pod_is_read_whole() -> None:
     pod = decode_pod(raw_pod())
 
     assert (pod.namespace, pod.name, pod.uid, pod.node) == ("shop", "web-0", "uid-web-0", "n1")
-    assert pod.owner == Owner("ReplicaSet", "web-rs", "uid-rs")
+    assert pod.owner == Owner("ReplicaSet", "web-rs", "uid-web-rs")
     assert (pod.phase, pod.ready, pod.priority, pod.priority_class) == (Phase.RUNNING, True, 5, "normal")
     assert pod.scheduler_name == "bayplan-scheduler"
     assert pod.grace_seconds == 20.0
