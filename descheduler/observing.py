@@ -277,10 +277,13 @@ def settling_time(policy: Policy) -> float:
 
 
 def without_destination(outcome: Outcome) -> tuple[str, ...]:
-    """Return the UIDs of a proposal's first candidates that lack only a destination; none if it has a real victim."""
+    """Return the UIDs of a proposal's first candidates that lack only a destination; none if it has a real victim.
+
+    A plan moves several pods to seat one, so that one must relieve its node by itself.
+    """
     if outcome.victim is not None and not outcome.victim.candidate.hypothetical:
         return ()
-    lacking = (
-        each.pod.uid for each, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not each.hypothetical
-    )
-    return tuple(itertools.islice(lacking, _RELIEF_TRIES))
+    overload = outcome.proposal.overload
+    lacking = (each for each, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not each.hypothetical)
+    worthwhile = (each.pod.uid for each in lacking if overload is None or overload.suffices(each))
+    return tuple(itertools.islice(worthwhile, _RELIEF_TRIES))

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
+from policies.eviction.bystanders import check_relief
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import (
     NO_DESTINATION,
@@ -94,9 +95,22 @@ def _choose_victim(proposal: Proposal, outlook: ClusterForecast, stops: dict[tup
     """Try a proposal's candidates in order, unless the rule refused it, and add the victim to the forecast."""
     if proposal.refusal is not None:
         return Outcome(proposal=proposal)
+    answers: dict[str, Victim | Refusal] = {}
+
+    def check(candidate: Candidate) -> Victim | Refusal:
+        if candidate.pod.uid not in answers:
+            answers[candidate.pod.uid] = _check_candidate(candidate, outlook, stops)
+        return answers[candidate.pod.uid]
+
     refused: list[tuple[Candidate, Refusal]] = []
+    too_small: Refusal | None = None  # candidates come largest first, so it holds for all later ones
     for candidate in proposal.candidates:
-        answer = _check_candidate(candidate, outlook, stops)
+        answer = check(candidate)
+        if isinstance(answer, Victim) and proposal.overload is not None:
+            answer = too_small or check_relief(
+                answer, proposal.overload, outlook.situation, check=check, forecast=outlook
+            )
+            too_small = answer if isinstance(answer, Refusal) else None
         if isinstance(answer, Victim):
             outlook.expect(answer)
             outlook.situation = outlook.situation.plus(answer)

@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from pydantic.alias_generators import to_snake
 
+from policies.eviction.bystanders import check_relief
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
@@ -18,12 +19,12 @@ from policies.eviction.rails.limits import evictions_in_window
 from policies.eviction.rails.order import RAILS
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
-from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, with_pod_use
+from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
 from policies.eviction.rules.registry import RULES, RuleInput
 from policies.model.fields import duration_text
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
-from policies.values.evictions import Candidate, Proposal, Refusal
+from policies.values.evictions import Candidate, Proposal, Refusal, Victim
 from policies.values.pods import NO_EVICT, Pod
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
@@ -98,12 +99,19 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
     candidate = wanted[0][0] if wanted else _candidate(case, uid)
     ref, destination = context.ref(candidate), None
-    skipped = _WORKLOAD_RAILS if ref is None else _SIBLING_RAILS if uid in case.siblings_unknown else ()
-    refusals = tuple(filter(None, (rail.check(candidate, context) for rail in RAILS if rail.name not in skipped)))
+    refusals = tuple(_refusals(case, context, candidate))
+    overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
     if not refusals and case.standings is not None:
-        (outcome,) = choose([Proposal(rule="", trouble="", candidates=(candidate,))], context, case.standings, ())
+        alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
+        (outcome,) = choose([alone], context, case.standings, ())
         refusals = tuple(refusal for _, refusal in outcome.refused)
         destination = None if outcome.victim is None else outcome.victim.destination
+    elif not refusals and overload is not None:
+        check = partial(_by_rails, case, context)
+        answer = check_relief(
+            Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
+        )
+        refusals = (answer,) if isinstance(answer, Refusal) else ()
     near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
     measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
     return EvictionVerdict(
@@ -113,6 +121,20 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         refusals=refusals,
         destination=destination,
     )
+
+
+def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
+    """Yield the refusal of every rail for which enough was read."""
+    unknown = candidate.pod.uid in case.siblings_unknown
+    skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
+    return filter(None, (rail.check(candidate, context) for rail in RAILS if rail.name not in skipped))
+
+
+def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
+    """Judge a neighbour without a destination. If its workload was not read, only a veto counts against it."""
+    unread = is_evictable_kind(candidate.pod) and context.workload(candidate) is None
+    refusal = check_vetoes(candidate, context) if unread else next(_refusals(case, context, candidate), None)
+    return refusal or Victim(candidate=candidate, destination=None)
 
 
 def _candidate(case: EvictionCase, uid: str) -> Candidate:
@@ -322,6 +344,9 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     yield _setting("eviction.maxRecords", (max(eviction.max_records, len(case.context.records) + 1),))
     yield _setting("eviction.maxUnusableNodes", shares, "{:.0%}".format)
     yield _setting("eviction.maxBreachedShare", shares, "{:.0%}".format)
+    yield _setting(
+        "eviction.minRelief", [one for one in reversed(shares) if one < eviction.min_relief], "{:.0%}".format
+    )
     if eviction.only_if_node_below != "off":
         yield _setting("eviction.onlyIfNodeBelow", shares)
     yield _setting("buoyancy.descheduleAfter", range(int(buoyancy.deschedule_after), -1, -1), duration_text)

@@ -230,6 +230,13 @@ class Eviction(Section):
         description="Whether the larger of the two nodes' scores must be smaller after the move. Default: required; "
         "otherwise the trouble only moves. `off`: the paper's rule.",
     )
+    min_relief: Share = Field(
+        default=0.5,
+        description="How much of the gap between an oversubscribed node's headroom and `buoyancy.descheduleBelow` a "
+        "move must close, alone or with other pods that may go within an hour. Applies only under `netGain: required`. "
+        "A pod that takes a quarter of its node always counts as enough. 0%: no minimum. Default 50%: a small pod "
+        "beside a protected large one stays.",
+    )
     max_unusable_nodes: Share = Field(
         default=0.35,
         description="Nothing is evicted while more than this share of the nodes is cordoned, not Ready or about to be "

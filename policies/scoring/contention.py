@@ -223,6 +223,12 @@ class NodeContention:
         named = zip(self.saturation.resources, self.scores[:, at].tolist(), strict=True)
         return {resource: score for resource, score in named if not math.isnan(score)}
 
+    def pressure_on(self, node: str, resource: str) -> tuple[float, float]:
+        """Return what pressure adds to a node's newest score, and how far the node's use is above the gate."""
+        layer, row = self.saturation.resources.index(resource), self.saturation.row[node]
+        pressure = float(self.saturation.pressure[layer, row, -1])
+        return pressure, float(self.scores[layer, row] - pressure - self.saturation.gates[layer])
+
     def sampled_at(self, node: str, resource: str) -> float | None:
         """Return the time of the newest sample of a node's resource, or None if unknown."""
         at = self.saturation.newest_sample[self.saturation.resources.index(resource), self.saturation.row[node]]

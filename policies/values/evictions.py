@@ -10,6 +10,8 @@ from policies.values.pods import Pod
 
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
+POD_PREFIX: Final = "pod."  # of a pod's own scores in evidence
+_LARGE_SHARE: Final = 0.25  # a pod that takes so much of its node is a cause of any overload, however deep
 
 
 class Scope(StrEnum):
@@ -70,12 +72,45 @@ class Candidate:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Overload:
+    """An oversubscribed node's contested resource, and the pods that use it, largest first.
+
+    `gap` is how far `score` exceeds the threshold, and `needed` how much of it a move has to take off. `pressure` is
+    the part of `score` that is not use; `leverage` is how far the score falls per unit of use that leaves.
+    """
+
+    resource: str
+    additive: bool
+    score: float
+    gap: float
+    needed: float
+    pressure: float = 0.0
+    leverage: float = 1.0
+    pods: tuple[Candidate, ...] = ()
+    unmeasured: tuple[Pod, ...] = ()
+
+    def share(self, candidate: Candidate) -> float:
+        """Return the `R_i` of one of `pods`."""
+        return candidate.evidence[POD_PREFIX + self.resource]
+
+    def relief(self, candidate: Candidate) -> float:
+        """Return how far the node's score is expected to fall without one of `pods`."""
+        return self.share(candidate) * self.leverage
+
+    def suffices(self, candidate: Candidate) -> bool:
+        """Tell whether moving one of `pods` is enough by itself."""
+        large = self.additive and self.share(candidate) >= _LARGE_SHARE
+        return large or self.relief(candidate) >= self.needed - 1e-9  # scores are sums of floats
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Proposal:
     """A problem and the pods whose eviction would help, best first. The first to pass every rail is the victim.
 
     `trouble` names the problem: a node and its contested resource, or an SLO of a workload. `refusal` is set if the
     rule itself found that no eviction would help ("not a placement problem"). `node` or `workload` is the object that a
-    refusal without candidates is reported on; a proposal about a bare pod has neither.
+    refusal without candidates is reported on; a proposal about a bare pod has neither. `overload` is set if a victim
+    must relieve the node by a minimum.
     """
 
     rule: str
@@ -84,6 +119,7 @@ class Proposal:
     workload: WorkloadRef | None = None
     candidates: tuple[Candidate, ...] = ()
     refusal: Refusal | None = None
+    overload: Overload | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -141,6 +141,7 @@ FULL: Final[Mapping[str, float | At]] = {"n2": 0.85, "n3": 0.85}
 
 SCENARIOS: Final = (
     Scenario(setting="eviction.mode", values=("enforce", "observe")),
+    Scenario(setting="eviction.minRelief", values=("50%", "0%"), nodes=DEEP, prepare=edit("pods", "web-0", VETO)),
     Scenario(setting="eviction.paused", values=(False, True)),
     Scenario(
         setting="steering.requireExtender",

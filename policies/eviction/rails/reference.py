@@ -33,6 +33,8 @@ message gives the buoyancy they would have |
 | `moved-in-vain` | it, or another pod of its workload here, was moved and came back, or fared no better; the \
 message says what it waits for: a new destination, one with clearly more headroom, or other requests, \
 for `eviction.coolDown.max` at most |
+| `bystander` | neither it nor a set of pods that may go within an hour would close `eviction.minRelief` of the \
+node's gap; the message names the pods that cause the load and what keeps each |
 | `gone` | the pod no longer exists |
 """
 _PLANS: Final = """\

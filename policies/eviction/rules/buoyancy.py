@@ -11,10 +11,12 @@ from typing import Final
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
-from policies.values.evictions import Proposal, Refusal, Scope
+from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.pods import Pod
 
 NAME: Final = "buoyancy"
+# Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
+_STEEPEST_PRESSURE: Final = 1.5
 
 
 def propose(world: SignalAnalysis) -> tuple[Proposal, ...]:
@@ -49,20 +51,46 @@ def _proposal(world: SignalAnalysis, node: str, slack: Mapping[str, float]) -> P
         return _refused(world, node, refusal)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
     since = f"{_trouble(world, node)} for {world.policy.buoyancy.deschedule_after:g} s"
+    ranked = {
+        pod.uid: build_candidate(
+            world, pod, rule=NAME, reason=f"{since}; {pod} takes {scores[str(pod)]:.3g} of it", slack=slack.get(pod.uid)
+        )
+        for pod in measured
+    }
+    tried = apply_fall_back(measured, fall_back=world.policy.eviction.fall_back)
     return Proposal(
         rule=NAME,
         trouble=_trouble(world, node),
         node=node,
-        candidates=tuple(
-            build_candidate(
-                world,
-                pod,
-                rule=NAME,
-                reason=f"{since}; {pod} takes {scores[str(pod)]:.3g} of it",
-                slack=slack.get(pod.uid),
-            )
-            for pod in apply_fall_back(measured, fall_back=world.policy.eviction.fall_back)
-        ),
+        candidates=tuple(ranked[pod.uid] for pod in tried),
+        overload=_overload(world, node, resource, tuple(ranked.values())),
+    )
+
+
+def _overload(analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...]) -> Overload | None:
+    """Return what a move off the node must achieve; None where the policy asks for no minimum.
+
+    Pressure is taken to fall in a straight line to 0 at the gate. Scores that do not add up tell only which pods stand
+    out, so there a victim also needs `minRelief` of the highest pod's score.
+    """
+    policy, scores = analysis.policy, analysis.pod_scores[resource]
+    share = policy.eviction.min_relief
+    if policy.eviction.net_gain == "off" or share == 0:
+        return None
+    additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]
+    gap = score - (1.0 - policy.buoyancy.deschedule_below)
+    pressure, over_gate = analysis.contention.pressure_on(node, resource)
+    slope = min(_STEEPEST_PRESSURE, pressure / over_gate) if additive and over_gate > 0 else 0.0
+    return Overload(
+        resource=resource,
+        additive=additive,
+        score=score,
+        gap=gap,
+        needed=share * (gap if additive else max(gap, scores[str(ranked[0].pod)])),
+        pressure=pressure,
+        leverage=1.0 + slope,
+        pods=ranked,
+        unmeasured=tuple(pod for pod in analysis.inhabitants.on(node) if str(pod) not in scores),
     )
 
 

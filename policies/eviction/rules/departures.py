@@ -16,12 +16,11 @@ from policies.model.signals import ResourceSignal
 from policies.scoring.contention import DepartedLoad, Departure
 from policies.scoring.resource_scores import Anchors, capacity, fresh_values, normalise, shares_of
 from policies.values.cluster import Cluster, Node, WorkloadRef
-from policies.values.evictions import EvictionRecord
+from policies.values.evictions import POD_PREFIX, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.resources import Resources
 from policies.values.signals import Floats, Traces
 
-POD_PREFIX: Final = "pod."
 NODE_PREFIX: Final = "node."
 GRACE: Final = "grace"
 REQUEST_PREFIX: Final = "request."

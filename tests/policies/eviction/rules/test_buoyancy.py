@@ -277,3 +277,10 @@ def test_a_policy_without_resources_proposes_nothing() -> None:
     given = Given(policy=make_policy().model_copy(update={"signals": Signals()}), pods=PODS, columns=COLUMNS)
 
     assert given.proposals() == ()
+
+
+@pytest.mark.parametrize(("additive", "enough"), [(True, ["big", "small"]), (False, ["big"])])
+def test_pod_must_stand_out_where_scores_do_not_add_up(additive, enough):
+    (proposal,) = hot(policy=make_policy("cpu", signal={"additive": additive})).proposals()
+
+    assert [one.pod.name for one in proposal.candidates if proposal.overload.suffices(one)] == enough

@@ -1,0 +1,187 @@
+"""Whether a move off an oversubscribed node is worth its disruption: alone, or as the first of a set.
+
+A set holds only pods that pass every rail now, have room together and can all leave within `SET_WITHIN`. Nothing is
+reserved for it: each later member is checked in its own cycle.
+"""
+
+import math
+from collections import Counter
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from itertools import dropwhile
+from typing import Final, TypeAlias
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.destinations import ClusterForecast
+from policies.eviction.rails.limits import evictions_in_window, limit_key_of
+from policies.eviction.rules.analysis import is_evictable_kind
+from policies.eviction.rules.departures import NODE_PREFIX
+from policies.scoring.resource_scores import below
+from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
+
+BYSTANDER: Final = "bystander"
+OUTSTANDING: Final = "set.outstanding"  # in a record's evidence: the score that the rest of its set has to take off
+SET_WITHIN: Final = 3600.0  # seconds; arbitrary: a node's load is rarely the same an hour later
+_NAMED: Final = 3
+_REASON_LENGTH: Final = 140  # three reasons must fit into an event's 1,024 bytes
+
+CandidateCheck: TypeAlias = Callable[[Candidate], Victim | Refusal]
+
+
+def check_relief(
+    victim: Victim,
+    overload: Overload,
+    context: EvictionContext,
+    *,
+    check: CandidateCheck,
+    forecast: ClusterForecast | None,
+) -> Victim | Refusal:
+    """Return the victim if it closes enough of its node's gap, alone or with smaller pods; otherwise the refusal.
+
+    `check` judges the node's other pods. Without a `forecast` they are assumed to have room.
+    """
+    candidate = victim.candidate
+    if overload.suffices(candidate):
+        return victim
+    if not overload.additive:
+        return _refusal(_too_small(candidate, overload), overload, check)
+    needed, own = _still_needed(candidate, overload, context), overload.relief(candidate)
+    closed, count = 0.0, 0
+    for member in _members(victim, overload, context, check=check, forecast=forecast):
+        closed, count = closed + overload.relief(member), count + 1
+        if not below(closed, needed):
+            return _in_set(victim, count=count, outstanding=needed - own)
+    who = f"the {count} pods that may go within an hour" if count > 1 else f"evicting {candidate.pod}"
+    wanted = context.policy.eviction.min_relief
+    text = f"{who} would close {closed / overload.gap:.0%} of the gap, eviction.minRelief is {wanted:.0%}"
+    return _refusal(text, overload, check)
+
+
+def _still_needed(candidate: Candidate, overload: Overload, context: EvictionContext) -> float:
+    """Return the score to take off the node. A set that has begun, and has lowered it, owes only its remainder."""
+    records = context.view.records_on.get(candidate.node, ())
+    last = next(filter(context.counts, reversed(records)), None)
+    if last is None or context.now - last.at > SET_WITHIN:
+        return overload.needed
+    lowered = below(overload.score, last.evidence.get(NODE_PREFIX + overload.resource, -math.inf))
+    return min(overload.needed, last.evidence.get(OUTSTANDING, math.inf)) if lowered else overload.needed
+
+
+def _in_set(victim: Victim, *, count: int, outstanding: float) -> Victim:
+    candidate = victim.candidate
+    if count == 1:
+        return replace(victim, candidate=replace(candidate, reason=f"{candidate.reason}, the last of a set"))
+    reason = f"{candidate.reason}, and {count - 1} more may follow"
+    evidence = {**candidate.evidence, OUTSTANDING: outstanding}
+    return replace(victim, candidate=replace(candidate, reason=reason, evidence=evidence))
+
+
+def _members(
+    first: Victim,
+    overload: Overload,
+    context: EvictionContext,
+    *,
+    check: CandidateCheck,
+    forecast: ClusterForecast | None,
+) -> Iterator[Candidate]:
+    """Yield a victim and the pods that could follow it, largest first."""
+    allowance, room = _Allowance(context), _SharedRoom(forecast, overload.resource)
+    allowance.use(first.candidate)
+    room.take(first)
+    yield first.candidate
+    _, *smaller = dropwhile(lambda each: each.pod.uid != first.candidate.pod.uid, overload.pods)
+    for candidate in smaller:
+        if not below(0.0, overload.relief(candidate)) or not allowance.covers(candidate):
+            continue
+        answer = check(candidate)
+        if isinstance(answer, Victim) and room.take(answer):
+            allowance.use(candidate)
+            yield candidate
+        elif context.policy.eviction.fall_back == "none" and is_evictable_kind(candidate.pod):
+            return  # no later cycle would get past this pod
+
+
+class _Allowance:
+    """Counts the pods of one node against what limits and cool-downs allow within `SET_WITHIN`."""
+
+    def __init__(self, context: EvictionContext) -> None:
+        self._context = context
+        self._members: list[Candidate] = []
+
+    def covers(self, candidate: Candidate) -> bool:
+        context, eviction = self._context, self._context.policy.eviction
+        siblings = sum(context.ref(member) == context.ref(candidate) for member in self._members)
+        if siblings * eviction.cool_down.initial >= SET_WITHIN:
+            return False
+        for limit in eviction.limits:
+            key = limit_key_of(candidate, limit, context)
+            used = sum(limit_key_of(member, limit, context) == key for member in self._members)
+            # The evictions in a short window leave it long before the set is done.
+            earlier = len(evictions_in_window(candidate, limit, context)) if limit.window >= SET_WITHIN else 0
+            if earlier + used >= limit.max * math.ceil(SET_WITHIN / limit.window):
+                return False
+        return True
+
+    def use(self, candidate: Candidate) -> None:
+        self._members.append(candidate)
+
+
+class _SharedRoom:
+    """The requests and load that the members of a set would add to their destinations."""
+
+    def __init__(self, forecast: ClusterForecast | None, resource: str) -> None:
+        self._forecast = forecast
+        self._resource = resource
+        self._requests = Counter[tuple[int, str]]()
+        self._load: dict[int, float] = {}
+
+    def take(self, victim: Victim) -> bool:
+        """Add a victim to the first of its destinations that has room beside earlier members; False if none has."""
+        forecast, candidate = self._forecast, victim.candidate
+        if forecast is None or forecast.situation.policy.eviction.destination == "off":
+            return True
+        occupancy, keep = forecast.occupancy, forecast.situation.policy.buoyancy.filter_below
+        requests = candidate.pod.requests.without(occupancy.ignored).amounts
+        scores, ratios = forecast.scores[self._resource], forecast.moves(candidate).ratios[self._resource]
+        for row in map(occupancy.rows.row.__getitem__, victim.alternatives):
+            load = self._load.get(row, 0.0) + candidate.scores[self._resource] * float(ratios[row])
+            wanted = (name for name, amount in requests.items() if amount > 0)
+            fits = all(self._requests[row, name] + requests[name] <= occupancy.free(name)[row] for name in wanted)
+            if fits and not below(1.0 - float(scores[row]) - load, keep):
+                self._load[row] = load
+                self._requests.update({(row, name): amount for name, amount in requests.items()})
+                return True
+        return False
+
+
+def _too_small(candidate: Candidate, overload: Overload) -> str:
+    return (
+        f"{candidate.pod} scores {overload.share(candidate):.0%} on {overload.resource}, which does not add up; "
+        f"eviction.minRelief asks for {overload.needed:.0%}"
+    )
+
+
+def _refusal(text: str, overload: Overload, check: CandidateCheck) -> Refusal:
+    """Return the refusal, followed by where the node's load comes from."""
+    node = f"{overload.pods[0].node} is at {overload.score:.0%} of {overload.resource}"
+    return Refusal(BYSTANDER, f"{text}. {node}: {'; '.join(_causes(overload, check))}", Scope.NODE)
+
+
+def _causes(overload: Overload, check: CandidateCheck) -> Iterator[str]:
+    """Describe the largest pods with what keeps each, and the load that no pod's measurement explains."""
+    for candidate in overload.pods[:_NAMED]:
+        answer = check(candidate)
+        why = str(answer) if isinstance(answer, Refusal) else "may go"
+        why = why if len(why) <= _REASON_LENGTH else f"{why[: _REASON_LENGTH - 3]}..."
+        yield f"{candidate.pod} takes {overload.share(candidate):.0%} ({why})"
+    if rest := overload.pods[_NAMED:]:
+        total = f" take {sum(map(overload.share, rest)):.0%}" if overload.additive else " take less"
+        yield f"{len(rest)} more{total}"
+    unexplained = overload.score - overload.pressure - sum(map(overload.share, overload.pods))
+    if overload.additive and round(unexplained, 1) > 0:
+        yield f"{unexplained:.0%} is used by no measured pod"
+    if round(overload.pressure, 2) > 0:
+        yield f"pressure adds {overload.pressure:.0%}"
+    if unmeasured := overload.unmeasured:
+        more = f" and {len(unmeasured) - 1} more" if len(unmeasured) > 1 else ""
+        yield f"not measured: {unmeasured[0]}{more}"

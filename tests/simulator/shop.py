@@ -1,0 +1,59 @@
+"""Nodes of 8 cores under the preset `kubelet-psi`, with workloads that start where a test puts them."""
+
+from collections import Counter
+from importlib.resources import files
+
+import yaml
+
+from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.kube.objects import merged
+from simulator.loads import DemandModel, Machine, Profile
+
+
+class Shop:
+    """The cluster, and the newest message of each rail that refused."""
+
+    def __init__(self, nodes=3):
+        self.use, self.refusals = {}, {}
+        self.cluster = SimulatedCluster(seed=1, machine=Machine(cores=8), loads=DemandModel(profiles=self.use))
+        self.cluster.scraper.noise = 0.005
+        self.server, self.run = self.cluster.server, self.cluster.run
+        self.server.put(*(node(f"n{at + 1}", cores=8, gigabytes=32) for at in range(nodes)))
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.cluster.close()
+
+    def deploy(self, app, *nodes, uses, requests=0.1, **more):
+        """Start a Deployment's pods on these nodes; None leaves one to the scheduler."""
+        self.use[app] = Profile(cores=uses, cache=0, bandwidth=0, sways=0)
+        self.server.put(deployment(app, namespace="shop", replicas=len(nodes), cores=requests, **more))
+        for pod, name in zip(self.pods(app), nodes, strict=True):
+            if name:
+                self.server.bind(pod["metadata"]["name"], name, "shop")
+
+    def install(self, **changes):
+        """Let the pods come of age, then enforce."""
+        policy = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())
+        policy["signals"]["resources"] = {"cpu": policy["signals"]["resources"]["cpu"]}
+        base = {"scope": {"schedulerNames": ["default-scheduler"]}, "eviction": {"mode": "enforce"}}
+        self.run(320)
+        self.cluster.install(yaml.safe_dump(merged(merged(policy, base | {"plan": {"trigger": "off"}}), changes)))
+        self.cluster.descheduler.on_cycle(
+            lambda result: self.refusals.update({one.rail: one.message for one in result.decisions if one.rail})
+        )
+
+    def pods(self, app):
+        """Return an app's pods that are not terminating."""
+        live = (pod for pod in self.server.all("pods", "shop") if "deletionTimestamp" not in pod["metadata"])
+        return [pod for pod in live if pod["metadata"]["labels"]["app"] == app]
+
+    def places(self, app):
+        """Count an app's pods by node."""
+        return Counter(pod["spec"].get("nodeName") for pod in self.pods(app))
+
+    def evicted(self):
+        """Return the app of each evicted pod."""
+        return [call.path.split("/")[-2].split("-")[0] for call in self.server.calls.of("create", "pods/eviction")]
