@@ -31,7 +31,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "latency": (scheduler.check_timeout,),
     "clocks": (signals.check_prometheus_clock, signals.check_node_clocks),
     "signals": (signals.check_signals,),
-    "scope": (pods.check_scheduler_names, pods.check_placed, pods.check_bypassed),
+    "scope": (pods.check_scheduler_names, pods.check_placed, pods.check_reservations, pods.check_bypassed),
     "eviction": (pods.check_evictable,),
     "descheduler": (services.check_descheduler, services.check_last_run),
 }

@@ -27,6 +27,11 @@ DESCHEDULER: Final = "descheduler"
 SCHEDULER: Final = "kube-scheduler"
 REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
 _NEEDS_LOOP: Final = "under --once nobody is evicted"
+_OTHER_SCHEDULERS: Final = "pods of default-scheduler"
+_RUN_AS_LOOP: Final = (
+    "run the descheduler as a loop: with Helm, set `descheduler.kind: Deployment`\n"
+    "with Kustomize, add deploy/components/descheduler-deployment, then: {kubectl} delete cronjob/bayplan-descheduler"
+)
 _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob": "batch/v1"}
 
 
@@ -244,8 +249,9 @@ def check_policy(site: InstallationReader) -> Iterator[Finding]:
     # `policy check` cannot know how the descheduler runs; here such a warning is either an error or void.
     needs_loop = [one for one in loaded.warnings if _NEEDS_LOOP in one.message]
     if needs_loop and all("--once" in one.words for one in site.containers if one.service == DESCHEDULER):
-        yield error(str(needs_loop[0]), "run the descheduler as a loop: deploy/components/descheduler-deployment")
-    others = [one for one in loaded.warnings if one not in needs_loop]
+        yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=site.kubectl))
+    # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
+    others = [one for one in loaded.warnings if one not in needs_loop and _OTHER_SCHEDULERS not in one.message]
     for finding, problems in ((error, loaded.broken), (warning, others)):
         if problems:
             yield finding("\n".join(map(str, problems)), fix)

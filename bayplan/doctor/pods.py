@@ -5,9 +5,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor import scheduler
 from bayplan.doctor.findings import Finding, Severity, error, unchecked, warning
 from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import PAUSED, READABLE, UNUSABLE_NODES
@@ -15,7 +15,7 @@ from policies.eviction.rails.history import IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, ROLLOUT, SOURCE_NODE
-from policies.scope import PodScope
+from policies.scope import PodScope, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Candidate, Refusal
 from policies.values.pods import Pod
@@ -25,11 +25,12 @@ from sources.signals.reader import first_and_count
 _TRIED_WITHIN: Final = 60.0
 _USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter minPodAge
 _REASONS_SHOWN: Final = 5
+_DEFAULT_SCHEDULER: Final = "default-scheduler"
+_WORKLOADS_TRIED: Final = 200
 _TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, SOURCE_NODE, IN_FLIGHT, STARTING})
 _LASTING_RAILS: Final = tuple(rail for rail in order.RAILS if rail.name not in _TRANSIENT)
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
 _FIXES: Final = {
-    SCOPE: "widen `scope` in the policy, or set `schedulerName: {scheduler}` in your pod templates",
     LIMITS: "set each `max` in `{section}.limits` to 1 or more",
     READY_FLOOR: "run more replicas, or lower `{section}.minReadyReplicas`",
     MIN_AGE: "lower `{section}.minPodAge`",
@@ -49,15 +50,15 @@ def _named(pods: Sequence[Pod]) -> str:
 def check_scheduler_names(site: InstallationReader) -> Iterator[Finding]:
     """Find names in `scope.schedulerNames` that belong to no scheduler with the extender."""
     scope = PodScope.of(site.policy.scope, site.namespace)
-    ours = sorted({profile.scheduler_name for one in scheduler.configurations(site) for profile in one.profiles})
+    ours = extended_schedulers(site)
     for name in site.policy.scope.scheduler_names:
         if name not in ours:
             pods = [pod for pod in _live(site) if pod.scheduler_name == name and scope.exemption(pod) is None]
+            steps = "\n".join(scheduler_steps(site, pods))
             yield (error if pods else warning)(
                 f"pods of {name} are in scope ({_named(pods)}), but only {', '.join(ours)} calls the extender: "
                 "an evicted pod may return to its node",
-                f"set `scope.schedulerNames: [{', '.join(ours)}]` in the policy and `schedulerName: {ours[0]}` in the "
-                f"pod templates\nif {name} does call the extender, give its configuration with --scheduler-config",
+                f"{steps}\nor, if {name} does call the extender, pass its configuration with --scheduler-config",
             )
 
 
@@ -77,7 +78,21 @@ def check_placed(site: InstallationReader) -> Iterator[Finding]:
     if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
         yield warning(
             f"another scheduler places {_named(others)}, which the scope's namespaces and podSelector cover",
-            f"set `schedulerName: {wanted.scheduler_names[0]}` in their pod templates",
+            "\n".join(scheduler_steps(site, others)),
+        )
+
+
+def check_reservations(site: InstallationReader) -> Iterator[Finding]:
+    """Find pods that may take the room that a plan reserves, because their scheduler is not in scope."""
+    scope = PodScope.of(site.policy.scope, site.namespace)
+    if not site.policy.plan.active or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
+        return
+    if others := [
+        pod for pod in _live(site) if pod.scheduler_name == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
+    ]:
+        yield warning(
+            f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, which ends it",
+            "\n".join(scheduler_steps(site, others)),
         )
 
 
@@ -105,16 +120,16 @@ def check_evictable(site: InstallationReader) -> Iterator[Finding]:
     cluster = ScaleReader(site.api, site.clock).add_to(site.cluster(NODES, PODS), policy)
     context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=site.namespace)
     pods = [pod for pod in _live(site) if pod.node is not None]
-    found = [_none_evictable(pods, context, "evicted")]
+    found = [_none_evictable(site, pods, context, "evicted")]
     observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
-    if found[0] and observed.observing and _none_evictable(pods, observed, "evicted") is None:
+    if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
         yield warning(
             "only pods of other schedulers could be evicted: they are observed, but enforcing leaves them alone",
-            f"before you enforce, set `schedulerName: {policy.scope.scheduler_names[0]}` in your pod templates",
+            f"before you enforce, {_fix(site, pods, context)}",
         )
         return
     if policy.plan.active:
-        found.append(_none_evictable(pods, order.under_plan(context), "moved by a plan"))
+        found.append(_none_evictable(site, pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):
         # Allowing only plans, or only single evictions, can be meant.
         meant = not all(found) and finding.severity is Severity.ERROR
@@ -122,6 +137,10 @@ def check_evictable(site: InstallationReader) -> Iterator[Finding]:
 
 
 def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
+    return next(_lasting_refusals(pod, context), None)
+
+
+def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
     workload = context.cluster.workload_of.get(pod.uid)
     candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
     lasting = {
@@ -129,14 +148,37 @@ def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
         MIN_AGE: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,
     }
     rails = (rail for rail in _LASTING_RAILS if lasting.get(rail.name, True))
-    refusal = next(filter(None, (rail.check(candidate, context) for rail in rails)), None)
-    if refusal is None and context.section != "eviction":
-        of_plans = order.first_plan_refusal(candidate, context)
-        return of_plans if of_plans and of_plans.rail == order.MAX_GRACE else None
-    return refusal
+    yield from filter(None, (rail.check(candidate, context) for rail in rails))
+    if context.section != "eviction" and pod.grace_seconds > (most := context.policy.plan.max_grace):
+        yield Refusal(
+            order.MAX_GRACE, f"{pod} may take {pod.grace_seconds:.0f} s to end, plan.maxGrace is {most:.0f} s"
+        )
 
 
-def _none_evictable(pods: Sequence[Pod], context: EvictionContext, what: str) -> Finding | None:
+def _fix(site: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
+    """Return every step that the pod closest to being evictable needs, so that no fix uncovers another refusal."""
+    scope = PodScope.of(site.policy.scope, site.namespace)
+    eligible = (pod for pod in pods if can_be_in_scope(pod, scope))
+    by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}
+    tried = sorted(by_workload.values(), key=lambda pod: scope.exemption(pod) is not None)[:_WORKLOADS_TRIED]
+    if not tried:
+        names = " or ".join(site.policy.scope.scheduler_names)
+        return f"run a workload with `schedulerName: {names}` in a namespace that `scope.namespaces` covers"
+    refusals = [(pod, list(dict.fromkeys(one.rail for one in _lasting_refusals(pod, context)))) for pod in tried]
+    pod, rails = min(refusals, key=lambda one: (len(set(one[1]) - {SCOPE, *_FIXES}), SCOPE in one[1], len(one[1])))
+    steps = list(scope_steps(site, pod, pods)) if SCOPE in rails else []
+    fixes = dict(_FIXES)
+    if sum(workload_of(one) == workload_of(pod) for one in pods) == 1:
+        fixes[READY_FLOOR] = "run more replicas"  # a floor of 0 would be the next finding
+    for rail in (name for name in rails if name != SCOPE):
+        unknown = f"see the rail `{rail}` in docs/reference/rails.md, and: bayplan explain pod {pod}"
+        steps.append(fixes.get(rail, unknown).format(section=context.section))
+    return "\n".join(steps)
+
+
+def _none_evictable(
+    site: InstallationReader, pods: Sequence[Pod], context: EvictionContext, what: str
+) -> Finding | None:
     by_rail: dict[str, list[Refusal]] = {}
     for pod in pods:
         refusal = _lasting_refusal(pod, context)
@@ -150,9 +192,7 @@ def _none_evictable(pods: Sequence[Pod], context: EvictionContext, what: str) ->
     # The pods that passed most rails come first: they show the smallest change that helps.
     rails = sorted(by_rail, key=lambda name: -_RANK.get(name, len(_RANK)))[:_REASONS_SHOWN]
     reasons = (f"{len(by_rail[name])} by {by_rail[name][0]}" for name in rails)
-    nearest = rails[0] if rails and _RANK.get(rails[0], len(_RANK)) > _RANK[SCOPE] else SCOPE
-    fix = _FIXES.get(nearest, f"docs/reference/rails.md has the settings of the rail `{nearest}`")
     return error(
         "\n".join((f"0 of {len(pods)} pods could ever be {what}{'; first reasons:' if rails else ''}", *reasons)),
-        fix.format(section=context.section, scheduler=context.policy.scope.scheduler_names[0]),
+        _fix(site, pods, context),
     )

@@ -20,7 +20,7 @@ _TOLERATED_LATE: Final = 0.01
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION: Final = rf"(\d+(?:\.\d*)?|\.\d+)({'|'.join(_UNITS)})"
 _GIVE_FILE: Final = "give a copy of kube-scheduler's --config file: bayplan doctor --scheduler-config FILE"
-_NOMINATE: Final = "or set `plan.nominate: true` in the policy"
+_NOMINATE: Final = "or set `plan.nominate: true` in the policy and, with Kustomize, add deploy/components/plan-nominate"
 
 
 class _ConfigurationPart(BaseModel):
@@ -203,6 +203,8 @@ def _late_calls(replica: ReplicaStatus, timeout: float, configuration: KubeSched
             f"to {replica.name} took over {low * 1000:g}ms (mean of all: {mean * 1000:.1f}ms)"
         )
         fix = "give the extender more CPU, or " + configuration.fix(f"set `httpTimeout: {enough * 1000:.0f}ms`")
+        if not math.isfinite(high):  # no timeout is above the histogram's last bucket
+            fix += "\nrestart the extender to reset its counters"
         if max(low, mean) >= timeout:
             yield error(f"{seen}: kube-scheduler discards late answers", fix)
         else:

@@ -1,0 +1,55 @@
+"""The steps that bring pods into scope. They never put a scheduler into scope that does not call the extender."""
+
+from collections.abc import Iterator, Sequence
+
+from bayplan.doctor import scheduler
+from bayplan.doctor.findings import CannotCheckError
+from bayplan.doctor.installation import InstallationReader
+from policies.scope import PodScope
+from policies.values.pods import Pod
+from sources.kube.api import ApiError
+from sources.signals.reader import first_and_count
+
+
+def extended_schedulers(site: InstallationReader) -> list[str]:
+    """Return the names of the schedulers that should call the extender."""
+    return sorted({profile.scheduler_name for one in scheduler.configurations(site) for profile in one.profiles})
+
+
+def scheduler_steps(site: InstallationReader, pods: Sequence[Pod]) -> Iterator[str]:
+    """Yield the steps after which the pods' scheduler is in scope and calls the extender."""
+    in_scope, used = site.policy.scope.scheduler_names, sorted({pod.scheduler_name for pod in pods})
+    try:
+        extended = extended_schedulers(site)
+    except (CannotCheckError, ApiError):
+        if others := [name for name in used if name not in in_scope]:
+            yield (
+                f"if {others[0]} calls the extender, set `scope.schedulerNames: [{others[0]}]` in the policy; "
+                f"otherwise set `schedulerName: {in_scope[0]}` in your pod templates"
+            )
+        return
+    names = list(dict.fromkeys(name for name in (*in_scope, *used) if name in extended)) or extended[:1]
+    if set(names) != set(in_scope):
+        yield f"set `scope.schedulerNames: [{', '.join(names)}]` in the policy"
+    if others := sorted(str(pod) for pod in pods if pod.scheduler_name not in names):
+        yield f"set `schedulerName: {names[0]}` in the pod templates of {first_and_count(others)}"
+
+
+def scope_steps(site: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:
+    """Yield the steps that bring a pod into scope; its namespace must not be excluded."""
+    scope, affected = PodScope.of(site.policy.scope, site.namespace), {pod.uid: pod}
+    if not scope.scope.namespaces.cover(pod.namespace):
+        yield f"add `{pod.namespace}` to `scope.namespaces.include` in the policy"
+        # Including a namespace asks for all of its pods, so they all need the right scheduler.
+        neighbours = (one for one in live if one.namespace == pod.namespace and scope.selector.matches(one.labels))
+        affected |= {one.uid: one for one in neighbours if can_be_in_scope(one, scope)}
+    if not scope.selector.matches(pod.labels):
+        yield f"add labels that match `scope.podSelector` to the pod template of {pod}"
+    yield from scheduler_steps(site, list(affected.values()))
+
+
+def can_be_in_scope(pod: Pod, scope: PodScope) -> bool:
+    """Return false for the pods that are always exempt, and for those of excluded namespaces."""
+    exemption = scope.exemption(pod)
+    by_setting = exemption is None or exemption.startswith("out of scope")
+    return by_setting and pod.namespace not in scope.scope.namespaces.exclude
