@@ -228,6 +228,19 @@ def port_option(flag: str, *, default: int, meaning: str) -> Callable[[Command],
     )
 
 
+def diagnostics_access_option(diagnostics: str) -> Callable[[Command], Command]:
+    """Return the option that says who may read a service's diagnostics."""
+    return click.option(
+        "--diagnostics-access",
+        type=click.Choice(["any", "loopback"]),
+        envvar="BAYPLAN_DIAGNOSTICS_ACCESS",
+        default="any",
+        show_envvar=True,
+        show_default=True,
+        help=f"Who may read {diagnostics}, which name pods. A forwarded port counts as loopback.",
+    )
+
+
 output_option = click.option(
     "--output",
     "-o",

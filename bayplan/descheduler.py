@@ -24,6 +24,7 @@ from bayplan.common import (
     ProcessSettings,
     common_options,
     console,
+    diagnostics_access_option,
     duration,
     exit_on_bad_policy,
     output_option,
@@ -73,6 +74,7 @@ def descheduler() -> None:
     help="The address for probes and metrics.",
 )
 @port_option("--port", default=8889, meaning="The port for /healthz, /readyz and /metrics; not with --once.")
+@diagnostics_access_option("the details of /readyz")
 @click.option(
     "--failed-solves",
     type=click.Path(file_okay=False, path_type=Path),
@@ -90,6 +92,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     port: int,
     failed_solves: Path | None,
     output: str,
+    diagnostics_access: str = "any",
 ) -> None:
     """Evict the few pods that would fare better elsewhere.
 
@@ -117,7 +120,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
             _require_listings(result)
             _require_signals(result)
         else:
-            made.run_loop(host=host, port=port)
+            made.run_loop(host=host, port=port, private_diagnostics=diagnostics_access == "loopback")
     finally:
         api.close()
 

@@ -11,6 +11,7 @@ from bayplan.common import (
     ClusterUnreachable,
     ProcessSettings,
     common_options,
+    diagnostics_access_option,
     exit_on_bad_policy,
     port_option,
     set_up_logging,
@@ -28,11 +29,12 @@ _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AdminAddress:
-    """The listen address for probes, metrics and explanations, and whether it serves the live page."""
+    """The listen address for probes, metrics and explanations, and what it serves to whom."""
 
     host: str
     port: int
     page: bool = False
+    private_diagnostics: bool = False
 
 
 @click.group()
@@ -60,6 +62,7 @@ def extender() -> None:
     help="Address for probes, metrics and explanations.",
 )
 @port_option("--admin-port", default=8889, meaning="Port for probes, metrics and explanations.")
+@diagnostics_access_option("/explain, /nodes and the remarks of /readyz")
 @click.option(
     "--page",
     is_flag=True,
@@ -89,6 +92,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     tls_key: Path | None,
     tls_client_ca: Path | None,
     page: bool = False,
+    diagnostics_access: str = "any",
 ) -> None:
     """Answer kube-scheduler's calls.
 
@@ -108,7 +112,9 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     with exit_on_bad_policy():
         policy_file = PolicyFile(process.policy)
     _check_api(process)
-    admin = AdminAddress(host=admin_host, port=admin_port, page=page)
+    admin = AdminAddress(
+        host=admin_host, port=admin_port, page=page, private_diagnostics=diagnostics_access == "loopback"
+    )
     ExtenderServer(listening, lambda: _service(process, policy_file, listening, admin)).run()
 
 
@@ -137,6 +143,7 @@ def _service(
             admin_host=admin.host,
             admin_port=admin.port,
             page=admin.page,
+            private_diagnostics=admin.private_diagnostics,
             run_probes=probe_in_child,
         )
     )

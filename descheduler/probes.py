@@ -11,7 +11,10 @@ from typing import Any, Final
 
 from prometheus_client import CONTENT_TYPE_LATEST
 
+from sources.loopback import is_loopback_request
+
 _POLL_SECONDS: Final = 0.2
+_PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode"})  # the others are free text, which may name pods
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -25,8 +28,8 @@ class ProbeCallbacks:
 class ProbeServer:
     """Listens on one port; `run` is to be driven by supervise()."""
 
-    def __init__(self, pages: ProbeCallbacks, *, host: str, port: int) -> None:
-        self._server = ThreadingHTTPServer((host, port), _handler(pages))
+    def __init__(self, pages: ProbeCallbacks, *, host: str, port: int, private_diagnostics: bool = False) -> None:
+        self._server = ThreadingHTTPServer((host, port), _handler(pages, private_diagnostics=private_diagnostics))
         self._server.daemon_threads = True
 
     @property
@@ -42,7 +45,7 @@ class ProbeServer:
         self._server.server_close()
 
 
-def _handler(pages: ProbeCallbacks) -> type[BaseHTTPRequestHandler]:
+def _handler(pages: ProbeCallbacks, *, private_diagnostics: bool = False) -> type[BaseHTTPRequestHandler]:
     class Handler(BaseHTTPRequestHandler):
         """Answers probes and scrapes."""
 
@@ -60,6 +63,8 @@ def _handler(pages: ProbeCallbacks) -> type[BaseHTTPRequestHandler]:
                     self._answer(HTTPStatus.OK, b"ok\n", "text/plain; charset=utf-8")
                 case "/readyz":
                     ready, detail = pages.readiness()
+                    if private_diagnostics and not self._is_loopback():
+                        detail = {key: value for key, value in detail.items() if key in _PUBLIC_DETAILS}
                     status = HTTPStatus.OK if ready else HTTPStatus.SERVICE_UNAVAILABLE
                     self._answer(status, json.dumps({"ready": ready, **detail}).encode(), "application/json")
                 case "/metrics":
@@ -67,6 +72,9 @@ def _handler(pages: ProbeCallbacks) -> type[BaseHTTPRequestHandler]:
                 case _:
                     text = b"allowed are /healthz, /readyz and /metrics\n"
                     self._answer(HTTPStatus.NOT_FOUND, text, "text/plain; charset=utf-8")
+
+        def _is_loopback(self) -> bool:
+            return is_loopback_request(self.client_address[0], self.headers.get("Host", ""))
 
         def _answer(self, status: HTTPStatus, body: bytes, kind: str) -> None:
             self.send_response(status)

@@ -234,11 +234,12 @@ class Process:
             self._shut_down(plans, tasks)
         return result
 
-    def run_loop(self, *, host: str, port: int) -> None:
+    def run_loop(self, *, host: str, port: int, private_diagnostics: bool = False) -> None:
         """Run cycles until the stop event is set, then finish the write in hand and free the Lease."""
         stop, parts = self.setting.stop, self.assemble()
         plans = parts.plans
-        probes = ProbeServer(ProbeCallbacks(metrics=self.exposition, readiness=self.readiness), host=host, port=port)
+        callbacks = ProbeCallbacks(metrics=self.exposition, readiness=self.readiness)
+        probes = ProbeServer(callbacks, host=host, port=port, private_diagnostics=private_diagnostics)
         # Lease and slot are renewed until the last write is done: their threads end after cycles and plans.
         done = threading.Event()
         last = self._renewing(plans, until=done)

@@ -17,11 +17,16 @@ from werkzeug.exceptions import HTTPException
 from werkzeug.serving import BaseWSGIServer, WSGIRequestHandler, make_server
 
 from extender.state import CompiledPolicyCache
+from sources.loopback import REMARKS_WITHHELD, is_loopback_request
 from sources.runtime import Health
 
 _LOG = logging.getLogger(__name__)
 
 _SLOWEST_CLIENT: Final = 10.0
+_DIAGNOSTICS: Final = frozenset({"/explain", "/nodes"})
+_LOOPBACK_ONLY: Final = (
+    "is served only on loopback (--diagnostics-access); use `kubectl port-forward` or this release's `bayplan explain`"
+)
 # Names go into an API path that is requested with our credentials, so path traversal must be impossible.
 _NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]*[a-z0-9])?")
 
@@ -64,10 +69,20 @@ Explain = Callable[[str, str], dict[str, Any] | None]
 
 
 def create_admin_app(
-    readiness: Readiness, registry: CollectorRegistry, explain: Explain, *, nodes: Callable[[], dict[str, Any]] = dict
+    readiness: Readiness,
+    registry: CollectorRegistry,
+    explain: Explain,
+    *,
+    nodes: Callable[[], dict[str, Any]] = dict,
+    private_diagnostics: bool = False,
 ) -> Flask:
-    """Return the application. `explain` takes namespace and name and gives None where there is no such pod."""
+    """Return the application. `explain` takes a namespace and a name, and returns None if there is no such pod.
+
+    With `private_diagnostics`, whatever may name a pod is served only on loopback.
+    """
     app = Flask("bayplan-extender-admin", static_folder=None)
+    if private_diagnostics:
+        app.before_request(_refuse_remote_diagnostics)
 
     @app.get("/healthz")
     def healthz() -> Response:
@@ -77,7 +92,7 @@ def create_admin_app(
     @app.get("/readyz")
     def readyz() -> Response:
         """Report readiness and all current problems."""
-        report = readiness.report()
+        report = _without_details(readiness.report()) if private_diagnostics and _is_remote() else readiness.report()
         return _json(report, status=200 if report["ready"] else 503)
 
     @app.get("/metrics")
@@ -108,6 +123,24 @@ def create_admin_app(
         return _json({"error": f"{problem.code} {problem.name}: {request.method} {request.path}"}, status=problem.code)
 
     return app
+
+
+def _is_remote() -> bool:
+    return not is_loopback_request(request.remote_addr, request.host)
+
+
+def _refuse_remote_diagnostics() -> Response | None:
+    if request.path in _DIAGNOSTICS and _is_remote():
+        return _json({"error": f"{request.path} {_LOOPBACK_ONLY}"}, status=403)
+    return None
+
+
+def _without_details(report: dict[str, Any]) -> dict[str, Any]:
+    """Remove the free text from a readiness report, but keep a sign that there are remarks."""
+    return report | {
+        "remarks": [REMARKS_WITHHELD] if report["remarks"] else [],
+        "tasks": {name: task | {"detail": ""} for name, task in report["tasks"].items()},
+    }
 
 
 class _QuietHandler(WSGIRequestHandler):

@@ -60,7 +60,8 @@ class ExtenderDependencies:
     `identity` is its pod's name, or the host's where there is no pod. `close` ends the API's open watches, so that
     their threads come back. `tls_trouble` says why kube-scheduler cannot connect now, nothing where it can.
     Without an `admin_port` there is no second listener, without `run_probes` no check of the queries.
-    With `page`, the second listener also serves the live page.
+    With `page`, the second listener also serves the live page. With `private_diagnostics`, it names pods only on
+    loopback.
     """
 
     api: KubeApi
@@ -75,6 +76,7 @@ class ExtenderDependencies:
     clock: Clock = field(default_factory=SystemClock)
     run_probes: RunProbes | None = None
     page: bool = False
+    private_diagnostics: bool = False
 
 
 class ExtenderService:
@@ -272,7 +274,13 @@ class ExtenderService:
         )
 
     def _listen(self, host: str, port: int) -> AdminServer:
-        app = create_admin_app(self.readiness, self.memory.meters.registry, self.explain, nodes=self.nodes)
+        app = create_admin_app(
+            self.readiness,
+            self.memory.meters.registry,
+            self.explain,
+            nodes=self.nodes,
+            private_diagnostics=self._around.private_diagnostics,
+        )
         if self._around.page:
             reader, title = FrameReader(self.memory, paced=True), f"{self._around.namespace}/{self._around.identity}"
             app.register_blueprint(LivePage(reader, title=title, clock=self._clock, warnings=self._warnings).routes)

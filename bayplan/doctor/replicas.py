@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Final, TypeAlias
 
@@ -11,6 +11,7 @@ from prometheus_client.samples import Sample
 
 from sources.kube.api import ApiError
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
+from sources.loopback import REMARKS_WITHHELD
 
 GetPage: TypeAlias = Callable[[ExtenderPod, str], AdminPage]
 _PREFIX: Final = "bayplan_extender_"
@@ -18,17 +19,21 @@ _PREFIX: Final = "bayplan_extender_"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReplicaStatus:
-    """One replica's answers. If `failure` is set, `samples` is None and `readyz` may be empty."""
+    """One replica's answers. If `failure` is set, `samples` is None and `readyz` may be empty.
+
+    `remarks_failure` says why its remarks could not be read, though it has some.
+    """
 
     name: str
     readyz: Mapping[str, Any] = field(default_factory=dict)
     samples: Sequence[Sample] | None = None
     failure: str = ""
+    remarks_failure: str = ""
 
     @property
     def remarks(self) -> list[str]:
         """Its problems that do not affect readiness."""
-        return list(self.readyz.get("remarks", ()))
+        return [text for text in self.readyz.get("remarks", ()) if text != REMARKS_WITHHELD]
 
     def series(self, name: str) -> list[Sample]:
         """Return the samples of a metric, named without the extender's prefix."""
@@ -42,7 +47,16 @@ class ReplicaStatus:
 def read_replicas(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[ReplicaStatus]:
     """Ask all replicas at once, so that their timeouts do not add up."""
     with ThreadPoolExecutor() as pool:
-        return list(pool.map(partial(_read, get_page), pods))
+        return list(pool.map(partial(_read_with_remarks, get_page), pods))
+
+
+def _read_with_remarks(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
+    """Forward a port only for withheld remarks, so that `pods/proxy` is enough for a healthy replica."""
+    status = _read(get_page, pod)
+    if REMARKS_WITHHELD not in status.readyz.get("remarks", ()):
+        return status
+    forwarded = _read(get_page, replace(pod, loopback=True))
+    return replace(status, remarks_failure=forwarded.failure) if forwarded.failure else forwarded
 
 
 def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:

@@ -92,6 +92,11 @@ def check_extender(site: InstallationReader) -> Iterator[Finding]:
     for replica in site.replicas:
         if replica.failure and replica.name not in lost:
             yield _silent(site, replica)
+        if replica.remarks_failure:
+            yield unchecked(
+                f"{replica.name} reports problems, but they could not be read: {replica.remarks_failure}",
+                f"run as a user with `get` and `create` on pods/portforward in {site.namespace}",
+            )
         if lacking := replica.readyz.get("lacking"):
             yield error(f"{replica.name} is not ready; unmet: {', '.join(lacking)}", _logs(site, replica))
 

@@ -54,6 +54,7 @@ def _witnesses(site: InstallationReader) -> list[ReplicaStatus]:
         one
         for one in site.replicas
         if one.readyz.get("policyHash") == site.loaded.hash and one.samples is not None and NOT_YET not in one.remarks
+        if not one.remarks_failure
     ]
 
 
@@ -64,7 +65,8 @@ def _remarks(site: InstallationReader, replica: ReplicaStatus) -> list[str]:
 def _vouched_for(site: InstallationReader) -> bool:
     """Return whether the extender's own probes found nothing, which also rules out a clock that spoils samples."""
     witnesses = _witnesses(site)
-    return site.prometheus_url is None and bool(witnesses) and not any(_remarks(site, one) for one in witnesses)
+    doubtful = any(one.remarks_failure for one in site.replicas) or any(_remarks(site, one) for one in witnesses)
+    return site.prometheus_url is None and bool(witnesses) and not doubtful
 
 
 def _fix(message: str) -> str:

@@ -47,6 +47,9 @@ criticalPodsQuota: false  # a ResourceQuota that admits the system priority clas
 page:
   enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
 
+# Who may read /explain, /nodes and the details of /readyz, which name pods of all namespaces.
+diagnosticsAccess: loopback  # users who may forward a port; `any` opens them to every pod
+
 networkPolicy:
   enabled: true
   extraEgressPorts: []  # as {port: 5353, protocol: UDP}; DNS, 443, 6443, 9090 and the port of Prometheus' URL are open

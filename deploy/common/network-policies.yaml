@@ -20,7 +20,7 @@ spec:
   policyTypes: [Ingress]
   ingress:
   - ports:
-    - {port: admin, protocol: TCP}  # probes, metrics and explanations: from everywhere, they change nothing
+    - {port: admin, protocol: TCP}  # probes and metrics; the services refuse what names pods
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -1,7 +1,6 @@
 """The live page's routes on the admin listener: read-only, and answered only on loopback."""
 
 import math
-import re
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from itertools import islice
@@ -14,13 +13,11 @@ from extender.page.document import render_document
 from extender.page.frames import FrameReader, describe_pod
 from policies.scope import workload_of
 from policies.values.pods import Pod
+from sources.loopback import is_loopback_request
 from sources.runtime import Clock
 
 MAX_PODS: Final = 500
 _REUSE_FOR: Final = 2.0  # seconds for which all viewers get the same frame
-# Not all of 127/8: a service mesh's sidecar may pass on remote requests from 127.0.0.6.
-_LOOPBACK_PEERS: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
-_LOOPBACK_HOST: Final = re.compile(r"(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", re.IGNORECASE)
 _HEADERS: Final = {"Cache-Control": "no-store", "X-Content-Type-Options": "nosniff", "X-Frame-Options": "DENY"}
 _POD_FILTERS: Final[Mapping[str, Callable[[Pod, str], bool]]] = {
     "node": lambda pod, value: (pod.node or "") == value,
@@ -31,15 +28,12 @@ _POD_FILTERS: Final[Mapping[str, Callable[[Pod, str], bool]]] = {
 
 
 def loopback_blueprint() -> Blueprint:
-    """Return a blueprint for `/page` that answers 403 unless both peer and `Host` header are loopback.
-
-    Checking the header keeps a web site from reading the page through a DNS name that resolves to 127.0.0.1.
-    """
+    """Return a blueprint for `/page` that answers 403 unless both peer and `Host` header are loopback."""
     routes = Blueprint("page", __name__, url_prefix="/page")
 
     @routes.before_request
     def require_loopback() -> Response | None:
-        if request.remote_addr in _LOOPBACK_PEERS and _LOOPBACK_HOST.fullmatch(request.host):
+        if is_loopback_request(request.remote_addr, request.host):
             return None
         return error_response(403, "the page is served only on loopback; open it with `bayplan page`")
 

@@ -1,7 +1,7 @@
 """Find the extender's replicas and read their admin pages through the API server.
 
-`pods/proxy` connects to the pod's address, which the shipped NetworkPolicies allow on the admin port. A listener on
-loopback (layout control-plane host), or one behind a firewall, is reached by `pods/portforward` through the kubelet.
+`pods/proxy` connects to the pod's address, which the shipped NetworkPolicies allow on the admin port. Whatever is
+served only on loopback, or is behind a firewall, is reached by `pods/portforward` through the kubelet.
 """
 
 # mypy: disallow-untyped-calls=False
@@ -19,7 +19,7 @@ from urllib.parse import urlencode
 
 import orjson
 
-from sources.kube.api import ApiError, Interrupted, KubeApi, TimedOut, Unreachable, status_error
+from sources.kube.api import ApiError, Forbidden, Interrupted, KubeApi, TimedOut, Unreachable, status_error
 from sources.kube.client import KubeClient, PreparedApiRequest
 from sources.kube.listing import raw_pages
 
@@ -119,6 +119,8 @@ def get_page(
             return route(client, replica, target, timeout)
         except ApiError as error:
             errors.append(f"{name}: {error}")
+            if route is _forwarded and isinstance(error, Forbidden):
+                errors.append(f"ask for `get` and `create` on pods/portforward in namespace {replica.namespace}")
     raise Unreachable(f"extender {replica} cannot be reached through the API server: {'; '.join(errors)}")
 
 
@@ -132,6 +134,8 @@ def _proxied(client: KubeClient, replica: ExtenderPod, target: str, timeout: flo
     # The extender's own errors are JSON objects, and never a Status.
     if page.status != HTTPStatus.OK and (not (body := page.json()) or body.get("kind") == "Status"):
         raise status_error(page.status, body or {"message": page.text[:200].strip()})
+    if page.status == HTTPStatus.FORBIDDEN:
+        raise Unreachable("the extender serves this only through a forwarded port")
     return page
 
 

@@ -20,6 +20,7 @@ from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
 from sources.kube.decode_fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
+from sources.loopback import REMARKS_WITHHELD
 from sources.signals.prober import NOT_YET
 from tests.bayplan.test_cli_page import PAGE, undocumented
 from tests.builders import NOW
@@ -85,10 +86,11 @@ class FakeInstallation:
             for grant in rights_of(self.objects, review["user"].split(":")[-1], namespace=NAMESPACE).grants
         )
 
-    def _page(self, _pod, path):
-        if self.readyz is None:
+    def _page(self, pod, path):
+        if self.readyz is None or (pod.loopback and "pods/portforward" in self.forbidden):
             raise Unreachable("no route")
-        return AdminPage(200, (json.dumps(self.readyz) if path == "/readyz" else self.metrics).encode())
+        withheld = {"remarks": [REMARKS_WITHHELD]} if self.readyz.get("remarks") and not pod.loopback else {}
+        return AdminPage(200, (json.dumps(self.readyz | withheld) if path == "/readyz" else self.metrics).encode())
 
     def report(self, *checks, namespace=NAMESPACE):
         """Return the text of these checks."""
@@ -203,6 +205,21 @@ def test_lease_tells_an_unreachable_replica_from_a_dead_one(age, severity):
     fake.objects.append(raw_lease("bayplan-extender-e", renewTime=rfc3339(NOW - age)))
 
     assert fake.report("extender").startswith(f"1. {severity} [extender] e ")
+
+
+@pytest.mark.parametrize(
+    ("remarks", "forbidden", "begins"),
+    [
+        ([], {"pods/portforward"}, "No problems found."),
+        (["waking fails"], set(), "1. warning [extender] e reports: waking fails"),
+        (["waking fails"], {"pods/portforward"}, "1. unchecked [extender] e reports problems, but they could not be"),
+    ],
+)
+def test_only_remarks_need_a_forwarded_port(remarks, forbidden, begins):
+    fake = FakeInstallation()
+    fake.readyz["remarks"], fake.forbidden = remarks, forbidden
+
+    assert fake.report("extender").startswith(begins)
 
 
 @pytest.mark.parametrize(

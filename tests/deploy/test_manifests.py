@@ -114,8 +114,14 @@ def test_environment_is_what_the_command_reads(container: Container) -> None:
 
     given = {entry["name"] for entry in container.raw["env"]}
 
-    assert given == {"BAYPLAN_NAMESPACE", "POD_NAME", "NODE_NAME"}
-    assert given <= read
+    assert {"BAYPLAN_NAMESPACE", "POD_NAME", "NODE_NAME"} <= given <= read
+
+
+@every_container
+def test_whatever_listens_names_pods_only_on_loopback(container: Container) -> None:
+    closed = {"name": "BAYPLAN_DIAGNOSTICS_ACCESS", "value": "loopback"}
+
+    assert "--once" in container.arguments or closed in container.raw["env"]
 
 
 @every_container

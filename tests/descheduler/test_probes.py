@@ -50,6 +50,22 @@ def test_liveness_metrics_and_anything_else() -> None:
         assert get(f"{address}/other") == (404, "allowed are /healthz, /readyz and /metrics\n")
 
 
+@pytest.mark.parametrize(
+    ("peer", "private", "named"), [("10.244.0.9", True, False), ("127.0.0.1", True, True), ("10.244.0.9", False, True)]
+)
+def test_private_readiness_names_pods_only_on_loopback(peer, private, named) -> None:
+    pages = ProbeCallbacks(metrics=bytes, readiness=lambda: (True, {"policy": "abc", "remarks": ["shop/web-0"]}))
+    ours, theirs = socket.socketpair()
+    with theirs, theirs.makefile() as answer:
+        theirs.sendall(b"GET /readyz HTTP/1.0\r\nHost: localhost\r\n\r\n")
+        with ours:
+            _handler(pages, private_diagnostics=private)(ours, (peer, 0), None)
+        text = answer.read()
+
+    assert '{"ready": true, "policy": "abc"' in text
+    assert ("web-0" in text) == named
+
+
 def test_probe_that_hangs_up_is_no_error() -> None:
     handler = _handler(ProbeCallbacks(metrics=bytes, readiness=lambda: (True, {})))
     ours, theirs = socket.socketpair()

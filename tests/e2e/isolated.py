@@ -93,7 +93,10 @@ class PodExtender(AdminClient):
             *(f"--kubeconfig={plane.kubeconfig(self.name, token)}", f"--policy={self.use(policy)}"),
         ]
         ready = http_ok(f"{self.admin}/readyz")
-        self.program = plane.run.program(Command(name=self.name, arguments=arguments, environment=DIRECT, ready=ready))
+        (container,) = (one for one in pod["spec"]["containers"] if one["name"] == "extender")
+        variables = DIRECT | {one["name"]: one["value"] for one in container["env"] if "value" in one}
+        command = Command(name=self.name, arguments=arguments, environment=variables, ready=ready)
+        self.program = plane.run.program(command)
 
     def use(self, policy):
         """Replace its policy file, as the kubelet does."""
@@ -122,8 +125,8 @@ class Relay(BaseHTTPRequestHandler):
     """Makes a loopback port answer on the pods' address too."""
 
     def do_GET(self):
-        """Pass a request on."""
-        with closing(HTTPConnection("127.0.0.1", self.server.server_port)) as connection:
+        """Pass a request on, from an address that is not loopback."""
+        with closing(HTTPConnection("127.0.0.1", self.server.server_port, source_address=(POD_IP, 0))) as connection:
             connection.request("GET", self.path)
             response = connection.getresponse()
             self.wfile.write(b"HTTP/1.0 %d -\r\n\r\n%b" % (response.status, response.read()))

@@ -121,7 +121,7 @@ class Container:
             "BAYPLAN_KUBECONFIG": str(self.layout.plane.kubeconfig(name, token)),
             "BAYPLAN_POLICY": str(run.write(f"{name}-policy.yaml", policy)),
             **DIRECT,
-            **{entry["name"]: self._downward(entry, pod) for entry in self.shipped.raw["env"]},
+            **{entry["name"]: entry.get("value") or self._downward(entry, pod) for entry in self.shipped.raw["env"]},
         }
         arguments = [BAYPLAN, *map(self._here, self.shipped.raw["args"])]
         return run.program(Command(name=name, arguments=arguments, environment=environment))

@@ -108,6 +108,21 @@ def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path
     assert (granted(off, "pods/portforward"), granted(changed, "pods/portforward")) == (set(), {NAMESPACE})
 
 
+@pytest.mark.parametrize("folder", ["base", "overlays/control-plane-host", "overlays/service"])
+def test_diagnostics_are_opened_alike_by_value_and_by_component(kustomize, tmp_path, folder):
+    deploy = os.path.relpath(DEPLOY, tmp_path)
+    components = [f"{deploy}/components/{name}" for name in ("descheduler-deployment", "page", "open-diagnostics")]
+    overlay = {"resources": [f"{deploy}/{folder}"], "components": components}
+    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
+    values = {"layout": folder.rpartition("/")[2], "descheduler": {"kind": "Deployment"}, "page": {"enabled": True}}
+    closed, expected = render(**values), kustomize(tmp_path)
+
+    changed = {key: raw for key, raw in render(**values, diagnosticsAccess="any").items() if raw != closed[key]}
+
+    assert len(changed) == 2
+    assert changed == {key: expected[key] for key in changed}
+
+
 def test_rights_follow_the_policy():
     policy = {
         "scope": {"namespaces": {"include": ["shop", "default"]}},

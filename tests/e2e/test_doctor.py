@@ -192,6 +192,11 @@ class TestBase:
         assert result.stdout.startswith("No problems found.\nok: installation, crds, "), result.stdout
         assert result.exit_code == 0
 
+    def test_other_pods_reach_only_probes_and_metrics(self, base):
+        expected = {"/healthz": 200, "/readyz": 200, "/metrics": 200, "/nodes": 403, "/explain?pod=default/web": 403}
+
+        assert {path: fetch("GET", base.extenders[0].admin + path).status_code for path in expected} == expected
+
     def test_reading_and_reviewing_suffice_and_less_is_not_taken_as_healthy(self, base):
         base.plane.kubectl("-n", OWN, "create", "serviceaccount", "guest")
         guest = f"--kubeconfig={base.account('guest')}"

@@ -61,6 +61,18 @@ def prometheus(plane, exporter, stack):
     return stack.enter_context(PrometheusProcess(plane.run, [scrape("figures", exporter.address)]))
 
 
+def viewer(plane):
+    """Return the kubeconfig of a user who may read the cluster and use `pods/proxy`, but may not forward ports."""
+    rules = [
+        {"apiGroups": ["*"], "resources": ["*"], "verbs": ["list"]},
+        {"apiGroups": [""], "resources": ["pods", "configmaps", "pods/proxy", "services/proxy"], "verbs": ["get"]},
+    ]
+    plane.admin.create("/apis/rbac.authorization.k8s.io/v1/clusterroles", {"metadata": {"name": "v"}, "rules": rules})
+    plane.kubectl("-n", OWN, "create", "serviceaccount", "viewer")
+    plane.kubectl("create", "clusterrolebinding", "viewer", "--clusterrole=v", f"--serviceaccount={OWN}:viewer")
+    return plane.kubeconfig("viewer", plane.service_account_token(OWN, "viewer"))
+
+
 def set_up(placing):
     """Put three replicas under a closed PDB on an oversubscribed node, and start extender and scheduler."""
     scene, plane = placing.scene, placing.scene.plane
@@ -74,7 +86,8 @@ def set_up(placing):
     policy["slos"] = [
         {"name": "p99", "selector": {}, "indicator": "max(p99) by (namespace, pod)", "atMost": "1s", "window": "2s"}
     ]
-    extender = placing.extend(placing.services.extender(policy, kubeconfig=placing.rights()))
+    closed = ["--diagnostics-access=loopback"]
+    extender = placing.extend(placing.services.extender(policy, kubeconfig=placing.rights(), options=closed))
     placing.schedule(shipped_configuration(extender.url))
     names = [pod["metadata"]["name"] for pod in scene.deployment("web", 3, placing.shape())]
     for name, cores in zip(names, (3, 2, 1), strict=True):
@@ -109,7 +122,13 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     api, namespace = placing.scene.api, placing.scene.namespace
     stack.enter_context(serving(Relay, ports["prometheus"]))
     wait_until(lambda: placing.services.once(policy)["decisions"], "a cycle that sees the hot node")
+    kubelet = {"kubeletEndpoint": {"Port": stack.enter_context(serving(Kubelet))}}
+    status = {"addresses": [{"type": "InternalIP", "address": POD_IP}], "daemonEndpoints": kubelet}
+    api.patch(f"/api/v1/nodes/{host}/status", {"status": status})
     with serving(Relay, ports["extender"]):
+        refused = explain("pod", pod, f"--kubeconfig={viewer(placing.scene.plane)}")["missing"]["node verdicts"]
+        assert "the extender serves this only through a forwarded port" in refused
+        assert refused.endswith(f"`get` and `create` on pods/portforward in namespace {OWN}")
         answer = explain("pod", pod)
         assert "Insufficient cpu" in text("pod", f"{namespace}/large")
         assert text("node", hot).startswith(f"node {hot}: below buoyancy.filterBelow")
@@ -125,10 +144,7 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     (decided,) = answer["lastRun"]["decisions"]
     assert (decided["reason"], decided["message"]) == (eviction["rules"][0]["reason"], eviction["rails"][0]["message"])
 
-    # The pod's address is closed now, as in the layout control-plane host: the way is through the kubelet.
-    kubelet = {"kubeletEndpoint": {"Port": stack.enter_context(serving(Kubelet))}}
-    status = {"addresses": [{"type": "InternalIP", "address": POD_IP}], "daemonEndpoints": kubelet}
-    api.patch(f"/api/v1/nodes/{host}/status", {"status": status})
+    # The pod's address is closed now, as in the layout control-plane host.
     printed = text("pod", pod)
     assert f"if buoyancy.filterBelow and descheduleBelow are -0.2: {hot}" in printed
     assert "if eviction.minReadyReplicas is 2: lifts ready-floor; it stays (pdb)" in printed

@@ -12,6 +12,7 @@ from prometheus_client import CollectorRegistry
 
 from extender.admin import AdminServer, Readiness, create_admin_app
 from extender.metrics import RequestMetrics
+from sources.loopback import REMARKS_WITHHELD
 from sources.runtime import Health, TaskState
 from tests.extender.fakes import make_state
 
@@ -109,6 +110,47 @@ def test_a_question_about_no_pod_gets_an_error(client: FlaskClient, query: str, 
 
     assert response.status_code == status
     assert response.get_json() == {"error": error}
+
+
+def private_client(remarks: list[str]) -> FlaskClient:
+    health = Health()
+    health.report("poll", TaskState.FAILING, "KeyError: shop/web-0")
+    readiness = Readiness(rulings=make_state().rulings, health=health, conditions={}, remarks=lambda: remarks)
+    return create_admin_app(readiness, RequestMetrics().registry, explained, private_diagnostics=True).test_client()
+
+
+OTHER_POD = {"environ_base": {"REMOTE_ADDR": "10.244.0.9"}}
+
+
+@pytest.mark.parametrize(
+    "caller", [OTHER_POD, {"environ_base": {"REMOTE_ADDR": "127.0.0.6"}}, {"headers": {"Host": "site.invalid"}}]
+)
+def test_private_diagnostics_name_no_pod_beyond_loopback(caller) -> None:
+    client = private_client(["no series for 1 of 9 pods (shop/web-0)"])
+    paths = {rule.rule for rule in client.application.url_map.iter_rules()}
+
+    answers = {path: client.get(f"{path}?pod=shop/web-0", **caller) for path in paths}
+
+    statuses = {path: answer.status_code for path, answer in answers.items()}
+    assert statuses == {"/healthz": 200, "/readyz": 200, "/metrics": 200, "/explain": 403, "/nodes": 403}
+    assert not any("web-0" in answer.text for answer in answers.values())
+    assert client.get("/explain?pod=shop/gone", **caller).text == answers["/explain"].text
+    assert answers["/readyz"].get_json()["remarks"] == [REMARKS_WITHHELD]
+
+
+def test_private_diagnostics_are_served_on_loopback() -> None:
+    client = private_client(["a remark"])
+
+    assert [client.get(path).status_code for path in ("/explain?pod=shop/web-0", "/nodes")] == [200, 200]
+    assert client.get("/readyz").get_json()["remarks"] == ["a remark"]
+
+
+def test_nothing_is_said_to_be_withheld_without_remarks() -> None:
+    assert private_client([]).get("/readyz", **OTHER_POD).get_json()["remarks"] == []
+
+
+def test_diagnostics_are_open_unless_made_private(client: FlaskClient) -> None:
+    assert client.get("/explain?pod=shop/web-0", **OTHER_POD).status_code == 200
 
 
 def test_other_paths_and_methods_get_an_error_in_json(client: FlaskClient) -> None:

@@ -77,9 +77,14 @@ def test_a_viewer_with_the_shipped_role_sees_the_page_and_keeps_it_when_the_repl
         page.goto(url)
         expect(page.get_by_role("contentinfo")).to_contain_text("Last cycle at", timeout=PATIENCE)
         address = plane.admin.get(f"/api/v1/namespaces/{NAMESPACE}/pods/{replica}")["status"]["podIP"]
-        with closing(HTTPConnection(address, 8889, timeout=30)) as direct:
-            direct.request("GET", "/page/", headers={"Host": "localhost"})
-            assert direct.getresponse().status == 403
+        for path in ("/page/", "/nodes", f"/explain?pod={NAMESPACE}/{replica}"):
+            with closing(HTTPConnection(address, 8889, timeout=30)) as direct:
+                direct.request("GET", path, headers={"Host": "localhost"})
+                assert direct.getresponse().status == 403
+        explained = subprocess.check_output(
+            [command[0], "explain", "node", "node-1", f"--kubeconfig={plane.admin_kubeconfig}"], text=True
+        )
+        assert "node verdicts:" not in explained
 
         plane.kubectl("-n", NAMESPACE, "delete", "pod", replica)
         page.get_by_role("button", name="node-1, headroom").click(timeout=PATIENCE)

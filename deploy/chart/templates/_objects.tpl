@@ -50,8 +50,13 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
       {{- $_ := set . "image" (printf "%s:%s" $name ($values.image.tag | default $.root.Chart.AppVersion)) -}}
       {{- $_ := mergeOverwrite .resources $own.resources -}}
       {{- $_ := set . "volumeMounts" (concat .volumeMounts $values.extraVolumeMounts) -}}
+      {{- range .env -}}
+        {{- if and $values.diagnosticsAccess (eq .name "BAYPLAN_DIAGNOSTICS_ACCESS") -}}
+          {{- $_ := set . "value" $values.diagnosticsAccess -}}
+        {{- end -}}
+      {{- end -}}
       {{- if and ($values.page).enabled (eq .name "extender") -}}
-        {{- $_ := set . "env" (prepend .env (dict "name" "BAYPLAN_PAGE" "value" "true")) -}}
+        {{- $_ := set . "env" (append .env (dict "name" "BAYPLAN_PAGE" "value" "true")) -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}

@@ -9,8 +9,8 @@ patches:  # by index, because a strategic merge would reorder the containers
 - target: {kind: Deployment, name: bayplan-scheduler}
   patch: |-
     - {op: test, path: /spec/template/spec/containers/1/name, value: extender}
-    - {op: add, path: /spec/template/spec/containers/1/env/0, value: {name: BAYPLAN_PAGE, value: "true"}}
+    - {op: add, path: /spec/template/spec/containers/1/env/-, value: {name: BAYPLAN_PAGE, value: "true"}}
 - target: {kind: Deployment|DaemonSet, name: bayplan-extender}
   patch: |-
     - {op: test, path: /spec/template/spec/containers/0/name, value: extender}
-    - {op: add, path: /spec/template/spec/containers/0/env/0, value: {name: BAYPLAN_PAGE, value: "true"}}
+    - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: BAYPLAN_PAGE, value: "true"}}

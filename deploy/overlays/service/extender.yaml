@@ -52,6 +52,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # what names pods is served only through a forwarded port
         ports:
         - {name: webhook, containerPort: 8443}
         - {name: admin, containerPort: 8889}

@@ -43,6 +43,19 @@ def test_the_error_of_each_route_is_reported(server, kube):
         get_page(kube, REPLICA, "/readyz")
 
 
+def test_what_the_extender_refuses_to_the_proxy_is_read_through_a_forwarded_port(server, kube, monkeypatch):
+    server.script(f"{PODS}/a:8889/proxy/nodes", Reply(status=403, body={"error": "only on loopback"}))
+    monkeypatch.setattr(extender_proxy, "_tunnel", lambda *_: AdminPage(200, b"{}"))
+    assert get_page(kube, REPLICA, "/nodes") == AdminPage(200, b"{}")
+
+
+def test_the_missing_right_to_forward_a_port_is_named(server, kube):
+    server.script(f"{PODS}/a:8889/proxy/nodes", Reply(status=403, body={"error": "only on loopback"}))
+    server.script(f"{PODS}/a/portforward", Reply(status=403, body={"kind": "Status", "message": "not you"}))
+    with pytest.raises(Unreachable, match=r"only through a forwarded port.*`create` on pods/portforward in .* ours$"):
+        get_page(kube, REPLICA, "/nodes")
+
+
 def test_a_forwarded_response_is_put_together_from_its_frames():
     frames = [*OPENING, b"\x00HTTP/1.1 200 OK\r\nContent-Le", b"\x00ngth: 4\r\n\r\nab", b"\x00cd"]
     assert extender_proxy._read_response(iter(frames)) == AdminPage(200, b"abcd")

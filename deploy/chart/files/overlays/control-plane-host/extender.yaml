@@ -39,6 +39,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # what names pods is served only through a forwarded port
         ports:
         - {name: webhook, containerPort: 8888}
         - {name: admin, containerPort: 8889}

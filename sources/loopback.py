@@ -1,0 +1,21 @@
+"""Tells requests through a forwarded port from those of other pods, for the routes that name pods.
+
+A forwarded port arrives on the pod's loopback interface, and the API server has checked the caller's right to it.
+"""
+
+import re
+from typing import Final
+
+# What `/readyz` tells other pods in place of its remarks.
+REMARKS_WITHHELD: Final = "remarks may name pods and are served only on loopback; run `bayplan doctor`"
+# Not all of 127/8: a service mesh's sidecar may pass on remote requests from 127.0.0.6.
+_PEERS: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
+_HOST: Final = re.compile(r"(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", re.IGNORECASE)
+
+
+def is_loopback_request(peer: str | None, host: str) -> bool:
+    """Return whether both the peer's address and the `Host` header are loopback.
+
+    Checking the header keeps a web site from reading a forwarded port through a DNS name that resolves to 127.0.0.1.
+    """
+    return peer in _PEERS and _HOST.fullmatch(host) is not None
