@@ -27,6 +27,7 @@ from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.reporting import Reporter
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.replacements import LandingTimes
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
@@ -223,15 +224,12 @@ class Cycle:
         """Record the outcome of earlier evictions, including other processes'; only the leader writes."""
         if not self._tools.leads():
             return scene, ()
-        eviction = scene.policy.eviction
-        patience = verifying.LandingTimes(ready_for=eviction.ready_for, timeout=eviction.landing_timeout)
-        records, now = scene.ledger.records, scene.cluster.now
-        news = verifying.verify(records, scene.cluster, patience)
+        news = verifying.verify(scene.ledger.records, scene.cluster, LandingTimes.of(scene.policy))
         written = [
             (record, seen) for record, seen in (*news, *measure_landed(scene)) if self._tools.keeper.land(record, seen)
         ]
         scene = scene.with_records(tuple(replace(record, verification=seen) for record, seen in written))
-        self._tools.keeper.forget(ledger.expired_records(scene.ledger.records, scene.policy, now=now))
+        self._tools.keeper.forget(ledger.deletable_records(scene.ledger.records, scene.cluster, scene.policy))
         closed = (pair for pair in written if ledger.is_open(pair[0]))
         return scene, tuple(
             (record, seen) for record, seen in closed if seen.landing is not record.verification.landing

@@ -47,6 +47,7 @@ _KINDS: Final = {
     RecordState.ACCEPTED: DecisionKind.EVICTED,
     RecordState.OBSERVED: DecisionKind.OBSERVED,
     RecordState.UNKNOWN: DecisionKind.UNKNOWN,
+    RecordState.DENIED: DecisionKind.UNKNOWN,
 }
 
 
@@ -208,7 +209,7 @@ def _eviction_events(
     if line.pod is None:
         return
     verb = {DecisionKind.EVICTED: "evicted", DecisionKind.OBSERVED: "would be evicted"}.get(
-        line.kind, "perhaps evicted (no answer)"
+        line.kind, f"perhaps evicted ({line.answer})"
     )
     route = f"from {line.node} to {line.destination or 'wherever it fits'}"
     message = f"{line.pod} {verb} {route}. {_why(line, policy_hash)}"

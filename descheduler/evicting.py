@@ -65,9 +65,8 @@ class EvictionAttempt:
 
     @property
     def happened(self) -> bool:
-        """Whether later victims must count this eviction: it was accepted, observed, or its outcome is unknown."""
-        states = {RecordState.ACCEPTED, RecordState.UNKNOWN, RecordState.OBSERVED}
-        return self.answer is not None and self.answer.state in states
+        """Whether later victims must count this eviction: it was not refused for certain."""
+        return self.answer is not None and self.answer.state is not RecordState.REFUSED
 
 
 class Revalidate(Protocol):

@@ -5,7 +5,7 @@ It reads the pod, posts to pods/eviction with the pod's UID as a precondition, a
 
 import re
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any, Final, Protocol
 
@@ -25,6 +25,8 @@ _BUDGET_UNWRITTEN: Final = re.compile(r"could(n't| not) update PodDisruptionBudg
 _OTHER_UID: Final = re.compile(r"\bUID in (the )?precondition", re.IGNORECASE)
 # KubeVirt refuses the eviction of a virtual machine's pod with this text when it begins to migrate (descheduler#1397).
 _BACKGROUND: Final = "triggered evacuation"
+# kube-apiserver puts these before a webhook's own text, whatever status code the webhook chose.
+_WEBHOOK: Final = re.compile(r"admission webhook .*denied the request|failed calling webhook", re.IGNORECASE)
 
 # A paused or slow call may still arrive after it has ended here; 2 s keeps that inside the lease's own margin.
 CALL_SECONDS: Final = 2.0
@@ -51,6 +53,7 @@ class AnswerKind(StrEnum):
     THROTTLED = "429 throttled"
     FORBIDDEN = "403 forbidden"
     SEVERAL_BUDGETS = "500 several budgets"
+    DENIED = "denied, may still act"
     UNKNOWN = "no answer"
     OTHER = "refused"
 
@@ -59,6 +62,7 @@ _STATES: Final = {
     AnswerKind.ACCEPTED: RecordState.ACCEPTED,
     AnswerKind.BACKGROUND: RecordState.ACCEPTED,
     AnswerKind.OBSERVED: RecordState.OBSERVED,
+    AnswerKind.DENIED: RecordState.DENIED,
     AnswerKind.UNKNOWN: RecordState.UNKNOWN,
 }
 _KINDS: Final[tuple[tuple[type[api.StatusError], AnswerKind], ...]] = (
@@ -87,6 +91,7 @@ class EvictionAnswer:
     kind: AnswerKind
     text: str = ""
     retry_after: float | None = None
+    timed_out: bool = field(default=False, compare=False)
 
     def __str__(self) -> str:
         return f"{self.kind}: {self.text}" if self.text else str(self.kind)
@@ -105,8 +110,9 @@ class EvictionAnswer:
 def classify(error: api.ApiError) -> EvictionAnswer:
     """Classify an error of the eviction call.
 
-    A failure to connect, a 4xx and any error about a disruption budget prove that nothing was evicted. Any other server
-    error, a timeout or a broken connection may hide a successful eviction.
+    An admission webhook's denial or failure proves nothing, whatever its status: the webhook's operator may restart the
+    pod instead, as Strimzi's does. Otherwise a failure to connect, a 4xx and any error about a disruption budget prove
+    that nothing was evicted. Any other server error, a timeout or a broken connection may hide a successful eviction.
 
     The responses are those of kube-apiserver 1.34 to 1.37. An exhausted budget is a 429 with the cause
     `DisruptionBudget`; flow control is a 429 without a cause. Other budget errors (403, 404, 409, 504) are raised
@@ -115,10 +121,13 @@ def classify(error: api.ApiError) -> EvictionAnswer:
     """
     if not isinstance(error, api.StatusError):
         kind = AnswerKind.NOT_REACHED if isinstance(error, api.Unreachable) else AnswerKind.UNKNOWN
-        return EvictionAnswer(kind, str(error))
+        return EvictionAnswer(kind, str(error), timed_out=isinstance(error, api.TimedOut))
+    if not _begun(error) and _WEBHOOK.search(error.message):
+        return EvictionAnswer(AnswerKind.DENIED, f"{error.status} {error.message}")
     kind = _begun(error) or _of_budget(error) or _of_status(error)
     causes = [cause.message for cause in error.causes if cause.reason == BUDGET_CAUSE and cause.message]
-    return EvictionAnswer(kind, "; ".join(causes) or error.message, error.retry_after)
+    text = "; ".join(causes) or error.message
+    return EvictionAnswer(kind, text, error.retry_after, timed_out=isinstance(error, api.GatewayTimeout))
 
 
 def _begun(error: api.StatusError) -> AnswerKind | None:

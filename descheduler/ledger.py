@@ -13,9 +13,12 @@ from typing import Final, TypeAlias
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from policies.eviction.rails.history import RECORDED
+from policies.eviction.replacements import LandingTimes, can_judge, has_failed
 from policies.model.plan import DAY
 from policies.model.policy import Policy
+from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
+from policies.values.index import ClusterIndex
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
 from sources.kube.decode_fields import ListDecoder, MalformedObject
@@ -105,6 +108,17 @@ def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: f
     )
 
 
+def deletable_records(
+    records: tuple[EvictionRecord, ...], cluster: Cluster, policy: Policy
+) -> tuple[EvictionRecord, ...]:
+    """Return the expired records, except those that protect a workload whose replacement failed."""
+    expired = expired_records(records, policy, now=cluster.now)
+    view, times = ClusterIndex(cluster, records), LandingTimes.of(policy)
+    broken = {record.workload for record in expired if not can_judge(record, view) or has_failed(record, view, times)}
+    # The workload's other records stay too: they tell which new pods replaced other victims.
+    return tuple(record for record in expired if record.workload not in broken or not record.counts)
+
+
 def _series(record: EvictionRecord) -> object:
     return record.workload, record.node, record.state is RecordState.OBSERVED
 
@@ -141,6 +155,7 @@ class LedgerKeeper:
         self._written: dict[str, tuple[float, float]] = {}  # the server's time of the record, and ours (monotonic)
         self._decode = ListDecoder(custom_resources.decode_record)
         self._called: dict[str, float] = {}
+        self._timed_out: set[str] = set()
         self._unwritten: dict[str, EvictionAnswer] = {}
 
     def read(self) -> Ledger:
@@ -181,6 +196,8 @@ class LedgerKeeper:
 
     def conclude(self, record: EvictionRecord, answer: EvictionAnswer) -> EvictionRecord:
         """Write what came of our own record; where that fails it is kept and written in the next cycle."""
+        if answer.timed_out and answer.state is RecordState.UNKNOWN:
+            self._timed_out.add(record.name)
         ended = self._ended(record, answer.state)
         at = record.at if ended is None else ended
         done = replace(record, state=answer.state, answer=str(answer), at=at, ended_at=ended)
@@ -195,6 +212,7 @@ class LedgerKeeper:
         if done.state is not RecordState.UNKNOWN:
             self._called.pop(record.name, None)
             self._written.pop(record.name, None)
+            self._timed_out.discard(record.name)
         return done
 
     def _ended(self, record: EvictionRecord, state: RecordState) -> float | None:
@@ -233,6 +251,10 @@ class LedgerKeeper:
         match settled(runs=still, since_call=since):
             case RecordState.ACCEPTED:
                 return self.conclude(record, EvictionAnswer(AnswerKind.ACCEPTED, "no answer, but the pod is gone"))
+            case RecordState.REFUSED if record.name in self._timed_out:
+                # The call's time is shorter than a webhook's, so a webhook that hangs never gets to say so.
+                text = f"timed out, perhaps in an admission webhook; the pod still runs {since:.0f} s later"
+                return self.conclude(record, EvictionAnswer(AnswerKind.DENIED, text))
             case RecordState.REFUSED:
                 text = f"no answer, and the pod still runs {since:.0f} s later"
                 return self.conclude(record, EvictionAnswer(AnswerKind.OTHER, text))

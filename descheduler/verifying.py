@@ -5,47 +5,41 @@ The functions are pure. They return changed verifications, which the calling cyc
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
-from typing import Final
 
 from descheduler import ledger
+from policies.eviction.replacements import CLOCKS_APART, LandingTimes, never_ready, recovered_at
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, Verification
+from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
-
-# Several API servers stamp by clocks of their own, cut to whole seconds: a replacement may look older than the record.
-_CLOCKS_APART: Final = 2.0
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class LandingTimes:
-    """How long (s) a replacement must have been ready, and how long after the eviction the landing times out."""
-
-    ready_for: float
-    timeout: float
 
 
 def verify(
     records: Iterable[EvictionRecord], cluster: Cluster, patience: LandingTimes
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
-    """Return the open records of which something new is known, each with its new verification."""
+    """Return the records of which something new is known, each with its new verification."""
     records = sorted(records, key=lambda record: (record.at, record.name))
     if PODS in cluster.unreadable:
         return ()
     search = _ReplacementFinder(cluster, records)
+    view = ClusterIndex(cluster, tuple(records))
     found = []
     for record in records:
         if ledger.is_open(record):
             verification = _verify_record(record, search, patience)
             if verification != record.verification:
                 found.append((record, verification))
+        elif never_ready(record) and (ready_at := recovered_at(record, view, patience)) is not None:
+            # Recorded, because the pod that shows the recovery may be scaled away.
+            found.append((record, replace(record.verification, ready_at=ready_at)))
     return tuple(found)
 
 
 def _verify_record(record: EvictionRecord, search: "_ReplacementFinder", patience: LandingTimes) -> Verification:
     cluster = search.cluster
     late = cluster.now - record.at >= patience.timeout
-    pending = replace(record.verification, landing=Landing.TIMED_OUT) if late else record.verification
+    pending = replace(record.verification, landing=Landing.TIMED_OUT, ready_at=None) if late else record.verification
     old = cluster.pods.get(record.pod_uid)
     if old is not None and not old.ended and not old.terminating:
         return pending
@@ -63,7 +57,7 @@ def _judge(seen: Verification, pod: Pod, record: EvictionRecord, ready_before: f
         return replace(seen, landing=Landing.RETURNED, ready_at=ready_at)
     if pod.node is not None and ready_at is not None and ready_at <= ready_before:
         return replace(seen, landing=Landing.MOVED, ready_at=ready_at)
-    return replace(seen, ready_at=ready_at)
+    return seen if seen.landing is Landing.TIMED_OUT else replace(seen, ready_at=ready_at)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -148,7 +142,7 @@ class _ReplacementFinder:
         return best
 
     def _fits(self, pod: Pod, record: EvictionRecord) -> bool:
-        if pod.uid in self._claimed or pod.uid in self._evicted or pod.created_at < record.at - _CLOCKS_APART:
+        if pod.uid in self._claimed or pod.uid in self._evicted or pod.created_at < record.at - CLOCKS_APART:
             return False
         ordinal = record.controller is not None and record.controller.kind == "StatefulSet"
         return pod.name == record.pod or not ordinal

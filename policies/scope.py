@@ -15,7 +15,7 @@ SYSTEM_CRITICAL: Final = frozenset({"system-cluster-critical", "system-node-crit
 SYSTEM_PRIORITY: Final = 2_000_000_000
 
 # Refused and observed records evicted nothing. An Unknown one may have: the call can still arrive.
-STEERING_STATES: Final = frozenset({RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN})
+STEERING_STATES: Final = frozenset({RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN, RecordState.DENIED})
 _HASH_LABEL: Final = "pod-template-hash"
 
 

@@ -283,6 +283,8 @@ class PlanEvictions:
             return StopReason(word=refusal.rail, reason=reason, passing=passing, overtaken=refusal.rail in _OVERTAKEN)
         if answer is None or not attempt.happened:
             return StopReason(word="eviction-refused", reason=f"{step} not evicted: {answer}")
+        if answer.kind is AnswerKind.DENIED:
+            return StopReason(word="eviction-refused", reason=f"{step}: {answer}")
         if answer.kind is AnswerKind.UNKNOWN and still_runs(self._tools.api, attempt.victim.candidate.pod) is not False:
             return StopReason(
                 word="eviction-unknown", reason=f"{step}: nobody can tell whether it was evicted: {answer}"

@@ -146,11 +146,12 @@ class Outcome:
 
 
 class RecordState(StrEnum):
-    """How far the attempt got. `Intent` and `Unknown` count as if the eviction had happened."""
+    """How far the attempt got. `Intent`, `Unknown` and `Denied` count as if the eviction had happened."""
 
     INTENT = "Intent"
     ACCEPTED = "Accepted"
     REFUSED = "Refused"
+    DENIED = "Denied"  # by an admission webhook, whose operator may restart the pod instead
     UNKNOWN = "Unknown"
     OBSERVED = "Observed"
 
@@ -169,7 +170,8 @@ class Landing(StrEnum):
 class Verification:
     """What the next runs saw of the replacement.
 
-    `ready_at` is Unix seconds. `before` and `after` hold the figures that were to improve (headroom of the source
+    `ready_at` (Unix seconds) is when it, or after a timeout any new pod of the workload, became Ready.
+    `before` and `after` hold the figures that were to improve (headroom of the source
     node, slack of the pod) by name, as measured at the eviction and once the replacement was ready.
     """
 

@@ -5,7 +5,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from operator import attrgetter
-from typing import Final, TypeVar
+from typing import Any, Final, TypeVar, cast
 
 from policies.values.cluster import Cluster, Pdb, WorkloadRef, why_unusable
 from policies.values.evictions import EvictionRecord
@@ -26,6 +26,13 @@ class ClusterIndex:
         self.records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
         self._lookups = self._pod_lookups = 0
+        self._memos: dict[Hashable, Any] = {}
+
+    def memo(self, key: Hashable, compute: Callable[[], Item]) -> Item:
+        """Compute something once for this snapshot and ledger; `key` must hold whatever else it depends on."""
+        if key not in self._memos:
+            self._memos[key] = compute()
+        return cast("Item", self._memos[key])
 
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
         """Return whether this index was built from these same objects and can be reused."""

@@ -133,9 +133,7 @@ def test_a_single_run_takes_over_from_a_dead_one() -> None:
     assert (site.evictions(), result.leading) == (["web-0"], True)
 
 
-@pytest.mark.parametrize(
-    ("fault", "state", "seconds"), [(LostAnswer(), "Accepted", 10), (LostRequest(), "Refused", 75)]
-)
+@pytest.mark.parametrize(("fault", "state", "seconds"), [(LostAnswer(), "Accepted", 10), (LostRequest(), "Denied", 75)])
 def test_a_single_run_waits_for_what_its_unanswered_call_became(fault: LostAnswer, state: str, seconds: float) -> None:
     site = hot()
     site.server.faults.add(fault, path="*/eviction")

@@ -87,8 +87,8 @@ spec:
               state:
                 type: string
                 description: >-
-                  Intent and Unknown count as if the eviction had happened; Refused does not; Observed is of an
-                  observing run. An unknown word is read as Unknown.
+                  Intent, Unknown and Denied (by a webhook) count as if the eviction had happened; Refused does not;
+                  Observed is of an observing run. An unknown word is read as Unknown.
               answer: {type: string, description: What the Eviction API answered.}
               endedAt:
                 type: number
@@ -105,7 +105,7 @@ spec:
                   name: {type: string, description: Its name.}
                   uid: {type: string, description: Its UID.}
               node: {type: string, description: The node that the replacement runs on.}
-              readyAt: {type: number, description: "When the replacement was ready, in Unix seconds."}
+              readyAt: {type: number, description: "When the replacement, or a later pod of its workload, was ready, in Unix seconds."}
               before:
                 <<: *figures
                 description: What was to improve, as measured at the eviction.
