@@ -7,7 +7,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 ROW = re.compile(r"^\| (FC-\d{3}) \| [^|]+ \| ([^|]+) \|$", re.MULTILINE)
-CASES = dict(ROW.findall((ROOT / "docs" / "testing.md").read_text()))
+CASES = dict(ROW.findall((ROOT / "tests" / "field_cases.md").read_text()))
 DEFINED = frozenset(
     name
     for path in (ROOT / "tests").rglob("test_*.py")
@@ -16,7 +16,7 @@ DEFINED = frozenset(
 
 
 def test_every_field_case_has_its_line() -> None:
-    found = ROW.findall((ROOT / "docs" / "testing.md").read_text())
+    found = ROW.findall((ROOT / "tests" / "field_cases.md").read_text())
 
     assert [case for case, _ in found] == [f"FC-{number:03}" for number in range(1, 88)]
 
