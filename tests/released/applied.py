@@ -3,6 +3,8 @@
 import itertools
 import json
 
+import yaml
+
 from tests import manifests as deploy
 
 
@@ -14,8 +16,35 @@ def manifests():
         essence = _essence(raw)
         return known.setdefault(json.dumps(essence), essence) if essence else {}
 
-    layouts = (*deploy.LAYOUTS, "components/plan-nominate")
+    layouts = (*deploy.LAYOUTS, "components/plan-nominate", "components/scalable-owners")
     return {layout: {_name(raw): shared(raw) for raw in deploy.rendered(layout)} for layout in layouts}
+
+
+def chart():
+    """Return the chart's values with what its schema allows and their defaults, and the Kustomize components."""
+    folder = deploy.DEPLOY / "chart"
+    schema = json.loads((folder / "values.schema.json").read_text())
+    components = sorted(path.parent.name for path in deploy.DEPLOY.glob("components/*/kustomization.yaml"))
+    return {
+        "values": dict(_typed(_resolved(schema, schema["definitions"]), "")),
+        "defaults": dict(_defaults(yaml.safe_load((folder / "values.yaml").read_text()), "")),
+        "components": components,
+    }
+
+
+def _resolved(schema, definitions):
+    if not isinstance(schema, dict):
+        return schema
+    referred = definitions[schema["$ref"].rpartition("/")[2]] if "$ref" in schema else {}
+    return {key: _resolved(one, definitions) for key, one in (referred | schema).items()}
+
+
+def _defaults(values, path):
+    for key, value in values.items():
+        if isinstance(value, dict) and value:
+            yield from _defaults(value, f"{path}{key}.")
+        else:
+            yield path + key, json.dumps(value)
 
 
 def _name(raw):

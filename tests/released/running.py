@@ -54,6 +54,8 @@ class Cluster(HttpFake):
         """Answer as a Prometheus, or as the API server."""
         if asked.path.startswith("/api/v1/query"):
             return Reply(body={"status": "success", "data": _measured(asked.query)})
+        if asked.path == "/version":
+            return Reply(body={"major": "1", "minor": "37"})
         if "watch" in asked.query:
             return Reply(lines=(), hold=600.0)  # nothing changes, and the end of the server ends it
         try:
@@ -131,7 +133,7 @@ def extender():
         served["webhooks"], served["end"] = self.load(), lambda: self.cfg.worker_exit(None, None)
 
     with noted(Flask) as apps, noted(CollectorRegistry) as registries, mock.patch.object(BaseApplication, "run", load):
-        result = run("extender run --policy extender.yaml --pod-name extender-0 --port 0 --admin-port 0")
+        result = run("extender run --policy extender.yaml --pod-name extender-0 --port 0 --admin-port 0 --page")
     assert served, result.output
     (admin,) = (app for app in apps if app is not served["webhooks"])
     try:

@@ -9,7 +9,7 @@ import click
 import yaml
 
 from bayplan.cli import main
-from tests.released import applied, code, running, services
+from tests.released import applied, code, reports, running, services
 
 RUNS = """
 --version
@@ -191,11 +191,13 @@ def names():
 SUBJECTS = {
     "commands": commands,
     "outputs": outputs,
+    "reports": reports.reports,
     "routes": services.routes,
     "metrics": services.metrics,
     "policy": policy,
     "presets": presets,
     "manifests": applied.manifests,
+    "chart": applied.chart,
     "names": names,
     "importable": code.importable,
     "exported": code.exported,

@@ -1066,3 +1066,11 @@ components/plan-nominate:
   ClusterRoleBinding bayplan-plan-nominate:
     role: bayplan-plan-nominate
     subjects: [bayplan-descheduler]
+components/scalable-owners:
+  ClusterRole bayplan-scalable-owners:
+    rules:
+      clonesets/scale.apps.kruise.io: [get]
+      clusters/scale.postgresql.cnpg.io: [get]
+  ClusterRoleBinding bayplan-scalable-owners:
+    role: bayplan-scalable-owners
+    subjects: [bayplan-descheduler]

@@ -95,6 +95,68 @@ extender admin:
   GET /unknown:
     status: 404
     json: {error: text}
+  GET /nodes:
+    status: 200
+    json:
+      nodes:
+      - node: text
+        unusable: 'null'
+        congested: true or false
+        confidence: text
+        buoyancy: {filter: number, score: number}
+        headroom: number
+        slack: 'null'
+        contested: text
+        resources:
+          cpu: {score: number, assumed: number, state: text}
+      policyHash: text
+  GET /page/: {status: 200}
+  GET /page/frame:
+    status: 200
+    json:
+      at: number
+      warnings: list
+      policy: {hash: text, mode: text, filterBelow: number, descheduleBelow: number, resources: list, slos: list}
+      summary: {at: number, headroom: number, slack: 'null', pods: number, pending: number, evicted: number, observed: number}
+      nodes: list
+      workloads: list
+      cycle:
+        at: 'null'
+        troubles: {}
+      decisions: list
+      rails: list
+      budgets:
+      - {section: text, scope: text, max: number, window: number, member: 'null', left: number, freesAt: 'null'}
+      plans:
+      - id: text
+        kind: text
+        at: number
+        phase: text
+        active: true or false
+        observing: true or false
+        trigger: text
+        reason: text
+        done: {place: number, move: number, evict: number}
+        steps:
+        - {action: text, pod: text, source: text, target: text}
+      noPlan: 'null'
+  GET /page/pods?by=node&value=n1:
+    status: 200
+    json:
+      pods:
+      - name: text
+        node: text
+        workload: text
+        status: text
+        unscheduled: text
+        scheduler: text
+        priority: number
+        createdAt: number
+        requests: {cpu: number, memory: number}
+      truncated: true or false
+  GET /page/pods:
+    status: 400
+    json: {error: text}
 descheduler:
   GET /healthz: {status: 200}
   GET /readyz:

@@ -1,0 +1,70 @@
+"""Observes the JSON fields of the commands that explain, diagnose and simulate, and that they read released files.
+
+Values are left out: they follow Bayplan's decisions, which may improve.
+"""
+
+import json
+import tempfile
+import time
+from pathlib import Path
+
+import yaml
+
+from simulator.kube.objects import timestamp
+from tests.released import running
+from tests.released.services import TYPES
+
+RUNS = """
+explain pod default/web-0 --policy policy.yaml --output json
+explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy.yaml --output json
+explain node n1 --policy policy.yaml --output json
+explain workload default/web --policy policy.yaml --output json
+explain eviction uid-api-0 --policy policy.yaml --output json
+explain plan plan-1 --policy policy.yaml --output json
+explain pod default/unknown --policy policy.yaml
+explain pod default/web-0 --snapshot problem.json
+explain node n1 --kubeconfig nowhere.yaml
+doctor --output json
+doctor --skip installation --skip crds --skip rights
+doctor --kubeconfig nowhere.yaml
+page --no-browser
+record new.jsonl --policy policy.yaml --past 1m --mask --output json
+record new.jsonl --policy policy.yaml --kubeconfig nowhere.yaml
+replay recording.jsonl --policy policy.yaml --enforce --output json
+replay masked.jsonl --policy policy.yaml --compare extender.yaml --output json
+replay problem.json --policy policy.yaml
+simulate --output json
+simulate scenario.yaml --output json
+simulate invalid.yaml
+trace generate new.json --nodes 2 --duration 10s
+trace run trace.json --output json
+trace run problem.json
+"""
+KEYED_BY_DATA = {"missing", "refusalsByRail", "evidence", "maskedNames"}
+
+
+def reports():
+    """Return each run's exit code, and the type of each field that it prints."""
+    found = {}
+    with tempfile.TemporaryDirectory() as folder, running.surroundings(Path(folder)) as cluster:
+        ledger = running.MOMENT.sub(timestamp(time.time()), Path("ledger.yaml").read_text())
+        cluster.server.put(*yaml.safe_load_all(ledger))
+        for command in RUNS.strip().splitlines():
+            result = running.run(command)
+            found[command] = {"exit": int(result.exit_code)}
+            if result.stdout.startswith("{"):
+                found[command]["fields"] = dict(_fields(json.loads(result.stdout), ""))
+    return found
+
+
+def _fields(value, path):
+    """Yield the path and type of every value that is not null; `[]` stands for the members of a list."""
+    if isinstance(value, dict) and path.rpartition(".")[2] not in KEYED_BY_DATA:
+        for key, one in value.items():
+            yield from _fields(one, f"{path}.{key}".lstrip("."))
+    elif isinstance(value, list):
+        yield path, "list"
+        for one in value:
+            yield from _fields(one, f"{path}[]")
+    elif value is not None:
+        yield path, TYPES.get(type(value), "object")
