@@ -8,7 +8,7 @@ import socket
 import threading
 import uuid
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -34,7 +34,8 @@ from bayplan.common import (
 )
 from descheduler import printing
 from descheduler.decisions import CycleResult
-from descheduler.process import DeschedulerConfig, NotLeading, Process
+from descheduler.process import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy
+from policies.model.document import PolicyErrors
 from policies.model.policy import Policy
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
@@ -99,13 +100,14 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     Those are the ones whose contention or SLO breach is real, lasting and a matter of placement.
 
     Without --once it runs until SIGTERM. With it, it ends with 4 when the policy says enforce and another process
-    holds the Lease; while observing it needs no Lease, and without it writes nothing but events.
+    holds the Lease; while observing it needs no Lease, and without it writes nothing but events. Without
+    Bayplan's CRDs an observing run writes nothing at all, and an enforcing one exits with 5.
     """
     set_up_logging(process.log_level, process.log_format)
     keep_freed_memory()
     stop = stop_on_signals()
     with exit_on_bad_policy():
-        policy = PolicyFile(process.policy)
+        policy = _read_policy(process)
     try:
         api = connect(process.kubeconfig, trim=True)
     except ApiError as problem:
@@ -117,6 +119,8 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
             with _mute_signal_warnings():
                 result = _once(made)
             _print(result, made.planned, output)
+            if not made.installed:
+                click.echo("Bayplan's CRDs are not installed: decided as with an empty ledger, wrote nothing", err=True)
             _require_listings(result)
             _require_signals(result)
         else:
@@ -125,12 +129,25 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
         api.close()
 
 
+def _read_policy(process: ProcessSettings) -> PolicyFile:
+    """Read the policy. If it is rejected, say so in the report, which would otherwise keep its last state."""
+    try:
+        return PolicyFile(process.policy)
+    except PolicyErrors as errors:
+        cause = f"the descheduler cannot start: {errors.problems[0]}"
+        with suppress(ApiError), closing(connect(process.kubeconfig)) as api:
+            report_rejected_policy(api, cause, namespace=process.namespace, holder=_holder(process))
+        raise
+
+
+def _holder(process: ProcessSettings) -> str:
+    # A restarted container keeps its pod's name, but must not take the records of its predecessor for its own.
+    return f"{process.pod_name or socket.gethostname()}_{uuid.uuid4()}"
+
+
 def _setting(
     process: ProcessSettings, api: KubeApi, policy: PolicyFile, *, stop: threading.Event, interval: float | None
 ) -> DeschedulerConfig:
-    # A restarted container keeps its pod's name, but must not take the records of its predecessor for its own.
-    holder = f"{process.pod_name or socket.gethostname()}_{uuid.uuid4()}"
-
     def open_reader(opened: Policy, inventory: InventoryProvider) -> OpenReader:
         return open_signals(opened, inventory, api=api)
 
@@ -139,7 +156,7 @@ def _setting(
         policy=policy,
         open_signals=open_reader,
         namespace=process.namespace,
-        holder=holder,
+        holder=_holder(process),
         stop=stop,
         interval=interval,
         seed=os.getpid(),
@@ -167,7 +184,7 @@ def _once(made: Process) -> CycleResult:
         return made.run_once()
     except NotLeading as problem:
         raise NoLease(str(problem)) from problem
-    except ApiError as problem:
+    except (ApiError, CrdsMissing) as problem:
         raise ClusterUnreachable(str(problem)) from problem
 
 

@@ -9,7 +9,7 @@ from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
 from policies.values.controls import Pause
 from sources.kube import leases, reviews
-from sources.kube.api import AlreadyExists, ApiError, KubeApi, NotFound
+from sources.kube.api import AlreadyExists, ApiError, Conflict, KubeApi, NotFound
 
 _LEADER_LEASE: Final = "bayplan-descheduler"
 _NAMESPACE_HINT: Final = "give Bayplan's namespace with --namespace"
@@ -29,7 +29,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str) -> None:
         body = leases.encode_pause(Pause(by=reviews.who_am_i(api) or "", reason=reason), namespace)
         try:
             created = api.request("POST", leases.leases_path(namespace), body=body).body
-        except AlreadyExists:
+        except (AlreadyExists, Conflict):
             click.echo(f"Evictions are already {_read_pause(api, namespace) or 'paused'}")
         except NotFound as error:
             raise click.UsageError(f"nothing was paused: {error.message}; {_NAMESPACE_HINT}") from error

@@ -25,6 +25,7 @@ from descheduler.observing import CycleState, Landed, measure_landed, propose, w
 from descheduler.plans.measurements import LoadMeasurements, collect_measurements
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.reporting import Reporter
+from descheduler.status import EvictionRight, status_of
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.replacements import LandingTimes
@@ -33,6 +34,7 @@ from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
 from policies.values.evictions import Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.pods import Pod
+from policies.values.status import State, Status
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.workloads import ScaleReader, controller_refs
@@ -155,6 +157,7 @@ class Cycle:
     def __init__(self, tools: CycleDependencies) -> None:
         self._tools = tools
         self._scales = ScaleReader(tools.api, tools.clock)
+        self._right = EvictionRight(tools.api, tools.clock)
         self._decision_log = decisions.DecisionLogger()
         self._signals = CycleSignals(tools.signals, rules=tools.rules, timed=self._timed)
         self._rng = random.Random(tools.seed)  # noqa: S311  # jitter against retries in step, not a secret
@@ -184,6 +187,7 @@ class Cycle:
             decisions=decisions.decisions_of(outcomes, attempts),
             landed=landed,
             troubles=scene.troubles,
+            status=self._status(scene, outcomes, acted=bool(attempts)),
         )
         with self._timed("tell"):
             self._report(result, scene)
@@ -315,6 +319,19 @@ class Cycle:
             )
 
     # ------------------------------------------------------------------ report
+
+    def _status(self, state: CycleState, outcomes: tuple[Outcome, ...], *, acted: bool) -> Status:
+        if acted:  # which may have taken minutes, or been halted
+            state = replace(state, controls=self._tools.controls.read(state.policy))
+        context = state.situation(own_namespace=self._tools.own_namespace)
+        return status_of(state, context, outcomes, denied=self._right.check(context))
+
+    def report_blind(self, cause: str) -> None:
+        """Report that there was no whole cycle, so that the last one's state does not stay."""
+        deps, status = self._tools, Status({State.BLIND: cause})
+        deps.metrics.show_state(status.state)
+        if deps.leads():
+            deps.reporter.write_status(status)
 
     def _report(self, result: CycleResult, scene: CycleState) -> None:
         tools = self._tools

@@ -22,6 +22,7 @@ from policies.values.evictions import (
     Verification,
 )
 from policies.values.pods import Pod
+from policies.values.status import State, Status
 
 _LOG: Final = logging.getLogger("descheduler.telling")
 
@@ -85,6 +86,7 @@ class CycleResult:
     decisions: tuple[EvictionDecision, ...] = ()
     landed: tuple[tuple[EvictionRecord, Verification], ...] = ()
     troubles: Mapping[str, str] = field(default_factory=dict)
+    status: Status | None = None
 
     def refusals(self) -> Counter[str]:
         """Count the refusals by rail."""
@@ -246,6 +248,7 @@ class DecisionLogger:
 
     def __init__(self) -> None:
         self._said: frozenset[tuple[str, str]] = frozenset()
+        self._state: State | None = None
 
     def log(self, result: CycleResult) -> None:
         """Log a cycle."""
@@ -261,6 +264,10 @@ class DecisionLogger:
             level = logging.DEBUG if known else logging.WARNING
             _LOG.log(level, "no eviction rests on what is not known: %s: %s", step, text)
         self._said = frozenset(said | {("", f"{step}{text}") for step, text in result.troubles.items()})
+        if (status := result.status) is not None and status.state is not self._state:
+            self._state = status.state
+            shown = status.state if result.troubles and status.state is State.BLIND else status  # logged already
+            _LOG.log(logging.INFO if status.state.healthy else logging.WARNING, "state: %s", shown)
         level = logging.INFO if result.decisions else logging.DEBUG
         _LOG.log(level, "cycle: %s, %s, %.2f s", result.mode, result.summary(), result.duration)
 

@@ -165,3 +165,11 @@ class EventWriter:
 
     def _stamp(self) -> str:
         return datetime.fromtimestamp(self._clock.now(), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+class MutedEventWriter(EventWriter):
+    """Writes no events, for a run that must leave no trace in the cluster."""
+
+    def tell(self, notices: Iterable[Notice]) -> int:  # noqa: ARG002  # the signature of its base
+        """Drop the notices."""
+        return 0

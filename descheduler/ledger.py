@@ -144,6 +144,15 @@ class Ledger:
         return replace(self, records=tuple(record for record in self.records if record.name != name))
 
 
+def crd_is_missing(kube: KubeApi, namespace: str) -> bool:
+    """Return whether the cluster is known not to serve EvictionRecords."""
+    try:
+        kube.request("GET", custom_resources.records_path(namespace), query={"limit": "1"}, timeout=_WRITE_SECONDS)
+    except api.ApiError as error:
+        return isinstance(error, api.NotFound)
+    return False
+
+
 class LedgerKeeper:
     """Reads and writes the records of one namespace on behalf of one process (`writer`)."""
 
@@ -298,3 +307,11 @@ class LedgerKeeper:
         status = {key: value for key, value in custom_resources.encode_record_status(record).items() if key in fields}
         path = custom_resources.records_path(self._namespace, record.name)
         self._api.request("PATCH", path, body={"status": status}, content_type=_MERGE, timeout=_WRITE_SECONDS)
+
+
+class EmptyLedgerKeeper(LedgerKeeper):
+    """The ledger of a cluster without Bayplan's CRDs, for an observing run that does not lead and so writes nothing."""
+
+    def read(self) -> Ledger:
+        """Return no records, and a time that leaves the cluster's in force."""
+        return Ledger(records=(), now=0.0)

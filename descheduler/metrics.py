@@ -19,6 +19,7 @@ from policies.eviction.limit_usage import limit_usage
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.signals import Freshness, Grid, SignalHistory
+from policies.values.status import State
 
 _MOST_WORKLOADS: Final = 1000
 OTHER: Final = "other"
@@ -55,6 +56,7 @@ class Metrics:
 
         self.leader = gauge("leader", "1 while this process holds the Lease.")
         self.enforcing = gauge("enforcing", "1 while the policy says enforce and is not paused.")
+        self.state = gauge("state", "1 for the descheduler's state, 0 for the others.", "state")
         self.evictable = gauge("candidates_evictable", "Candidates of the last cycle that passed every rail.")
         self.candidates = gauge("candidates", "Candidates that the rules proposed in the last cycle.")
         self.signal_age = gauge("signal_age_seconds", "Age of the oldest newest sample over the objects.", "signal")
@@ -74,6 +76,11 @@ class Metrics:
             buckets=_CYCLE_BUCKETS,
             registry=self.registry,
         )
+
+    def show_state(self, current: State | None) -> None:
+        """Set the state; a standby has none."""
+        for state in State:
+            self.state.labels(state).set(float(state is current))
 
     def workload_evicted(self, ref: WorkloadRef | None) -> None:
         """Count an eviction of a workload; the number of series is bounded."""
@@ -100,7 +107,9 @@ def record_cycle(metrics: Metrics, scene: CycleState, result: CycleResult, *, si
     _count(metrics, result)
     _record_inputs(metrics, scene)
     _budgets(metrics, situation)
-    metrics.enforcing.set(float(not scene.observing and not scene.policy.eviction.paused))
+    paused = scene.policy.eviction.paused or scene.controls.pause is not None
+    metrics.enforcing.set(float(not scene.observing and not paused))
+    metrics.show_state(result.status and result.status.state)
     metrics.policy.clear()
     metrics.policy.labels(result.policy_hash).set(1)
 

@@ -44,6 +44,8 @@ def as_json(result: CycleResult, planned: PlanningResult | None = None) -> str:
         ],
         "troubles": dict(result.troubles),
     }
+    if result.status is not None:
+        whole |= {"state": result.status.state, "cause": result.status.cause}
     if planned is not None:
         from descheduler.plans import printing  # noqa: PLC0415  # a run without plans does not load the planner
 
@@ -80,6 +82,9 @@ def print_table(result: CycleResult, console: Console) -> None:
         if step.startswith("signal/") and "signals" in result.troubles:
             continue  # nothing was measured: one line says it for all
         console.print(Text(f"no eviction ({step}): {text}", style="bold red"))
+    if (status := result.status) is not None:
+        shown = status.state if status.cause in result.troubles.values() else status
+        console.print(Text(f"state: {shown}", style="" if status.state.healthy else "bold red"))
     console.print(Text(f"{result.mode}: {result.summary()} ({result.duration:.2f} s)"))
 
 

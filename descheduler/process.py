@@ -6,6 +6,7 @@ All dependencies are passed in, so tests can run a whole process on the in-memor
 from __future__ import annotations
 
 import logging
+import math
 import threading
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
@@ -14,12 +15,13 @@ from pathlib import Path
 from threading import Event
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+from descheduler import reporting
 from descheduler.cycle import ClusterSource, Cycle, CycleDependencies
 from descheduler.decisions import CycleResult
-from descheduler.events import EventWriter
+from descheduler.events import EventWriter, MutedEventWriter
 from descheduler.evicting import EvictionGate
 from descheduler.leader_election import Elector, LeaseSettings
-from descheduler.ledger import LedgerKeeper
+from descheduler.ledger import EmptyLedgerKeeper, LedgerKeeper, crd_is_missing
 from descheduler.metrics import Metrics
 from descheduler.plans.requests import PlanRequestQueue
 from descheduler.probes import ProbeCallbacks, ProbeServer
@@ -28,6 +30,8 @@ from descheduler.snapshots import ListedClusters, WatchedClusters
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values import cluster
+from policies.values.status import State, Status
+from sources.kube import custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.workloads import ScaleReader
@@ -46,10 +50,15 @@ _LOG: Final = logging.getLogger("descheduler.running")
 _RETRY_SECONDS: Final = 30.0
 
 _JOIN_SECONDS: Final = 10.0
+_UNSYNCED_EVERY: Final = 30.0  # seconds between reports of a loop that cannot list the cluster
 
 
 class NotLeading(Exception):  # noqa: N818  # named after the condition
     """Another process holds the Lease, so a single enforcing run does nothing."""
+
+
+class CrdsMissing(Exception):  # noqa: N818  # named after the condition
+    """Bayplan's CRDs are not installed, so a single enforcing run does nothing."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -84,9 +93,10 @@ class CycleRunner:
         self.metrics.leader.set(float(leads))
         if loaded.policy.eviction.mode == "enforce" and not leads:
             self.metrics.cycles.labels("standby").inc()
+            self.metrics.show_state(None)
             return None
         try:
-            result = self.cycle.run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))
+            result = self._run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))
         except Exception:  # noqa: BLE001  # the cycle boundary: what went wrong ends this cycle, not the process
             _LOG.exception("the cycle failed, nothing more is evicted in it")
             self.metrics.cycles.labels("failed").inc()
@@ -95,6 +105,13 @@ class CycleRunner:
         for listener in self.listeners:
             listener(result)
         return result
+
+    def _run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
+        try:
+            return self.cycle.run(loaded, patience=patience)
+        except Exception as error:
+            self.cycle.report_blind(f"the cycle failed: {type(error).__name__}: {error}")
+            raise
 
     def once(self) -> CycleResult:
         """Run a single cycle, with the Lease if it is available, then wait for unanswered calls to settle.
@@ -108,9 +125,24 @@ class CycleRunner:
             if self.elector.trouble is not None:
                 raise self.elector.trouble
             raise NotLeading(f"the lease {self.elector.terms.name} is held by {self.elector.other or 'nobody yet'}")
-        result = self.cycle.run(loaded)
+        result = self._run(loaded)
         self.keeper.see_settled(self.cycle.settle, stop=self.stop)
         return result
+
+
+def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: str) -> None:
+    """Put a start that failed on its policy into the report, unless another process leads.
+
+    Raises:
+        ApiError: there is no report that could look healthy, or it cannot be read.
+    """
+    api.request("GET", custom_resources.reports_path(namespace, reporting.NAME), timeout=2.0)
+    elector = Elector(api, LeaseSettings(namespace=namespace, holder=holder), clock=SystemClock())
+    try:
+        if elector.take(threading.Event().wait):
+            Reporter(api, namespace=namespace).write_status(Status({State.POLICY_REJECTED: cause}))
+    finally:
+        elector.release()
 
 
 class OpenSignals(Protocol):
@@ -196,6 +228,7 @@ class Process:
         self._keeper = LedgerKeeper(
             setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock
         )
+        self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run asks
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
         self._plans: PlanService | None = None
@@ -209,13 +242,17 @@ class Process:
     def run_once(self) -> CycleResult:
         """Run a single cycle, then make the one plan that the policy wants, and free the Lease.
 
-        What became of the plan is in `planned`.
+        What became of the plan is in `planned`. Without Bayplan's CRDs, an observing run takes no Lease, decides as
+        with an empty ledger and writes nothing.
 
         Raises:
+            CrdsMissing: the policy says enforce, and the cluster has no EvictionRecords.
             NotLeading: the policy says enforce, and another process holds the Lease.
             ApiError: the cluster cannot be read at all.
         """
         api, clock = self.setting.api, self.setting.clock
+        if crd_is_missing(api, self.setting.namespace):
+            return self._run_uninstalled()
         plans = self._planning(None) if self.setting.policy.current.policy.plan.active else None
         runner = self._runner(ListedClusters(api, clock), plans.desk if plans else PlanRequestQueue())
         ended = threading.Event()
@@ -232,6 +269,24 @@ class Process:
         finally:
             ended.set()
             self._shut_down(plans, tasks)
+        return result
+
+    def _run_uninstalled(self) -> CycleResult:
+        setting, loaded = self.setting, self.setting.policy.current
+        if loaded.policy.eviction.mode == "enforce":
+            raise CrdsMissing(
+                "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
+                "run `kubectl apply -f deploy/common/crds`, or set eviction.mode: observe"
+            )
+        self.installed = False
+        self._keeper = EmptyLedgerKeeper(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
+        plans = self._planning(None) if loaded.policy.plan.active else None
+        runner = self._runner(ListedClusters(setting.api, setting.clock), plans.desk if plans else PlanRequestQueue())
+        try:
+            result = runner.cycle.run(loaded)
+            self.planned = plans.once() if plans else None
+        finally:
+            self._shut_down(plans, ())
         return result
 
     def run_loop(self, *, host: str, port: int, private_diagnostics: bool = False) -> None:
@@ -251,7 +306,7 @@ class Process:
         parts.watch.start(stop)
         for thread in (*last, *tasks):
             thread.start()
-        self._wait_until_synced()
+        self._wait_until_synced(parts)
         COLLECTOR.set_aside()
         planning = self._threads(plans.tasks, stop=stop)
         for thread in planning:
@@ -318,8 +373,8 @@ class Process:
             clusters=clusters,
             signals=self._signals,
             keeper=self._keeper,
-            reporter=Reporter(setting.api, namespace=setting.namespace),
-            events=EventWriter(
+            reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock),
+            events=(EventWriter if self.installed else MutedEventWriter)(
                 setting.api, instance=setting.holder, clock=setting.clock, on_failure=self.metrics.events_failed.inc
             ),
             metrics=self.metrics,
@@ -374,6 +429,7 @@ class Process:
             open_solver=setting.open_solver,
             on_failed_event=self.metrics.events_failed.inc,
             rejection=lambda: setting.policy.trouble,
+            installed=self.installed,
         )
         return service.PlanService(made, self._gate)
 
@@ -406,9 +462,15 @@ class Process:
             self._reader[1].close()
             self._reader = None
 
-    def _wait_until_synced(self) -> None:
-        while self._watch is not None and not self._watch.synced and not self.setting.stop.wait(0.1):
-            pass
+    def _wait_until_synced(self, parts: LoopComponents) -> None:
+        clock = self.setting.clock
+        due = clock.monotonic()
+        while not parts.watch.synced and not self.setting.stop.wait(0.1):
+            if clock.monotonic() >= due and self.elector.leads() and (troubles := parts.watch.troubles()):
+                due = clock.monotonic() + _UNSYNCED_EVERY
+                parts.runner.cycle.report_blind(
+                    "; ".join(f"{kind} could not be read: {why}" for kind, why in troubles.items())
+                )
 
     def _thread(self, name: str, run: Callable[[], None], *, stop: threading.Event) -> threading.Thread:
         def target() -> None:

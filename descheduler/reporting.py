@@ -1,4 +1,4 @@
-"""The DeschedulerReport: one object with the last run and running totals, so that a short run leaves a trace.
+"""The DeschedulerReport: the state, the last run and running totals, so that a short run leaves a trace.
 
 Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, and totals over fixed sets of
 keys.
@@ -12,33 +12,46 @@ from typing import Any, Final
 
 from descheduler.decisions import CycleResult, DecisionKind, EvictionDecision
 from policies.values.plans import Plan
+from policies.values.status import State, Status
 from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.custom_resources import encode_plan_status
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
+from sources.runtime import Clock, SystemClock
 
 _LOG: Final = logging.getLogger(__name__)
 NAME: Final = "descheduler"
 MOST_DECISIONS: Final = 100
 _LONGEST_TEXT: Final = 512
 _TRIES: Final = 3
+# A report is stale after three missed runs. A CronJob's run does not know its schedule, so the last gap stands for it.
+_MISSED_RUNS: Final = 3
+_SHORTEST_PERIOD: Final = 200.0
+_LONGEST_PERIOD: Final = 3600.0  # a longer gap is taken for an outage
 
 
 class Reporter:
     """Writes the report of one namespace."""
 
-    def __init__(self, api: KubeApi, *, namespace: str) -> None:
+    def __init__(self, api: KubeApi, *, namespace: str, clock: Clock | None = None) -> None:
         self._api = api
+        self._clock = clock or SystemClock()
         self._namespace = namespace
         self._written: dict[str, Any] | None = None  # saves a read: if it is outdated, the server refuses the write
 
     def write(self, result: CycleResult) -> bool:
         """Replace the last run and add to the totals; False where that failed, which stops nothing."""
-        return self._change(
-            lambda status: (
-                status | {"lastRun": last_run(result), "totals": updated_totals(status.get("totals") or {}, result)}
-            )
-        )
+
+        def change(status: dict[str, Any]) -> dict[str, Any]:
+            run = {"lastRun": last_run(result), "totals": updated_totals(status.get("totals") or {}, result)}
+            state = {} if result.status is None else encode_state(result.status, status, at=result.at)
+            return status | run | state
+
+        return self._change(change)
+
+    def write_status(self, new: Status) -> bool:
+        """Replace the state alone, where there was no run to report; False if the write failed."""
+        return self._change(lambda status: status | encode_state(new, status, at=self._clock.now()))
 
     def write_plan(self, plan: Plan, *, outcome: str) -> bool:
         """Replace the last plan and count it; False where that failed, which stops nothing."""
@@ -110,6 +123,39 @@ def _without_no_plan(status: Mapping[str, Any]) -> dict[str, Any]:
 
 def _counts(totals: Mapping[str, Any]) -> dict[str, int]:
     return {key: value for key, value in totals.items() if isinstance(value, int)}
+
+
+def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dict[str, Any]:
+    """Return the part of the report about the state. `before` is the report's status so far."""
+    gap = at - (unix_seconds_or_none(before.get("updatedAt")) or at)
+    period = max(_SHORTEST_PERIOD, min(gap, _LONGEST_PERIOD))
+    since = {
+        (one.get("type"), one.get("status")): one.get("lastTransitionTime") for one in before.get("conditions") or ()
+    }
+
+    def condition(state: State) -> dict[str, str]:
+        holds = state in status.causes
+        shown = state if holds else status.state
+        kind, value = _camel_case(state), str(holds)
+        return {
+            "type": kind,
+            "status": value,
+            "reason": _camel_case(shown),
+            "message": status.causes.get(state, "")[:_LONGEST_TEXT],
+            "lastTransitionTime": since.get((kind, value)) or rfc3339(at),
+        }
+
+    return {
+        "state": str(status.state),
+        "cause": status.cause[:_LONGEST_TEXT],
+        "conditions": [condition(state) for state in State],
+        "updatedAt": rfc3339(at),
+        "staleAt": rfc3339(at + _MISSED_RUNS * period),
+    }
+
+
+def _camel_case(state: State) -> str:
+    return state.title().replace("-", "")
 
 
 def last_plan(plan: Plan) -> dict[str, Any]:

@@ -11,6 +11,7 @@ from prometheus_client.registry import Collector
 
 from extender.memory import ReplicaState
 from policies.values.signals import Freshness
+from policies.values.status import STALE, State
 from sources.policy_file import PolicyFile
 from sources.runtime import Clock
 
@@ -34,6 +35,7 @@ class Gauges(Collector):
         yield from self._plans()
         yield from self._room()
         yield from self._ledger()
+        yield self._descheduler_state()
         changes = CounterMetricFamily("bayplan_extender_policies", "Policy changes by result.", labels=["result"])
         changes.add_metric(["taken"], self._policy_file.reloaded)
         changes.add_metric(["rejected"], self._policy_file.rejected)
@@ -153,6 +155,15 @@ class Gauges(Collector):
             places.add_metric([str(index), entry.size, "wanted"], entry.count)
             places.add_metric([str(index), entry.size, "kept"], count)
         yield places
+
+    def _descheduler_state(self) -> Metric:
+        states = GaugeMetricFamily(
+            "bayplan_descheduler_state", "1 for the state in the descheduler's report, 0 for others.", labels=["state"]
+        )
+        current = self._memory.reports.status.state_at(self._clock.now())
+        for state in (*State, STALE) if current is not None else ():
+            states.add_metric([str(state)], float(state == current))
+        return states
 
     def _ledger(self) -> Iterator[Metric]:
         """Export the descheduler's records and totals, since its own runs may be too short to be scraped."""

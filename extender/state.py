@@ -16,6 +16,7 @@ from policies.scoring.assumed_load import PodTransition, WorkloadPod
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
+from policies.values.status import STALE
 from sources.kube.decode_fields import unix_seconds_or_none
 
 
@@ -200,12 +201,19 @@ def _owners(record: EvictionRecord) -> set[WorkloadRef]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReportStatus:
-    """A DeschedulerReport's totals, its `lastRun` as written, and the reason why pending pods have no plan."""
+    """A DeschedulerReport's totals, its state, its `lastRun` as written, and why pending pods have no plan."""
 
     totals: Mapping[str, int] = field(default_factory=dict)
     last_run: Mapping[str, Any] = field(default_factory=dict)
     last_run_at: float | None = None
     no_plan: str | None = None
+    state: str | None = None
+    cause: str = ""
+    stale_at: float | None = None
+
+    def state_at(self, now: float) -> str | None:
+        """Return the state, `stale` once the report is overdue, or None if it has none."""
+        return STALE if self.stale_at is not None and now > self.stale_at else self.state
 
 
 class ReportTotals:
@@ -237,6 +245,9 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
         last_run=last_run,
         last_run_at=unix_seconds_or_none(last_run.get("at")),
         no_plan=(status.get("noPlan") or {}).get("reason"),
+        state=status.get("state"),
+        cause=status.get("cause") or "",
+        stale_at=unix_seconds_or_none(status.get("staleAt")),
     )
 
 

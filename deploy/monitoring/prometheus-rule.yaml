@@ -29,7 +29,7 @@ spec:
       expr: sum by (resource) (bayplan_extender_signal_nodes{state!="fresh"}) > 0.2 * sum by (resource) (bayplan_extender_signal_nodes)
       for: 15m
     - alert: BayplanPolicyRejected
-      annotations: {summary: "the old policy is in force; /readyz has the error"}
+      annotations: {summary: "nothing is evicted, and the extender keeps the old policy; /readyz has the error"}
       labels: {severity: warning}
       expr: increase(bayplan_extender_policies_total{result="rejected"}[1h]) > 0
     - alert: BayplanPoliciesDiffer
@@ -43,6 +43,11 @@ spec:
       expr: >-
         increase(bayplan_descheduler_total{what="cycles"}[30m]) == 0
         or absent(bayplan_descheduler_total{what="cycles"}) and on() bayplan_extender_policy
+      for: 15m
+    - alert: BayplanDeschedulerUnhealthy
+      annotations: {summary: "neither acting, observing nor paused; `kubectl get deschedulerreport` has state and cause"}
+      labels: {severity: warning}
+      expr: max(bayplan_descheduler_state{state!~"acting|observing|paused"}) == 1
       for: 15m
     - alert: BayplanEvictionsDoNotHelp
       annotations: {summary: "replacements come back to the same node, or do not get Ready"}

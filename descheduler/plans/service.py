@@ -9,9 +9,9 @@ from typing import Any, Final
 
 from prometheus_client import CollectorRegistry
 
-from descheduler.events import EventWriter
+from descheduler.events import EventWriter, MutedEventWriter
 from descheduler.evicting import EvictionGate
-from descheduler.ledger import LedgerKeeper
+from descheduler.ledger import EmptyLedgerKeeper, LedgerKeeper
 from descheduler.plans.context import ClusterReader, PlanDependencies, PlanMetrics
 from descheduler.plans.planner import Planner
 from descheduler.plans.replicas import Replicas
@@ -124,7 +124,7 @@ OpenSolver = Callable[[Plan], GuardedSolver]
 class PlanServiceSettings:
     """What plans are made with. `pods` gives the watched pods by UID; `failed_solves` keeps what the check refused.
 
-    `open_solver` None opens the policy's solver in a worker process.
+    `open_solver` None opens the policy's solver in a worker process. `installed` is False without Bayplan's CRDs.
     """
 
     api: KubeApi
@@ -142,6 +142,7 @@ class PlanServiceSettings:
     open_solver: OpenSolver | None = None
     on_failed_event: Callable[[], None] = lambda: None
     rejection: Callable[[], str | None] = lambda: None
+    installed: bool = True
 
 
 class PlanService:
@@ -174,13 +175,13 @@ class PlanService:
             slot=self.slot,
             replicas=self.replicas,
             # Not the cycles' own writer: these would settle what a plan is about to call.
-            keeper=LedgerKeeper(
+            keeper=(LedgerKeeper if setting.installed else EmptyLedgerKeeper)(
                 setting.api,
                 namespace=setting.namespace,
                 writer=f"{setting.holder}/plan",
                 clock=setting.clock,
             ),
-            events=EventWriter(
+            events=(EventWriter if setting.installed else MutedEventWriter)(
                 setting.api, instance=setting.holder, clock=setting.clock, on_failure=setting.on_failed_event
             ),
             reporter=Reporter(setting.api, namespace=setting.namespace),

@@ -91,7 +91,12 @@ class FrameReader:
             },
             "nodes": [*map(tuple, self._each(nodes))],
             "workloads": slacks.workloads,
-            "cycle": {"at": report.last_run_at, "troubles": report.last_run.get("troubles") or {}},
+            "cycle": {
+                "at": report.last_run_at,
+                "troubles": report.last_run.get("troubles") or {},
+                "state": report.state_at(now),
+                "cause": report.cause,
+            },
             "decisions": [*map(timeline.describe_record, self._each(records[-MAX_RECORDS:])), *self._refusals.entries],
             "rails": timeline.describe_rails(report),
             "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now))],

@@ -67,7 +67,7 @@ def test_an_invalid_policy_ends_with_its_errors(tmp_path: Path) -> None:
     path = tmp_path / "policy.yaml"
     path.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\neviction: {mode: maybe}\n")
 
-    result = run("--policy", str(path))
+    result = run("--policy", str(path), "--kubeconfig", str(kubeconfig(tmp_path, "http://127.0.0.1:9")))
 
     assert result.exit_code == Exit.BAD_POLICY
     assert f"{path}:3: eviction.mode: " in result.stderr

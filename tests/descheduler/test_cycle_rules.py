@@ -10,7 +10,7 @@ from policies.eviction.rules.registry import Rule
 from policies.values.evictions import Candidate, PlacementGain, Proposal
 from policies.values.signals import SignalHistory
 from tests.descheduler.cycles import refusals
-from tests.descheduler.site import Site
+from tests.descheduler.site import EXTENDER, OWN, Site
 
 
 def on_old_nodes(given):
@@ -47,6 +47,15 @@ def test_a_pod_moves_to_where_its_rule_gains_although_nothing_is_measured(site):
 @pytest.mark.parametrize(("needs_signals", "evicted"), [(True, []), (False, ["web-0"])])
 def test_only_a_rule_that_needs_no_signals_acts_without_any_history(site, needs_signals, evicted):
     site.signals.history = lambda *_, **__: SignalHistory(times=np.empty(0), step=15.0)
+
+    site.process(rules=(replace(RULE, needs_signals=needs_signals),)).run()
+
+    assert site.evictions() == evicted
+
+
+@pytest.mark.parametrize(("needs_signals", "evicted"), [(True, []), (False, ["web-0"])])
+def test_only_a_rule_that_needs_no_signals_acts_without_an_extender(site, needs_signals, evicted):
+    site.server.remove("leases", EXTENDER, OWN)
 
     site.process(rules=(replace(RULE, needs_signals=needs_signals),)).run()
 

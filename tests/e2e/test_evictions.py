@@ -1,5 +1,7 @@
 """The descheduler on a real control plane: a hot node loses one pod, however many runs and processes look at it."""
 
+import json
+import subprocess
 from collections.abc import Iterator
 
 import pytest
@@ -7,7 +9,8 @@ import pytest
 from controlplane.exporter import SyntheticNodeMetrics
 from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import never, wait_until
-from launching.cluster_objects import REPORTS
+from launching.cluster_objects import OWN, REPORTS
+from launching.services import BAYPLAN
 from tests.e2e.descheduling import Descheduling, descheduling
 from tests.e2e.interrupted import INTERRUPTED
 from tests.e2e.scenes import Scene
@@ -49,6 +52,35 @@ def test_the_biggest_taker_of_a_hot_node_is_evicted_and_its_landing_recorded(clu
     (report,) = cluster.scene.api.items(REPORTS)
     assert report["status"]["totals"]["evictions/buoyancy/evicted"] == 1
     assert report["status"]["totals"]["outcomes/buoyancy/Moved"] == 1
+
+
+def test_a_pause_stops_evictions_and_shows_in_the_reports_column(cluster: Descheduling) -> None:
+    plane, node = cluster.scene.plane, cluster.crowd()
+    cluster.heat(node)
+    policy = cluster.policy(limits=ONE)
+
+    def bayplan(*words: str) -> None:
+        subprocess.run([BAYPLAN, *words, f"--kubeconfig={plane.admin_kubeconfig}"], check=True)
+
+    def row_after_a_run(policy: dict[str, object]) -> str:
+        cluster.once(policy).checked()
+        return plane.kubectl("-n", OWN, "get", "deschedulerreport", "--no-headers")
+
+    bayplan("pause", "--reason=etcd upgrade")
+    try:
+        paused = row_after_a_run(policy)
+    finally:
+        bayplan("resume")
+    unsteered = row_after_a_run(policy | {"steering": {}})
+
+    assert (paused.split()[3], unsteered.split()[3], cluster.evicted()) == ("paused", "stopped", [])
+    assert (
+        f"paused by {json.loads(plane.kubectl('auth', 'whoami', '-ojson'))['status']['userInfo']['username']} at"
+        in paused
+    )
+    assert "etcd upgrade" in paused
+    assert row_after_a_run(policy).split()[3] == "acting"
+    assert len(cluster.evicted()) == 1
 
 
 def test_of_two_processes_one_acts_and_the_other_takes_over(cluster: Descheduling) -> None:

@@ -12,7 +12,7 @@ from extender.gauges import MOST_NODES, Gauges
 from extender.holds import PlanWait
 from extender.memory import ReplicaState
 from extender.node_scores import Readings
-from extender.state import decode_totals
+from extender.state import ReportStatus, decode_totals
 from policies.placement.filter import TEXTS
 from policies.scoring.node_scores import NodeSlacks, SloCompliance
 from policies.values.evictions import Landing, RecordState, Verification
@@ -173,6 +173,24 @@ def test_records_and_the_deschedulers_totals_are_told(memory: ReplicaState) -> N
     assert value(memory, "eviction_records", rule="buoyancy", state="Accepted", landing="Moved") == 2
     assert value(memory, "descheduler_total", what="refusals", of="pdb", result="") == 4
     assert value(memory, "descheduler_total", what="evictions", of="buoyancy", result="Accepted") == 2
+
+
+def test_the_deschedulers_state_is_exported_until_its_report_is_stale(
+    memory: ReplicaState, clock: ManualClock, tmp_path: Path
+) -> None:
+    policy = tmp_path / "policy.yaml"
+    policy.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n")
+    gauges = Gauges(memory, PolicyFile(policy), clock=clock)
+
+    def states() -> list[str]:
+        (family,) = (one for one in gauges.collect() if one.name == "bayplan_descheduler_state")
+        return [sample.labels["state"] for sample in family.samples if sample.value]
+
+    assert states() == []
+    memory.reports.put(ReportStatus(state="blind", stale_at=clock.now() + 600))
+    assert states() == ["blind"]
+    clock.advance(601)
+    assert states() == ["stale"]
 
 
 def test_a_report_without_totals_has_none() -> None:

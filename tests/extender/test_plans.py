@@ -9,6 +9,7 @@ from extender.decisions import ExtenderHandler
 from extender.lease import PlanAcknowledgement
 from extender.plans import PlanTracker
 from simulator.clock import ManualClock
+from sources.kube.leases import SCHEDULERS
 from tests.builders import make_node, make_pod
 from tests.extender.planned import BIG, NAMES, SLOT, Scene
 from tests.policies.plans.making import make_plan, make_quota, pending
@@ -88,14 +89,14 @@ def test_the_first_preempt_call_counts_until_the_pod_is_bound() -> None:
 def test_our_lease_speaks_of_a_plan_once_all_pods_are_known(clock: ManualClock) -> None:
     scene, synced = Scene(), [False]
     scene.begin()
-    word = PlanAcknowledgement(scene.plans, synced=lambda: synced[0], clock=clock)
+    word = PlanAcknowledgement(scene.plans, synced=lambda: synced[0], clock=clock, schedulers=lambda: ("a", "b"))
     before: Mapping[str, str | None] = word.words()
 
     synced[0] = True
     word.told(word.words(), {}, at=clock.monotonic())
 
-    assert before == {PLAN: None, LEFT_OUT: None}
-    assert word.words() == {PLAN: "u/1", LEFT_OUT: None}
+    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: ""}
+    assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b"}
     assert scene.plans.orders.obeyed is not None
     assert scene.plans.orders.obeyed.told_at == clock.monotonic()
 

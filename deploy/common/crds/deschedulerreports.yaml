@@ -20,9 +20,12 @@ spec:
     additionalPrinterColumns:
     - {name: Last-Run, type: date, jsonPath: .status.lastRun.at, description: When the last run began}
     - {name: Mode, type: string, jsonPath: .status.lastRun.mode, description: observe or enforce}
+    - {name: State, type: string, jsonPath: .status.state, description: What the descheduler is doing}
     - {name: Summary, type: string, jsonPath: .status.lastRun.summary, description: The last run in a few words}
+    - {name: Cause, type: string, jsonPath: .status.cause, description: Why it is in that state}
     - {name: Duration, type: number, priority: 1, jsonPath: .status.lastRun.duration, description: Seconds it took}
     - {name: Policy, type: string, priority: 1, jsonPath: .status.lastRun.policyHash, description: The policy's hash}
+    - {name: Stale-At, type: string, priority: 1, jsonPath: .status.staleAt, description: When the state is outdated}
     schema:
       openAPIV3Schema:
         type: object
@@ -36,6 +39,26 @@ spec:
             type: object
             description: What happened.
             properties:
+              state:
+                type: string
+                description: acting, observing, paused, policy-rejected, no-right-to-evict, blind or stopped.
+              cause: {type: string, description: Why the descheduler is in that state.}
+              updatedAt: {type: string, format: date-time, description: When the state was last written.}
+              staleAt: {type: string, format: date-time, description: "After this time, the state is outdated."}
+              conditions:
+                type: array
+                description: One for each state; several may be true at once.
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys: [type]
+                items:
+                  type: object
+                  required: [type, status]
+                  properties:
+                    type: {type: string, description: "The state, such as Acting or PolicyRejected."}
+                    status: {type: string, description: True or False.}
+                    reason: {type: string, description: "This state if it applies, else the descheduler's."}
+                    message: {type: string, description: "The cause, if it applies."}
+                    lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}
               lastRun:
                 type: object
                 description: The last run of the leader.

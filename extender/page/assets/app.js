@@ -27,6 +27,8 @@ function Header({ onSearch, children }) {
   </header>`;
 }
 
+const isHalted = ({ state }) => Boolean(state) && state !== "acting" && state !== "observing";
+
 function Warnings() {
   const { warnings, nodes, policy, cycle, at } = useContext(View);
   const lacking = ["stale", "missing"].map((state) => {
@@ -35,6 +37,7 @@ function Warnings() {
   });
   const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
   const all = [
+    isHalted(cycle) && cycle.state !== "stale" && `The descheduler's state is ${cycle.state}: ${cycle.cause}`,
     ...lacking,
     overdue && `The descheduler last reported ${duration(at - cycle.at)} ago.`,
     ...warnings,
@@ -57,6 +60,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
   return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open }}>
     <${Header} onSearch=${(text) => open("search", text)}>
       ${installed && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
+      ${installed && isHalted(cycle) && html`<${Badge} tone=${cycle.state === "paused" ? "warn" : "bad"}>Descheduler: ${cycle.state}<//>`}
       ${tools}
     <//>
     <main class=${outdated && "outdated"}>

@@ -32,6 +32,13 @@ def propose(world: SignalAnalysis) -> tuple[Proposal, ...]:
     return tuple(_proposal(world, node, slack) for node in nodes)
 
 
+def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
+    """Return what would keep this rule from judging any node, whether or not one is in trouble."""
+    if not analysis.policy.signals.resources:
+        return None
+    return _thin_coverage(analysis) if analysis.contention.remembers else _no_history(analysis)
+
+
 def _thin_coverage(world: SignalAnalysis) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
     names = [node.name for node in world.cluster.nodes.values() if node.ready and not node.terminating]

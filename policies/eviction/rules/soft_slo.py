@@ -27,6 +27,12 @@ def propose(world: SignalAnalysis) -> tuple[Proposal, ...]:
     return tuple(proposal for objective in verified for proposal in _of_objective(world, objective))
 
 
+def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
+    """Return what would keep this rule from judging an objective, whether or not it is breached."""
+    short = (objective.slo for objective in analysis.objectives if objective.verified and not objective.remembers)
+    return next((_no_history(analysis, slo) for slo in short), None)
+
+
 def _of_objective(world: SignalAnalysis, objective: Objective) -> Iterator[Proposal]:
     for owner, readings in objective.breached().items():
         workload = world.inhabitants.workload(readings[0].pods[0])

@@ -1,0 +1,107 @@
+"""Works out the descheduler's state after a cycle, whether or not the cycle had a candidate. It refuses nothing."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import Final
+
+from descheduler.observing import CycleState
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE
+from policies.eviction.rails.limits import LIMITS
+from policies.eviction.rails.order import CLUSTER_RAILS
+from policies.eviction.rules import buoyancy, soft_slo
+from policies.scope import PodScope
+from policies.values.evictions import Candidate, Outcome, Refusal, Scope
+from policies.values.pods import Pod
+from policies.values.status import State, Status
+from sources.kube import reviews
+from sources.kube.api import KubeApi
+from sources.runtime import Clock
+
+_STATE_OF_RAIL: Final = {PAUSED: State.PAUSED, POLICY_REJECTED: State.POLICY_REJECTED, READABLE: State.BLIND}
+_GRANT_HOLDS: Final = 60.0  # seconds for which a right in one namespace is not asked about again
+
+
+def status_of(
+    state: CycleState, context: EvictionContext, outcomes: Iterable[Outcome], *, denied: str | None = None
+) -> Status:
+    """Return the status after a cycle. `denied` says which right to evict is missing."""
+    causes: dict[State, str] = {}
+    if denied is not None:
+        causes[State.NO_RIGHT_TO_EVICT] = denied
+    if (blind := next(_blind_spots(state), None)) is not None:
+        causes[State.BLIND] = blind
+    pace = ""
+    for refusal in (*_halts(context), *_cluster_refusals(outcomes)):
+        if refusal.rail in _STATE_OF_RAIL:
+            causes.setdefault(_STATE_OF_RAIL[refusal.rail], refusal.message)
+        elif refusal.rail == LIMITS:  # a limit that is used up is the pace that was asked for
+            pace = f"; {refusal}"
+        elif not context.observing:
+            causes.setdefault(State.STOPPED, str(refusal))
+    if context.observing:
+        halt = next(_halts(replace(context, observing=False)), None)
+        remark = "" if halt is None else f"; enforcing would be refused by {halt}"
+        return Status(causes | {State.OBSERVING: f"eviction.mode is observe{remark}"})
+    return Status(causes or {State.ACTING: f"eviction.mode is enforce{pace}"})
+
+
+def _halts(context: EvictionContext) -> Iterator[Refusal]:
+    """Ask the cluster-wide rails about a pod that has nothing but a scheduler name."""
+    for scheduler in context.policy.scope.scheduler_names:
+        pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
+        candidate = Candidate(pod=pod, node="", rule="", reason="")
+        yield from filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS))
+
+
+def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
+    return (refusal for outcome in outcomes for _, refusal in outcome.refused if refusal.scope is Scope.CLUSTER)
+
+
+def _blind_spots(state: CycleState) -> Iterator[str]:
+    """Yield what the cycle could not see, the gravest first."""
+    policy, analysis = state.policy, state.world
+    if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
+        yield state.troubles["signals"]
+    yield from (f"{kind} could not be read: {cause}" for kind, cause in state.cluster.unreadable.items())
+    if state.mixed is not None:
+        yield state.mixed
+    # Without a workload's use, requests stand in for it; every other query is needed.
+    failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
+    yield from (f"{step}: {state.troubles[step]}" for step in failed)
+    if analysis is not None:
+        yield from map(str, filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis))))
+
+
+class EvictionRight:
+    """Finds a missing right to evict before an eviction fails."""
+
+    def __init__(self, api: KubeApi, clock: Clock) -> None:
+        self._api = api
+        self._clock = clock
+        self._granted: dict[str, float] = {}
+
+    def check(self, context: EvictionContext) -> str | None:
+        """Return which right is missing; None if none is, if that is not known, or if the policy only observes."""
+        if context.observing or reviews.may_evict(self._api, "") is not False:
+            return None
+        now = self._clock.monotonic()
+        self._granted = {name: at for name, at in self._granted.items() if now - at < _GRANT_HOLDS}
+        namespaces = _namespaces_in_scope(context)
+        for namespace in sorted(namespaces - self._granted.keys()):
+            allowed = reviews.may_evict(self._api, namespace)
+            if allowed is None:
+                return None
+            if not allowed:
+                return f"the descheduler may not create pods/eviction in the namespace {namespace}"
+            self._granted[namespace] = now
+        return None if namespaces else "the descheduler may not create pods/eviction cluster-wide"
+
+
+def _namespaces_in_scope(context: EvictionContext) -> set[str]:
+    """Return the namespaces that the policy names, or else those with pods in scope, without the protected ones."""
+    policy = context.policy
+    scope = PodScope.of(policy.scope, context.own_namespace)
+    named = policy.scope.namespaces.include
+    namespaces = named or (pod.namespace for pod in context.cluster.pods.values() if scope.exemption(pod) is None)
+    return set(namespaces) - set(policy.eviction.protected_namespaces)

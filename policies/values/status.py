@@ -1,0 +1,46 @@
+"""The descheduler's state, as its report, its metrics and the page show it."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Final
+
+# Shown in place of the state of a report that is no longer written.
+STALE: Final = "stale"
+
+
+class State(StrEnum):
+    """What the descheduler is doing. Where several apply, the first is the state."""
+
+    PAUSED = "paused"
+    POLICY_REJECTED = "policy-rejected"
+    NO_RIGHT_TO_EVICT = "no-right-to-evict"
+    BLIND = "blind"
+    STOPPED = "stopped"
+    OBSERVING = "observing"
+    ACTING = "acting"
+
+    @property
+    def healthy(self) -> bool:
+        """Whether the descheduler does what its mode says."""
+        return self in {State.OBSERVING, State.ACTING}
+
+
+@dataclass(frozen=True, slots=True)
+class Status:
+    """Every state that applies, at least one, with its cause."""
+
+    causes: Mapping[State, str]
+
+    @property
+    def state(self) -> State:
+        """The one state to show."""
+        return next(state for state in State if state in self.causes)
+
+    @property
+    def cause(self) -> str:
+        """The cause of that state."""
+        return self.causes[self.state]
+
+    def __str__(self) -> str:
+        return f"{self.state}: {self.cause}"

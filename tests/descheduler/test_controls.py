@@ -1,0 +1,165 @@
+"""A pause, a rejected policy and a dead extender each stop the next eviction, single or of a plan."""
+
+import math
+
+import pytest
+
+from descheduler.plans.requests import FAILURE, PlanRequest
+from policies.values.controls import Pause
+from policies.values.plans import PlanPhase
+from simulator.kube.faults import After, Fail
+from simulator.kube.objects import Failure, timestamp
+from sources.kube import leases
+from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.plans.site import paper
+from tests.descheduler.plans.under_way import attempts, released, started, two_victims
+from tests.descheduler.site import EXTENDER, OWN
+from tests.descheduler.test_every_call import at_call, calls_of_a_cycle, scene
+from tests.descheduler.test_meanwhile import BUSY
+
+
+def pause(site):
+    site.server.put(leases.encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
+
+
+def reject(site):
+    site.rejection = "eviction.pasued: unknown field"
+
+
+def heartbeat(site, *, age=0, schedulers=None):
+    lease = site.server.find("leases", EXTENDER, OWN)
+    lease["spec"] |= {"renewTime": timestamp(site.server.now() - age), "leaseDurationSeconds": 6}
+    lease["metadata"]["annotations"] = {} if schedulers is None else {leases.SCHEDULERS: schedulers}
+    site.server.put(lease)
+
+
+def kill_extender(site):
+    heartbeat(site, age=7)
+
+
+def forbid_leases(site):
+    fault = Fail(Failure(403, "Forbidden", "no right"))
+    site.server.faults.add(fault, method="GET", path="*/leases", times=math.inf)
+
+
+HALTS = {"paused": pause, "policy-rejected": reject, "no-extender": kill_extender, "unreadable": forbid_leases}
+
+
+@pytest.mark.parametrize("rail", HALTS)
+def test_a_halt_refuses_every_candidate_and_writes_no_record(rail):
+    site = hot()
+    HALTS[rail](site)
+
+    assert refusals(site.process()) == {"web-0": rail, "api-0": rail}
+    assert site.records() == {}
+
+
+@pytest.mark.parametrize("halt", [pause, reject, kill_extender])
+def test_a_halt_holds_up_to_the_last_read_before_the_call(halt):
+    site = scene()
+    process = site.process("a")
+    calls = calls_of_a_cycle()
+    eviction = next(at for at, name in enumerate(calls) if name.endswith("create pods/eviction"))
+    assert [name.partition(": ")[2] for name in calls[eviction - 2 : eviction]] == ["get pods", "list leases"]
+    at_call(site, calls[eviction - 2], After(lambda: halt(site)))
+
+    result = process.run()
+
+    assert site.evictions() == []
+    assert [status["state"] for status in site.records().values()] == ["Refused"]
+    assert not result.status.state.healthy
+
+
+@pytest.mark.parametrize("rail", HALTS)
+def test_a_halt_ends_the_retries_after_a_429(rail):
+    site = hot(retryFor="10m")
+    site.server.faults.add(BUSY, path="*/eviction")
+    site.clock.call_after(0.5, lambda: HALTS[rail](site))
+
+    (line,) = site.process().run().decisions
+
+    assert (line.rail, site.witness.evicted) == (rail, {})
+
+
+def test_evictions_go_on_after_the_pause_is_deleted():
+    site = hot()
+    process = site.process()
+    pause(site)
+    process.run()
+
+    site.server.remove("leases", leases.PAUSE, OWN)
+    process.run(after=15)
+
+    assert site.evictions() == ["web-0"]
+
+
+@pytest.mark.parametrize(
+    ("lease", "evicted"),
+    [
+        ({"age": 5, "schedulers": "other,bayplan-scheduler"}, ["web-0"]),
+        ({}, ["web-0"]),
+        ({"schedulers": "other"}, []),
+        ({"schedulers": ""}, []),
+        ({"age": -3600}, []),
+    ],
+    ids=["live", "of an older release", "of another scheduler", "not synced", "renewed in the future"],
+)
+def test_one_read_of_a_lease_tells_whether_a_replica_would_steer(lease, evicted):
+    site = hot()
+    site.server.skew = 300
+    heartbeat(site, **lease)
+
+    site.process().run()
+
+    assert site.evictions() == evicted
+
+
+@pytest.mark.parametrize("rail", ["no-extender", "unreadable"])
+def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(rail):
+    site = hot(mode="observe")
+    HALTS[rail](site)
+
+    result = site.process().run()
+
+    assert result.evictable == 1
+    assert str(result.status).startswith(f"observing: eviction.mode is observe; enforcing would be refused by {rail}: ")
+
+
+@pytest.mark.parametrize("rail", ["paused", "policy-rejected", "unreadable"])
+def test_a_halt_aborts_a_plan_between_two_evictions(rail):
+    site = two_victims()
+    process = started(site)
+    site.server.faults.add(After(lambda: HALTS[rail](site)), path="*/eviction")
+
+    process.attempt()
+
+    assert (len(site.evictions()), site.plan().phase) == (1, PlanPhase.ABORTED)
+    assert rail == "unreadable" or process.count("plan_ends_total", reason=rail) == 1
+    released(site)
+
+
+def test_a_pause_stops_a_plan_after_its_pod_was_read():
+    site = paper(grace=2)
+    process = started(site)
+    site.server.faults.add(After(lambda: pause(site)), user="a", method="GET", path="*/pods/pod3-0")
+
+    result = process.attempt()
+
+    assert site.evictions() == []
+    assert "paused by oncall" in result.detail
+
+
+def test_no_plan_is_made_during_a_pause_and_the_request_is_served_after_it():
+    site = paper(grace=2)
+    site.policy = site.policy.model_copy(update={"plan": site.policy.plan.model_copy(update={"blocking": True})})
+    process = started(site)
+    loop = attempts(site, process)
+    process.desk.ask(PlanRequest(trigger=FAILURE))
+    pause(site)
+
+    paused = loop.step(process.stop, timeout=0.0)
+    assert (paused.outcome, site.plans()) == ("paused", [])
+    site.server.remove("leases", leases.PAUSE, OWN)
+    site.wait(2)
+
+    assert loop.step(process.stop, timeout=0.0).outcome == "Completed"
