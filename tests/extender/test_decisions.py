@@ -4,7 +4,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from tests.policies.placement.test_scope import make_record
 
 from extender.codec import Victims
 from extender.decisions import ExtenderHandler, HandlerState, explain
@@ -29,6 +28,7 @@ from tests.extender.test_polling import make_memory
 from tests.policies.placement.cases import make_standing
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_entry, make_plan, make_quota, pending
+from tests.policies.test_scope import make_record
 
 POD = make_pod(node=None, owner=Owner("ReplicaSet", "web-7d4"), labels={"pod-template-hash": "7d4"})
 CONGESTED = make_standing("n1", -0.5)

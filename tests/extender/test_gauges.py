@@ -6,7 +6,6 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from tests.policies.placement.test_scope import make_record
 
 from extender.gauges import MOST_NODES, Gauges
 from extender.holds import PlanWait
@@ -24,6 +23,7 @@ from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_plan, make_quota
+from tests.policies.test_scope import make_record
 
 POLICY = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 

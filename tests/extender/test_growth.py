@@ -1,7 +1,6 @@
 """FC-087: what was deleted leaves nothing behind, however many came and went."""
 
 import pytest
-from tests.policies.placement.test_scope import make_record
 
 from extender.decisions import ExtenderHandler
 from extender.memory import ReplicaState, WatchDispatcher
@@ -13,6 +12,7 @@ from tests.builders import make_node, make_pod, make_resources
 from tests.extender.fakes import make_state
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.cases import make_standing
+from tests.policies.test_scope import make_record
 
 
 @pytest.fixture

@@ -1,7 +1,6 @@
 """Watch events reach the right caches."""
 
 import pytest
-from tests.policies.placement.test_scope import WEB, make_record
 
 from extender.memory import REPORTS, ReplicaState, WatchDispatcher
 from extender.node_scores import Readings
@@ -13,6 +12,7 @@ from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.measured import make_history
 from tests.policies.plans.making import make_plan, make_quota
+from tests.policies.test_scope import WEB, make_record
 
 
 @pytest.fixture

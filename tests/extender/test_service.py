@@ -8,7 +8,6 @@ from typing import Any
 
 import pytest
 from flask.testing import FlaskClient
-from tests.policies.placement.test_scope import make_record
 
 from extender.active_plan import DROPPED, PLAN
 from extender.admin import create_admin_app
@@ -26,6 +25,7 @@ from tests.builders import make_resources
 from tests.extender.test_polling import FakeSource
 from tests.manifests import rights
 from tests.policies.plans.making import make_plan, make_quota
+from tests.policies.test_scope import make_record
 from tests.raw import raw_node, raw_object, raw_pod
 from tests.sources.waiting import eventually
 

@@ -3,7 +3,6 @@
 import threading
 
 import pytest
-from tests.policies.placement.test_scope import WEB, make_record
 
 from extender.state import LedgerCache, PodAndNodeCache
 from policies.scoring.assumed_load import PodTransition
@@ -11,6 +10,7 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
 from tests.builders import HOUR, NOW, make_pod, make_resources
+from tests.policies.test_scope import WEB, make_record
 
 LABELS = {"pod-template-hash": "7d4"}
 OWNER = Owner("ReplicaSet", "web-7d4")

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 import pytest
-from tests.policies.placement.test_scope import make_record
 
 from extender.codec import Victims
 from extender.decisions import ExtenderHandler, HandlerState, explain
@@ -23,6 +22,7 @@ from sources.kube.informers import ObjectChange
 from sources.runtime import SystemClock
 from tests.builders import make_node, make_pod, make_resources
 from tests.policies.placement.measured import make_history
+from tests.policies.test_scope import make_record
 
 NODES = [f"n{number}" for number in range(60)]
 CLOCK = SystemClock()
