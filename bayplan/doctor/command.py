@@ -9,7 +9,7 @@ from typing import Final, TypeAlias
 import click
 
 from bayplan.common import kubeconfig_option, namespace_option, output_option
-from bayplan.doctor import crds, installation, pods, rights, scheduler, services, signals
+from bayplan.doctor import crds, installation, pods, rights, scheduler, scheduler_rules, services, signals
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
 from bayplan.live import cluster_connection
@@ -27,7 +27,12 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "policy": (installation.check_policy,),
     "rights": tuple(partial(rights.check_rights, service=name) for name in (SCHEDULER, EXTENDER, DESCHEDULER)),
     "extender": (services.check_extender, services.check_extender_policy),
-    "scheduler": (scheduler.check_entries, scheduler.check_calls, scheduler.check_sampling),
+    "scheduler": (
+        scheduler.check_entries,
+        scheduler.check_calls,
+        scheduler.check_sampling,
+        scheduler_rules.check_profiles,
+    ),
     "latency": (scheduler.check_timeout,),
     "clocks": (signals.check_prometheus_clock, signals.check_node_clocks),
     "signals": (signals.check_signals,),

@@ -58,6 +58,8 @@ class ProfileEntry(_ConfigurationPart):
 
     scheduler_name: str = "default-scheduler"
     percentage_of_nodes_to_score: int | None = None
+    plugins: dict[str, Any] = {}
+    plugin_config: tuple[Any, ...] = ()
 
 
 class LeaderElectionEntry(_ConfigurationPart):

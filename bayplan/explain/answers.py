@@ -9,6 +9,7 @@ import click
 
 from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
+from bayplan.explain.replacement import replacement_differences
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
@@ -26,7 +27,8 @@ MOST_PODS: Final = 20  # of a workload; each costs a list of the pods on its nod
 
 def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     """Explain where a pod may go, and why it is pending or whether it is evicted."""
-    pods = inputs.find("pod", namespace, name).pods.values()
+    cluster, scheduler = inputs.find("pod", namespace, name), inputs.loaded.policy.scheduler
+    pods = cluster.pods.values()
     pod = next((one for one in pods if (one.namespace, one.name) == (namespace, name)), None)
     if pod is None:
         record = next((one for one in inputs.records if (one.namespace, one.pod) == (namespace, name)), None)
@@ -35,10 +37,12 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     placement = inputs.placement(pod)
     answer = _policy(inputs) | {"node": pod.node, "placement": placement}
     if pod.node is None:
-        return answer | {"pending": _pending(inputs, pod, placement)}
+        rules = replacement_differences(pod, cluster, scheduler)
+        return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
     case = inputs.case([pod], [pod.node], placement)
     return answer | {
         "eviction": _eviction(case, pod) | {"whatIf": [asdict(one) for one in nearest_changes(case, pod.uid)]},
+        "replacement": replacement_differences(pod, case.context.cluster, scheduler),
         "series": [*_slack_series(case, pod), *_node_series(case, pod.node, pod=pod, traces=inputs.traces)],
         "lastRun": _last_run(
             inputs, "pod", str(pod), around=(pod.node, str(case.context.cluster.workload_of.get(pod.uid)))

@@ -21,6 +21,7 @@ from policies.eviction.what_if import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
+from policies.feasibility.replacement import Replacements
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Prometheus
@@ -271,6 +272,7 @@ class SavedInputs:
         """Run kube-scheduler's filters for a pending pod."""
         cluster = self._snapshot.cluster
         occupancy = Occupancy(self._context.view, ignored=ignored_resources(cluster, self.loaded.policy.scheduler))
+        pod = Replacements(cluster, self.loaded.policy.scheduler).of(pod)
         left = run_predicates(pod, occupancy, among=occupancy.rows.named(cluster.nodes))
         reasons = "".join(f"; {count} {why}" for why, count in left.reasons.most_common())
         return f"{left.open.sum()}/{len(cluster.nodes)} nodes are available{reasons}"

@@ -28,11 +28,13 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if pending := answer.get("pending"):
         yield from _section(f"kube-scheduler on {pending['pod']}", [pending["scheduler"] or "has not tried it yet"])
+        yield from _section("Rules of its scheduler", answer.get("schedulerRules", ()))
         yield from _section("Plans", pending["plans"])
     if eviction:
         yield from _section("Rules", _rules(eviction))
         yield from _section("Rails that protect it", _rails(eviction) or ["none"])
         yield from _section("What would change that", [*_what_if(eviction["whatIf"])] or ["none of the changes tried"])
+        yield from _section("Its replacement", answer.get("replacement", ()))
     if answer.get("standing"):
         yield from _section("Scores", _columns([_node_cells(answer["standing"])]))
     yield from _section("Signals (^ marks values beyond the threshold)", _sparklines(answer.get("series", ())))

@@ -342,13 +342,19 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
 def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
     refs, most = layout.cluster.workload_of, layout.situation.per_workload
     for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
-        if most == 1 or ref.kind == _ONE_BY_ONE:
+        if most == 1 or ref.kind == _ONE_BY_ONE or _sizes_differ(members, layout):
             yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
             continue
         if most < math.inf:
             yield Budget(name=f"pods of {ref}", members=members, allowed=_free(members, layout))
         ready = tuple(at for at in members if layout.pods[at].ready)
         yield Budget(name=f"ready floor of {ref}", members=ready, allowed=_above_floor(ref, layout))
+
+
+def _sizes_differ(members: tuple[int, ...], layout: ProblemLayout) -> bool:
+    """Tell whether pods of one template need places of different sizes: their replacements could not be told apart."""
+    pods, templates = (layout.pods[at] for at in members), layout.cluster.templates
+    return len({layout.requests_on_arrival(pod) for pod in pods if pod.owner and pod.owner.uid in templates}) > 1
 
 
 def _free(members: tuple[int, ...], layout: ProblemLayout) -> int:

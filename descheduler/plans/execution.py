@@ -170,7 +170,10 @@ class PlanExecutor:
         if refusal is None:
             return None
         unread = refusal.rail in {validation.UNREADABLE, READABLE}
-        if not unread and (refusal.rail == validation.DRIFT or end_state.check_end_state(self._guard.plan, cluster)):
+        plan, scheduler = self._guard.plan, situation.policy.scheduler
+        if not unread and (
+            refusal.rail == validation.DRIFT or end_state.check_end_state(plan, cluster, scheduler=scheduler)
+        ):
             self._outdated_by = situation
         reason = f"not valid any more: {refusal}"
         return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)

@@ -11,8 +11,10 @@ from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
 from descheduler.solver.problem import PodAffinity, Problem
 from descheduler.solver.solution import Assignment, Solution
+from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
-from policies.plans.reservations import PodKind, kind_of
+from policies.plans import reservations
+from policies.plans.reservations import PlanKinds, PodKind, kind_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.plans import Headcount, Plan, PlanAction, PlanEntry, Quota
@@ -172,7 +174,7 @@ def _frozen(groups: Mapping[int, list[int]]) -> dict[int, tuple[int, ...]]:
 
 @dataclass(slots=True)
 class _Count:
-    """The pods of one kind; `sample` is one of them, as good as any."""
+    """The pods of one kind; `sample` is one that is to arrive, if there is any."""
 
     sample: Pod
     wanted: Counter[str] = field(default_factory=Counter)
@@ -194,14 +196,32 @@ def quotas_and_headcounts(
     bound. Terminating pods are not counted.
     """
     chosen, places = set(kinds), _places(built, assignment)
+    cluster, items = built.situation.cluster, {pod.uid: pod for pod in built.pods}
+    live = [pod for pod, _ in PlanKinds(chosen).among(cluster.pods.values()) if not (pod.ended or pod.terminating)]
+    arriving = {
+        pod.uid: _on_arrival(items[pod.uid], built) for pod in live if places.get(pod.uid, pod.node) != pod.node
+    }
+    replacements = Replacements(cluster)
+    uncertain = (pod for pod in live if pod.node and pod.uid in arriving and not replacements.size_is_certain(pod))
+    covering = chosen & {kind_of(arriving[pod.uid]) for pod in uncertain}
+    # A smaller pending pod gets a kind of its own, or it would take the place of a larger one.
+    waiting = PlanKinds(chosen, covering).among(pod for pod in live if pod.node is None)
+    chosen |= {own for pod, kind in waiting if kind in covering and (own := kind_of(pod)) is not None}
     found: dict[PodKind, _Count] = {}
-    for pod in built.situation.cluster.pods.values():
-        kind = None if pod.ended or pod.terminating else kind_of(pod)
-        if kind is not None and kind in chosen:
-            found.setdefault(kind, _Count(pod)).add(places.get(pod.uid, pod.node or pod.nominated_node))
+    for pod, kind in PlanKinds(chosen, covering).among(arriving.get(pod.uid, pod) for pod in live):
+        if kind in chosen:
+            count = found.setdefault(kind, _Count(pod))
+            count.add(places.get(pod.uid, pod.node or pod.nominated_node))
+            if pod.uid in arriving:
+                count.sample = pod
     ordered = sorted(found.items(), key=lambda pair: (pair[0].controller, sorted(pair[0].requests.amounts.items())))
     quotas = tuple(quota for kind, count in ordered for quota in _quotas(kind, count))
-    return quotas, tuple(_headcount(kind, count, built) for kind, count in ordered)
+    return quotas, tuple(_headcount(kind, count, built, or_smaller=kind in covering) for kind, count in ordered)
+
+
+def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
+    """Return an item with the requests of its replacement."""
+    return replace(pod, requests=built.arriving[pod.uid]) if pod.uid in built.arriving else pod
 
 
 def _places(built: BuiltProblem, assignment: Assignment) -> Mapping[str, str | None]:
@@ -225,12 +245,18 @@ def _quotas(kind: PodKind, count: _Count) -> Iterator[Quota]:
         )
 
 
-def _headcount(kind: PodKind, count: _Count, built: BuiltProblem) -> Headcount:
+def _headcount(kind: PodKind, count: _Count, built: BuiltProblem, *, or_smaller: bool) -> Headcount:
     cluster = built.situation.cluster
     ref = cluster.workload_of.get(count.sample.uid)
     workload = None if ref is None else cluster.workloads.get(ref)
     replicas = None if workload is None else workload.wanted
-    return Headcount(controller=kind.controller, requests=kind.requests, unplaced=count.unplaced, replicas=replicas)
+    return Headcount(
+        controller=kind.controller,
+        requests=kind.requests,
+        unplaced=count.unplaced,
+        replicas=replicas,
+        or_smaller=or_smaller,
+    )
 
 
 def to_plan(built: BuiltProblem, solution: Solution, template: Plan) -> Plan | Refusal:
@@ -246,7 +272,7 @@ def to_plan(built: BuiltProblem, solution: Solution, template: Plan) -> Plan | R
 
 def _plan(built: BuiltProblem, assignment: Assignment, template: Plan) -> Plan:
     entries = tuple(_entries(built, assignment))
-    kinds = {kind for entry in entries if (kind := kind_of(built.situation.cluster.pods[entry.uid])) is not None}
+    kinds = {reservations.kind(entry.controller, entry.requests) for entry in entries if entry.controller is not None}
     quotas, headcounts = quotas_and_headcounts(built, assignment, kinds)
     return replace(
         template, entries=entries, quotas=quotas, headcounts=headcounts, ignored_resources=built.ignored_resources
@@ -297,7 +323,7 @@ def _entries(built: BuiltProblem, assignment: Assignment) -> Iterator[PlanEntry]
 
 
 def _entry(built: BuiltProblem, assignment: Assignment, at: int, *, action: PlanAction, reason: str) -> PlanEntry:
-    pod, target = built.pods[at], assignment[at]
+    pod, target = _on_arrival(built.pods[at], built), assignment[at]
     owner = pod.owner
     return PlanEntry(
         action=action,

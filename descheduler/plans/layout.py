@@ -30,6 +30,7 @@ from policies.feasibility.occupancy import (
     node_attach_limits,
     why_attach_limits_unknown,
 )
+from policies.feasibility.replacement import Replacements
 from policies.plans.gains import GangNeed, gang_needs
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
@@ -37,11 +38,12 @@ from policies.values.evictions import Candidate, Refusal
 from policies.values.index import ClusterIndex
 from policies.values.plans import RULE
 from policies.values.pods import Phase, Pod
-from policies.values.resources import CPU, MEMORY, total
+from policies.values.resources import CPU, MEMORY, Resources, total
 from policies.values.volumes import Claim
 
 NOT_PLACED: Final = "not-placed"
 SHARED_VOLUME: Final = "shared-volume"
+OTHER_SIZE: Final = "other-size"
 # A pod that kube-scheduler is placing right now would be bound elsewhere and invalidate its plan. Creation times are
 # whole seconds, so a pod that appears two seconds old is at least one second old.
 _TRIED_WITHIN: Final = 2.0
@@ -79,6 +81,7 @@ def partition_pods(
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
     fixed = {pod.uid: why for pod in bound if (why := _held(pod, situation, resting or {})) is not None}
+    fixed = _mistakable(bound, waiting, situation.cluster) | fixed
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, situation, reach)) is not None}
     movable = [pod for pod in bound if pod.uid not in fixed]
     standing = [pod for pod in bound if pod.uid in fixed]
@@ -98,6 +101,19 @@ def _held(pod: Pod, situation: EvictionContext, resting: Mapping[WorkloadOnNode,
     candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="")
     refusal = first_plan_refusal(candidate, situation, resting=resting)
     return refusal or next(_shared_volumes(pod, situation, others=lambda _pod: True), None)
+
+
+def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) -> dict[str, Refusal]:
+    """Return the pods whose replacement may come in the size of a pending sibling, and so take that pod's place."""
+    pending = {pod.owner: pod for pod in waiting if pod.owner is not None and pod.owner.uid in cluster.templates}
+    replacements = Replacements(cluster)
+    return {
+        pod.uid: Refusal(OTHER_SIZE, f"{sibling} is pending with other requests than the replacement of {pod} may have")
+        for pod in (bound if pending else ())
+        if pod.owner is not None
+        and (sibling := pending.get(pod.owner)) is not None
+        and replacements.of(pod).requests != sibling.requests
+    }
 
 
 def _unplaceable(pod: Pod, situation: EvictionContext, reach: PodScope) -> Refusal | None:
@@ -149,26 +165,44 @@ def _expected(situation: EvictionContext) -> Iterator[Pod]:
     waiting = Counter(
         situation.cluster.workload_of.get(pod.uid) for pod in situation.cluster.pods.values() if pod.node is None
     )
+    replacements = Replacements(situation.cluster)
     for record in awaiting_replacement(situation):
         pod = representative_pod(record, situation)
         if waiting[record.workload] > 0:
             waiting[record.workload] -= 1
         elif pod is not None and record.destination in situation.cluster.nodes:
-            yield replace(pod, uid=f"{record.name}+", node=record.destination, terminating=False)
+            yield replace(replacements.of(pod), uid=f"{record.name}+", node=record.destination, terminating=False)
 
 
 @dataclass(frozen=True, kw_only=True)
 class ProblemLayout:
-    """The numbered items and sites of a problem. `pods` lists movable pods, then relief victims, then pending pods."""
+    """The numbered items and sites of a problem. `pods` lists movable pods, then relief victims, then pending pods.
+
+    Each has the labels and constraints that kube-scheduler will see, but the requests that it holds now. `arriving` has
+    by UID what a replacement will request, where that is more.
+    """
 
     situation: EvictionContext
     fates: PodPartition
     pods: tuple[Pod, ...]
+    arriving: Mapping[str, Resources] = field(default_factory=dict)
 
     @staticmethod
     def of(situation: EvictionContext, fates: PodPartition) -> "ProblemLayout":
         """Return the layout of all pods that may be placed or moved."""
-        return ProblemLayout(situation=situation, fates=fates, pods=(*fates.movable, *fates.leaving, *fates.pending))
+        replacements = Replacements(situation.cluster, situation.policy.scheduler)
+        pods, arriving = [], {}
+        for pod in (*fates.movable, *fates.leaving, *fates.pending):
+            coming = replacements.of(pod) if pod.uid in situation.cluster.pods else pod  # else a placeholder
+            if coming is not pod and coming.requests != pod.requests:
+                arriving[pod.uid] = coming.requests
+                coming = replace(coming, requests=pod.requests)
+            pods.append(coming)
+        return ProblemLayout(situation=situation, fates=fates, pods=tuple(pods), arriving=arriving)
+
+    def requests_on_arrival(self, pod: Pod) -> Resources:
+        """Return what an item takes on the node that it is moved to."""
+        return self.arriving.get(pod.uid, pod.requests)
 
     def without(self, left_out: Iterable[str]) -> "ProblemLayout":
         """Return the layout with some pending pods fewer, by UID."""
@@ -306,6 +340,30 @@ def requested(layout: ProblemLayout) -> Amounts:
             tuple(node.allocatable[name] - used[name] for name in resources)
             for node, used in zip(nodes, taken, strict=True)
         ),
+    )
+
+
+def replacement_amounts(layout: ProblemLayout) -> Amounts:
+    """Return a second resource for each one of which some replacement requests more than its running pod.
+
+    Every item counts in the size of its replacement, and its present site gets the difference as extra room. So a pod
+    needs the larger size wherever it goes, while `requested` keeps it from freeing more than it holds.
+    """
+    larger = [pod for pod in layout.pods if pod.uid in layout.arriving]
+    grown = {name for pod in larger for name in layout.arriving[pod.uid].lacking(pod.requests)}
+    names = sorted(grown - layout.everybody.ignored)
+    residents = grouped((pod.node, at) for at, pod in enumerate(layout.pods))
+    room = []
+    for node in layout.rows.nodes:
+        items = [layout.pods[at] for at in residents.get(node.name, ())]
+        free = node.allocatable - total(pod.requests for pod in (*layout.ground.on(node.name), *items))
+        present = total(map(layout.requests_on_arrival, items))
+        room.append(tuple(max(0, free[name]) + present[name] for name in names))
+    return Amounts(
+        resources=tuple(f"{name} of replacements" for name in names),
+        requests=tuple(tuple(layout.requests_on_arrival(pod)[name] for name in names) for pod in layout.pods),
+        allocatable=tuple(tuple(node.allocatable[name] for name in names) for node in layout.rows.nodes),
+        room=tuple(room),
     )
 
 

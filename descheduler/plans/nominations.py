@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from descheduler.evictor import pod_path
-from policies.plans.reservations import PodKind, kind_of, remaining_counts
+from policies.plans.reservations import PlanKinds, PodKind, remaining_counts
 from policies.values.cluster import Cluster
 from policies.values.plans import Plan
 from policies.values.pods import Pod
@@ -66,20 +66,20 @@ def pending_nominations(plan: Plan, cluster: Cluster) -> Iterator[tuple[Pod, str
     for place, count in remaining_counts(plan, cluster.pods.values()).items():
         left.setdefault(place.kind, Counter())[place.node] = count
     waiting = sorted((pod for pod in cluster.pods.values() if _waits(pod)), key=lambda pod: pod.uid)
+    kinds = PlanKinds.of_plan(plan)
     for pod in waiting:
-        kind = kind_of(pod)
+        kind = kinds.of(pod)
         if pod.nominated_node is not None and kind in left:
             left[kind][pod.nominated_node] -= 1
     for pod in waiting:
-        node = _place(pod, plan, left)
+        node = _place(pod, kinds.of(pod), plan, left)
         if node is not None and pod.nominated_node is None:
             yield pod, node
 
 
-def _place(pod: Pod, plan: Plan, left: dict[PodKind, Counter[str]]) -> str | None:
+def _place(pod: Pod, kind: PodKind | None, plan: Plan, left: dict[PodKind, Counter[str]]) -> str | None:
     if pod.uid in plan.pins:
         return plan.pins[pod.uid].target
-    kind = kind_of(pod)
     if kind is None or kind not in left or pod.nominated_node is not None:
         return None
     node = min((name for name, count in left[kind].items() if count > 0), default=None)

@@ -26,6 +26,7 @@ from descheduler.plans.layout import (
     gangs,
     incomplete_gangs,
     partition_pods,
+    replacement_amounts,
 )
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.solver.problem import Item, Problem, Site
@@ -39,6 +40,7 @@ from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod
+from policies.values.resources import Resources
 
 TOO_LARGE: Final = "too-large"
 _NOT_READY: Final = -1e12  # seconds; below every age: what is not Ready leaves first
@@ -125,7 +127,8 @@ class BuiltProblem:
     """A problem and what it was made of: `pods` by item, `nodes` by site, `priorities` by tier.
 
     `fixed` says of each bound pod that is no item why it stays, `left_out` of each pending one why no plan places it,
-    both by UID. `ignored_resources` are requested by pods and are no part of the problem.
+    both by UID. `ignored_resources` are requested by pods and are no part of the problem. `arriving` is as in
+    `ProblemLayout`.
     """
 
     situation: EvictionContext
@@ -136,6 +139,7 @@ class BuiltProblem:
     fixed: Mapping[str, Refusal] = field(default_factory=dict)
     left_out: Mapping[str, Refusal] = field(default_factory=dict)
     ignored_resources: frozenset[str] = frozenset()
+    arriving: Mapping[str, Resources] = field(default_factory=dict)
 
 
 def build(
@@ -168,17 +172,19 @@ def build(
         layout = layout.without(unplaceable)
         demand = ResourceDemand.of(layout)
         eligible = eligibility(layout, demand)
+    amounts = demand.amounts.plus(load_amounts(layout, measured))
+    if layout.arriving:
+        amounts = amounts.plus(replacement_amounts(layout))
     return BuiltProblem(
         situation=situation,
-        problem=_problem(
-            layout, demand.amounts.plus(load_amounts(layout, measured)), eligible, accepting(layout, measured)
-        ),
+        problem=_problem(layout, amounts, eligible, accepting(layout, measured)),
         pods=layout.pods,
         nodes=tuple(node.name for node in layout.rows.nodes),
         priorities=tuple(_priorities(layout)),
         fixed=fates.fixed,
         left_out={**fates.left_out, **unplaceable},
         ignored_resources=layout.everybody.ignored,
+        arriving=layout.arriving,
     )
 
 
@@ -215,7 +221,7 @@ def _item(
         tier=_tier(pod, priorities),
         eligible=eligible,
         node=layout.row_of(pod),
-        owner=_owner(pod),
+        owner=_owner(pod, layout),
         must_leave=pod.uid in layout.must_leave,
         keep_first=_seniority(pod, layout.situation.now),
     )
@@ -231,12 +237,13 @@ def _tier(pod: Pod, priorities: Mapping[int, int]) -> int:
     return priorities[pod.priority] if pod.preempts or pod.node is not None else len(priorities) - 1
 
 
-def _owner(pod: Pod) -> str:
+def _owner(pod: Pod, layout: ProblemLayout) -> str:
     """Return a key shared by interchangeable pods: those with the same controller and requests."""
     kind = kind_of(pod)
     if kind is None:
         return pod.uid
-    return f"{kind.controller} {sorted(kind.requests.amounts.items())}"
+    key = f"{kind.controller} {sorted(kind.requests.amounts.items())}"
+    return f"{key} {sorted(layout.arriving[pod.uid].amounts.items())}" if pod.uid in layout.arriving else key
 
 
 def _seniority(pod: Pod, now: float) -> float:

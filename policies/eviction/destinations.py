@@ -21,6 +21,7 @@ from policies.eviction.rules.departures import pod_scores_in
 from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
+from policies.feasibility.replacement import Replacements
 from policies.scope import steered_nodes
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
@@ -52,6 +53,11 @@ class ClusterForecast:
     unsized: set[str] = field(default_factory=set)
     expecting: set[str] = field(default_factory=set)
     giving: set[str] = field(default_factory=set)
+
+    @cached_property
+    def replacements(self) -> Replacements:
+        """The pods that destinations have to take."""
+        return Replacements(self.situation.cluster, self.situation.policy.scheduler)
 
     @cached_property
     def measured(self) -> Mapping[str, NodeStanding]:
@@ -123,7 +129,7 @@ class ClusterForecast:
         scores = {name: score for name, score in candidate.scores.items() if name in self.additive}
         self._unload(candidate.node, scores)
         if victim.destination is not None and victim.destination in self.occupancy.rows.row:
-            self.occupancy.place(candidate.pod, victim.destination)
+            self.occupancy.place(self.replacements.of(candidate.pod), victim.destination)
             self._load(victim.destination, self._rescaled(scores, source=candidate.node, node=victim.destination))
 
     def expect_in_flight(self, record: EvictionRecord) -> None:
@@ -135,6 +141,7 @@ class ClusterForecast:
         if pod is None:
             self.unsized.add(node)
             return
+        pod = self.replacements.of(pod)
         self.occupancy.place(pod, node)
         scores = {name: score for name, score in pod_scores_in(record.evidence).items() if name in self.additive}
         self._load(node, self._requested(pod, node) | self._rescaled(scores, source=record.node, node=node))
@@ -280,7 +287,7 @@ def search_destinations(
     """Search a candidate's destinations among all other nodes, or check the node `only`."""
     rows = outlook.occupancy.rows
     among = ~rows.named([candidate.node]) if only is None else rows.named([only]) & ~rows.named([candidate.node])
-    can_take = run_predicates(candidate.pod, outlook.occupancy, among=among)
+    can_take = run_predicates(outlook.replacements.of(candidate.pod), outlook.occupancy, among=among)
     useful = RemainingNodes.over(can_take.open)
     for closure in _unfit(candidate, outlook):
         useful.close(closure.rows, closure.reason)

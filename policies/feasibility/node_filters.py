@@ -53,10 +53,13 @@ USABLE = Predicate("node-state", filter_node_usable)
 
 
 def filter_node_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
-    """Reject nodes that do not match the pod's node selector or required node affinity."""
+    """Reject nodes that do not match the pod's node selector, or its own or its scheduler's node affinity."""
     constraints = pod.constraints
     if constraints.node_selector or constraints.node_terms is not None:
         yield RejectedNodes("node selector or affinity", ~node_affinity_mask(constraints, occupancy))
+    if constraints.added_node_terms is not None:
+        added = Constraints(node_terms=constraints.added_node_terms)
+        yield RejectedNodes("addedAffinity of the scheduler", ~node_affinity_mask(added, occupancy))
 
 
 def node_affinity_mask(constraints: Constraints, occupancy: Occupancy) -> Mask:

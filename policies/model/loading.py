@@ -297,5 +297,7 @@ def content_hash(policy: Policy) -> str:
     # A setting that earlier releases lack is left out at its default, so that an upgrade keeps the hash.
     if policy.plan.repairs == type(policy.plan).model_fields["repairs"].default:
         del settings["plan"]["repairs"]
+    if not policy.scheduler.profiles:
+        del settings["scheduler"]["profiles"]
     canonical = json.dumps(settings, sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(canonical.encode()).hexdigest()[:HASH_DIGITS]

@@ -15,6 +15,7 @@ from policies.model.fields import (
     SchedulerName,
     Section,
 )
+from policies.model.scheduler_profiles import SchedulerProfile
 from policies.values.resources import LabelSelector, Operator, Requirement
 
 _WITH_VALUES: Final = frozenset({"In", "NotIn"})
@@ -135,6 +136,19 @@ class Scheduler(Section):
         description="The same for all resources of a domain, as `ignoredResourceGroups` of NodeResourcesFit. Default: "
         "none, as in kube-scheduler.",
     )
+    profiles: tuple[SchedulerProfile, ...] = Field(
+        default=(),
+        description="The hard rules in the `pluginConfig` of kube-scheduler's profiles. Destinations and plans keep "
+        "to them. Default: none, as in kube-scheduler.",
+    )
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Refuse two profiles of one name."""
+        names = [profile.scheduler_name for profile in self.profiles]
+        for index, name in enumerate(names):
+            if name in names[:index]:
+                message = f"expected one profile for each scheduler, got {name!r} twice"
+                yield Remark(at=("profiles", index, "schedulerName"), message=message)
 
     def ignores(self, resource: str) -> bool:
         """Return whether a resource is listed, by name or by domain."""

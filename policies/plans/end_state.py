@@ -12,11 +12,13 @@ from typing import Final
 from policies.feasibility.node_filters import HOST_PORTS, RESOURCES
 from policies.feasibility.occupancy import Occupancy, attachments, replica_attachments, why_attach_limits_unknown
 from policies.feasibility.pod_filters import AFFINITY, ATTACH_LIMITS, PREDICATES, held_by_terminating
+from policies.feasibility.replacement import NO_SCHEDULER_RULES, Replacements
+from policies.model.scope import Scheduler
 from policies.plans.reservations import (
+    PlanKinds,
     PodKind,
     kind,
     kind_of,
-    kinds_among,
     place_for,
     plan_victim_uids,
     ports_clash,
@@ -50,23 +52,28 @@ class _PlanPods:
     """The pods of a plan's controllers: the pending ones by name, and one sample per kind."""
 
     cluster: Cluster
+    replacements: Replacements
     waiting: Mapping[str, Pod] = field(default_factory=dict)
     samples: Mapping[PodKind, Pod] = field(default_factory=dict)
 
     @staticmethod
-    def of(plan: Plan, cluster: Cluster) -> "_PlanPods":
-        controllers = {entry.controller for entry in plan.entries if entry.controller is not None}
+    def of(plan: Plan, cluster: Cluster, scheduler: Scheduler) -> "_PlanPods":
+        controllers = {entry.controller for entry in plan.entries}
         waiting, samples = dict[str, Pod](), dict[PodKind, Pod]()
-        for pod, of in kinds_among(cluster.pods.values(), controllers):
+        for pod, of in PlanKinds.of_plan(plan).among(cluster.pods.values()):
+            if of.controller not in controllers:
+                continue
             samples.setdefault(of, pod)
             if pod.node is None and not pod.ended and not pod.terminating:
                 waiting[str(pod)] = pod
-        return _PlanPods(cluster=cluster, waiting=waiting, samples=samples)
+        return _PlanPods(
+            cluster=cluster, replacements=Replacements(cluster, scheduler), waiting=waiting, samples=samples
+        )
 
 
-def end_state(plan: Plan, cluster: Cluster) -> EndState:
+def end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDULER_RULES) -> EndState:
     """Return the cluster as it will be once the rest of the plan has been carried out."""
-    known = _PlanPods.of(plan, cluster)
+    known = _PlanPods.of(plan, cluster, scheduler)
     coming = tuple(_coming(plan, known))
     targets = {(entry.controller, entry.target) for entry in plan.entries}
     # A pod nominated to its planned node already has a stand-in there; one nominated elsewhere takes capacity.
@@ -116,13 +123,13 @@ def _stand_in_for(entry: PlanEntry, known: _PlanPods) -> Pod:
     """
     itself = known.cluster.pods.get(entry.uid) or known.waiting.get(str(entry))
     if itself is not None:
-        return itself
+        return known.replacements.of(itself)
     if entry.controller is not None:
         sample = known.samples.get(kind(entry.controller, entry.requests))
         if sample is not None:
-            return replace(
-                sample, name=entry.pod, claims=(), disks=replica_attachments(sample, known.cluster, of=entry.uid)
-            )
+            disks = replica_attachments(sample, known.cluster, of=entry.uid)
+            coming = known.replacements.of(sample)
+            return replace(coming, name=entry.pod, requests=entry.requests, claims=(), disks=disks)
     return _pod_from_entry(entry)
 
 
@@ -140,13 +147,13 @@ def _pod_from_entry(entry: PlanEntry) -> Pod:
     )
 
 
-def check_end_state(plan: Plan, cluster: Cluster) -> Refusal | None:
+def check_end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDULER_RULES) -> Refusal | None:
     """Return why a planned pod would not fit its node in the end state, or None if all fit.
 
     All requests on the node count, including those of nominated and terminating pods, and kube-scheduler's predicates
     run with every pod in place. Existing violations elsewhere are ignored.
     """
-    state = end_state(plan, cluster)
+    state = end_state(plan, cluster, scheduler=scheduler)
     gone = next((pod for pod in state.coming if pod.node not in cluster.nodes), None)
     if gone is not None:
         return Refusal(NO_NODE, f"{gone.node}, where {gone} is to go, is gone", Scope.NODE)

@@ -9,7 +9,15 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from policies.plans.reservations import KindOnNode, kind, kind_among, kinds_of, place_for, place_of, plan_victim_uids
+from policies.plans.reservations import (
+    KindOnNode,
+    PlanKinds,
+    kind,
+    kinds_of,
+    place_for,
+    place_of,
+    plan_victim_uids,
+)
 from policies.plans.tallies import ControllerTally, tallies
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
@@ -364,10 +372,6 @@ def _present(tally: ControllerTally) -> int:
 def _ending(plan: Plan, cluster: Cluster) -> Counter[WorkloadRef]:
     """Count the pods whose replacements need not exist yet: victims and others that terminate."""
     known, gone = kinds_of(plan), plan_victim_uids(plan)
-    controllers = {of.controller for of in known}
-    found = (
-        kind_among(pod, controllers)
-        for pod in cluster.pods.values()
-        if not pod.ended and (pod.terminating or pod.uid in gone)
-    )
+    kinds = PlanKinds.of_plan(plan)
+    found = (kinds.of(pod) for pod in cluster.pods.values() if not pod.ended and (pod.terminating or pod.uid in gone))
     return Counter(of.controller for of in found if of is not None and of in known)

@@ -10,10 +10,10 @@ from typing import Final
 
 from policies.plans.reservations import (
     NodeReservations,
+    PlanKinds,
     PlannedPodKey,
     PodKind,
     Reservation,
-    kind_among,
     node_reservations,
     plan_victim_uids,
     ports_clash,
@@ -124,11 +124,11 @@ class PlanInForce:
         self._awaited: dict[PlannedPodKey, dict[str, int]] = {
             promise.whom: {} for share in self._shares.values() for promise in share.promises
         }
-        self._controllers = {whom.controller for whom in self._awaited if isinstance(whom, PodKind)}
+        self._kinds = PlanKinds.of_plan(plan)
         self._nodes = {name: nodes[name] for name in self._shares if name in nodes}
         self._standing: dict[str, dict[str, Pod]] = {name: {} for name in self._shares}
         self._waiting: dict[str, dict[str, Pod]] = {name: {} for name in self._shares}
-        makers = {controller.name for controller in self._controllers}
+        makers = {whom.controller.name for whom in self._awaited if isinstance(whom, PodKind)}
         for pod in pods:
             # Nearly all of 150,000 pods are irrelevant to the plan; skip them with a name lookup.
             if pod.node in self._standing or pod.owner is None or pod.owner.name in makers or pod.nominated_node:
@@ -143,7 +143,7 @@ class PlanInForce:
 
     def whom(self, pod: Pod) -> PlannedPodKey | None:
         """Return the key under which the plan knows a pod (its kind or UID), or None."""
-        whom = pod.uid if pod.owner is None else kind_among(pod, self._controllers)
+        whom = pod.uid if pod.owner is None else self._kinds.of(pod)
         return whom if whom in self._awaited else None
 
     def places(self, pod: Pod) -> Mapping[str, int]:

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from policies.plans.reservations import KindOnNode, kind_of, live, plan_victim_uids, wanted_counts
+from policies.plans.reservations import KindOnNode, PlanKinds, live, plan_victim_uids, wanted_counts
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import Plan
 from policies.values.pods import Pod
@@ -26,6 +26,7 @@ class PlanPodTracker:
         self.nodes = frozenset(_nodes(plan))
         self.namespaces = frozenset(ref.namespace for ref in self.owners)
         self._wanted = wanted_counts(plan)
+        self._kinds = PlanKinds.of_plan(plan)
         self._leaving = plan_victim_uids(plan)
         self._standing = Counter[KindOnNode]()
         self._lacking = Counter(place.node for place, count in self._wanted.items() if count > 0)
@@ -80,7 +81,7 @@ class PlanPodTracker:
 
     def _count(self, pod: Pod, by: int) -> None:
         """Update the pod count of a place, by the same rules as `reservations.bound_counts`."""
-        of = kind_of(pod)
+        of = self._kinds.of(pod)
         if of is None or pod.node is None or not live(pod) or pod.uid in self._leaving:
             return
         place = KindOnNode(of, pod.node)

@@ -13,7 +13,7 @@ from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import (
     KindOnNode,
     NodeReservations,
-    kind_of,
+    PlanKinds,
     place_for,
     ports_clash,
     remaining_counts,
@@ -101,8 +101,9 @@ def _came(pod: Pod, name: str, before: Cluster) -> bool:
 def _unplanned(name: str, comers: Iterable[Pod], plan: Plan) -> Iterator[Pod]:
     """Yield the new pods that the plan does not want on the node; beyond a quota, those bound last."""
     left = {place.kind: count for place, count in wanted_counts(plan).items() if place.node == name}
+    kinds = PlanKinds.of_plan(plan)
     for pod in sorted(comers, key=lambda pod: (pod.bound_at or 0.0, pod.uid)):
-        kind, pin = kind_of(pod), plan.pins.get(pod.uid)
+        kind, pin = kinds.of(pod), plan.pins.get(pod.uid)
         if pin is not None and pin.target == name:
             continue
         if kind is not None and KindOnNode(kind, name) in wanted_counts(plan) and left[kind] > 0:

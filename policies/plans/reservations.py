@@ -16,7 +16,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from policies.feasibility.node_filters import host_ports_conflict
 from policies.values.cluster import Node, WorkloadRef
-from policies.values.plans import Plan, PlanEntry, Quota
+from policies.values.plans import Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import HostPort, Pod
 from policies.values.resources import NOTHING, Resources, total
 
@@ -64,6 +64,45 @@ def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
     return PodKind(controller, Resources({name: amount for name, amount in requests.amounts.items() if amount}))
 
 
+class PlanKinds:
+    """Sorts pods into the kinds that a plan counts.
+
+    Where a replacement's size is not certain, a plan reserves the most that it may request. Such a kind is `covering`:
+    smaller pods of its controller count as it, unless the plan has a kind of exactly their size.
+    """
+
+    def __init__(self, kinds: Iterable[PodKind], covering: Iterable[PodKind] = ()) -> None:
+        self._known = frozenset(kinds)
+        self._by_controller: dict[WorkloadRef, list[PodKind]] = {known.controller: [] for known in self._known}
+        for one in sorted(covering, key=lambda one: sorted(one.requests.amounts.items())):
+            self._by_controller[one.controller].append(one)
+
+    @staticmethod
+    def of_plan(plan: Plan) -> "PlanKinds":
+        """Return the kinds of a plan's headcounts, quotas and entries."""
+        counted: tuple[Headcount | Quota | PlanEntry, ...] = (*plan.headcounts, *plan.quotas, *plan.entries)
+        sizes = {(each.controller, each.requests) for each in counted}
+        return PlanKinds(
+            (kind(controller, requests) for controller, requests in sizes if controller is not None),
+            (kind(each.controller, each.requests) for each in plan.headcounts if each.or_smaller),
+        )
+
+    def of(self, pod: Pod) -> PodKind | None:
+        """Return the kind that a pod counts as, its own if none covers it; None if the plan lacks its controller."""
+        own = kind_among(pod, self._by_controller)
+        return None if own is None else self._covering(own)
+
+    def among(self, pods: Iterable[Pod]) -> list[tuple[Pod, PodKind]]:
+        """Return the pods of the plan's controllers, each with the kind that it counts as."""
+        return [(pod, self._covering(own)) for pod, own in kinds_among(pods, self._by_controller)]
+
+    def _covering(self, own: PodKind) -> PodKind:
+        covering = self._by_controller[own.controller]
+        if not covering or own in self._known:
+            return own
+        return next((one for one in covering if not own.requests.lacking(one.requests)), own)
+
+
 def place_of(quota: Quota) -> KindOnNode:
     """Return the kind and node that a quota counts."""
     return KindOnNode(kind(quota.controller, quota.requests), quota.node)
@@ -107,9 +146,8 @@ def bound_counts(
     `places` is the result of `wanted_counts`, if the caller already has it.
     """
     places, gone = wanted_counts(plan) if places is None else places, plan_victim_uids(plan)
-    controllers = {place.kind.controller for place in places}
     counts = dict.fromkeys(places, 0)
-    for pod, found in kinds_among(pods, controllers):
+    for pod, found in PlanKinds.of_plan(plan).among(pods):
         if pod.node is None or pod.uid in gone or not live(pod):
             continue
         if (place := KindOnNode(found, pod.node)) in counts:
@@ -134,14 +172,12 @@ def terminating_predecessors(
     everybody = tuple(pods)
     left = remaining_counts(plan, everybody) if left is None else left
     awaited = {place for place, count in left.items() if count > 0}
-    controllers, gone = {place.kind.controller for place in awaited}, plan_victim_uids(plan)
+    kinds, gone = PlanKinds.of_plan(plan), plan_victim_uids(plan)
     ending = (pod for pod in everybody if pod.terminating and not pod.ended and pod.uid not in gone)
     return tuple(
         pod
         for pod in ending
-        if pod.node is not None
-        and (of := kind_among(pod, controllers)) is not None
-        and KindOnNode(of, pod.node) in awaited
+        if pod.node is not None and (of := kinds.of(pod)) is not None and KindOnNode(of, pod.node) in awaited
     )
 
 
@@ -178,6 +214,7 @@ class NodeTargets:
 
     quotas: tuple[Reservation, ...] = ()
     pins: tuple[Reservation, ...] = ()
+    kinds: PlanKinds | None = field(default=None, compare=False, repr=False)  # of the whole plan
 
     @property
     def promises(self) -> tuple[Reservation, ...]:
@@ -252,8 +289,9 @@ def ports_clash(mine: Iterable[HostPort], theirs: Iterable[HostPort]) -> bool:
 def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:
     """Return what the plan wants, by node."""
     counts, ignored, found = wanted_counts(plan), plan.ignored_resources, dict[str, NodeTargets]()
+    empty = NodeTargets(kinds=PlanKinds.of_plan(plan))
     for place, quota in {place_of(quota): quota for quota in plan.quotas}.items():
-        share = found.get(place.node, NO_SHARE)
+        share = found.get(place.node, empty)
         found[place.node] = replace(share, quotas=(*share.quotas, _of_kind(place.kind, counts[place], quota, ignored)))
     for uid, entry in plan.pins.items():
         share = found.get(entry.target or "", NO_SHARE)
@@ -294,10 +332,8 @@ def node_reservations(
 
 
 def _quotas_left(share: NodeTargets, staying: Mapping[str, Pod]) -> Iterator[Reservation]:
-    controllers = {quota.whom.controller for quota in share.quotas if isinstance(quota.whom, PodKind)}
-    present: Counter[PlannedPodKey | None] = Counter(
-        kind_among(pod, controllers) for pod in staying.values() if live(pod)
-    )
+    kinds = share.kinds or PlanKinds(quota.whom for quota in share.quotas if isinstance(quota.whom, PodKind))
+    present: Counter[PlannedPodKey | None] = Counter(kinds.of(pod) for pod in staying.values() if live(pod))
     for quota in share.quotas:
         left = quota.count - present[quota.whom]
         if left > 0:

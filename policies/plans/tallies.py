@@ -9,7 +9,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
-from policies.plans.reservations import KindOnNode, PodKind, kinds_among, kinds_of, plan_victim_uids, wanted_counts
+from policies.plans.reservations import (
+    KindOnNode,
+    PlanKinds,
+    kinds_of,
+    plan_victim_uids,
+    wanted_counts,
+)
 from policies.values import cluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.plans import Headcount, Plan
@@ -124,7 +130,7 @@ class ControllerTally:
 
 def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     """Return the tally of each controller of the plan."""
-    bound, pending = _count(kinds_of(plan), plan_victim_uids(plan), now)
+    bound, pending = _count(plan, now)
     # Grouped once: a plan of hundreds of controllers is looked at several times a second.
     goals, headcounts = dict[WorkloadRef, dict[KindOnNode, int]](), dict[WorkloadRef, list[Headcount]]()
     for place, count in wanted_counts(plan).items():
@@ -147,12 +153,10 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     }
 
 
-def _count(
-    known: frozenset[PodKind], gone: frozenset[str], now: Cluster
-) -> tuple[Mapping[WorkloadRef, Counter[KindOnNode]], Counter[WorkloadRef]]:
-    controllers = {of.controller for of in known}
+def _count(plan: Plan, now: Cluster) -> tuple[Mapping[WorkloadRef, Counter[KindOnNode]], Counter[WorkloadRef]]:
+    known, gone = kinds_of(plan), plan_victim_uids(plan)
     bound, pending = dict[WorkloadRef, Counter[KindOnNode]](), Counter[WorkloadRef]()
-    for pod, of in kinds_among(now.pods.values(), controllers):
+    for pod, of in PlanKinds.of_plan(plan).among(now.pods.values()):
         if pod.ended or pod.terminating or pod.uid in gone or of not in known:
             continue
         if pod.node is None:

@@ -10,13 +10,14 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, under_plan
+from policies.feasibility.replacement import Replacements
 from policies.plans.end_state import NO_NODE, check_end_state, end_state
 from policies.plans.gains import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
 from policies.plans.reservations import (
     KindOnNode,
+    PlanKinds,
     PodKind,
     kind,
-    kinds_among,
     kinds_of,
     place_for,
     plan_victim_uids,
@@ -55,7 +56,7 @@ def validate_plan(
         _unreadable(situation.cluster)
         or _drifted(plan, situation.cluster)
         or _pointless(plan, situation)
-        or check_end_state(plan, situation.cluster)
+        or check_end_state(plan, situation.cluster, scheduler=situation.policy.scheduler)
         or check_room_plan(plan, situation)
         or _young_target(plan.disruptions, situation)
         or _refused(plan, situation, resting or {})
@@ -73,7 +74,7 @@ def validate_step(plan: Plan, entry: PlanEntry, situation: EvictionContext) -> R
         _unreadable(situation.cluster)
         or _scaled_away(plan, entry, situation.cluster)
         or _moved_on(entry, situation.cluster)
-        or _still_possible(plan, entry, situation.cluster)
+        or _still_possible(plan, entry, situation)
         or _room_still_wanted(plan, situation)
         or _young_target((entry,), situation)
         or _still_worth(plan, entry, situation)
@@ -132,7 +133,7 @@ def _drifted(plan: Plan, cluster: Cluster) -> Refusal | None:
 
 
 def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
-    """Refuse if a victim is gone, on another node, terminating or resized."""
+    """Refuse if a victim is gone, on another node, terminating, or would come back in another size than planned."""
     pod = cluster.pods.get(entry.uid)
     if pod is None or pod.ended:
         return Refusal(DRIFT, f"{entry} on {entry.source} is gone")
@@ -140,7 +141,7 @@ def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
         return Refusal(DRIFT, f"{entry} is on {pod.node}, the plan takes it off {entry.source}")
     if pod.terminating:
         return Refusal(DRIFT, f"{entry} on {entry.source} is terminating already")
-    if _asks(pod) != Counter(entry.requests.amounts):
+    if _asks(Replacements(cluster).of(pod)) != Counter(entry.requests.amounts):
         return Refusal(DRIFT, f"{entry} on {entry.source} has other requests than the plan knows")
     return None
 
@@ -184,9 +185,9 @@ def _miscounted(plan: Plan, cluster: Cluster) -> Iterator[Refusal]:
 def _actual_counts(plan: Plan, cluster: Cluster) -> tuple[Counter[KindOnNode], Counter[PodKind]]:
     """Return how many pods of the plan's kinds stay on each node, nominated ones included, and how many wait."""
     known = kinds_of(plan)
-    controllers, gone = {of.controller for of in known}, plan_victim_uids(plan)
+    gone = plan_victim_uids(plan)
     standing, waiting = Counter[KindOnNode](), Counter[PodKind]()
-    for pod, of in kinds_among(cluster.pods.values(), controllers):
+    for pod, of in PlanKinds.of_plan(plan).among(cluster.pods.values()):
         if pod.ended or pod.terminating or pod.uid in gone or of not in known:
             continue
         node = pod.node or pod.nominated_node
@@ -256,10 +257,11 @@ def _scaled_away(plan: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | No
     return Refusal(NO_GAIN, f"{entry} on {entry.source} was scaled away", Scope.WORKLOAD)
 
 
-def _still_possible(plan: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | None:
+def _still_possible(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
     """Check the end state of the remaining plan, and that it still needs this step."""
+    cluster = context.cluster
     left = still_wanted(plan, cluster)
-    refusal = check_end_state(left, cluster)
+    refusal = check_end_state(left, cluster, scheduler=context.policy.scheduler)
     if refusal is not None:
         return refusal
     why = why_step_is_needless(plan, entry, cluster, left=left)

@@ -95,12 +95,14 @@ class Headcount:
     """How many pods of one controller and request vector there are in the plan, and how many of these get no node.
 
     `replicas` is what the controller wanted when the plan was made, None where its kind has no such number.
+    `or_smaller` counts pods that request less too: `requests` is the most that a replacement may come with.
     """
 
     controller: WorkloadRef
     requests: Resources
     unplaced: int
     replicas: int | None = None
+    or_smaller: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -173,7 +173,8 @@ class Constraints:
     """A pod's hard scheduling constraints. Pods of one template share one object.
 
     `node_terms` None means no required node affinity; an empty tuple matches no node. `node_features` are the
-    features that a node must declare to run the pod.
+    features that a node must declare to run the pod. `added_node_terms` are those of the scheduler's profile: they
+    hold beside `node_terms`, but do not narrow the nodes that a spread constraint counts.
     """
 
     node_selector: tuple[tuple[str, str], ...] = ()
@@ -184,6 +185,7 @@ class Constraints:
     spread: tuple[SpreadConstraint, ...] = ()
     host_ports: tuple[HostPort, ...] = ()
     node_features: tuple[str, ...] = ()
+    added_node_terms: tuple[NodeSelectorTerm, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -281,6 +281,7 @@ def _encode_headcount(count: Headcount) -> dict[str, Any]:
             "requests": _amounts(count.requests),
             "unplaced": count.unplaced,
             "replicas": count.replicas,
+            "orSmaller": count.or_smaller or None,
         }
     )
 
@@ -383,6 +384,7 @@ def _decode_headcount(raw: Mapping[str, Any]) -> Headcount:
         requests=resources(raw.get("requests")),
         unplaced=int(raw["unplaced"]),
         replicas=None if replicas is None else int(replicas),
+        or_smaller=bool(raw.get("orSmaller")),
     )
 
 

@@ -110,7 +110,9 @@ def test_fc_040_a_policy_that_selects_batch_pods_moves_no_others() -> None:
         scope=scope,
         eviction={"mode": "enforce", "coolDown": {"initial": "1s", "max": "1s"}},
     )
-    site.edit("pods", "api-0", {"metadata": {"labels": {"tier": "batch"}}})
+    for pod in site.server.all("pods"):
+        if pod["metadata"]["name"].startswith("api-"):
+            site.edit("pods", pod["metadata"]["name"], {"metadata": {"labels": {"tier": "batch"}}})
 
     assert refusals(site.process()) == {"web-0": "scope"}
     assert site.evictions() == ["api-0"]

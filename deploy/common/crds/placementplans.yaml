@@ -118,6 +118,7 @@ spec:
                     requests: *amounts
                     unplaced: {type: integer, description: How many of them may stay pending.}
                     replicas: {type: integer, description: What the controller wanted when the plan was made.}
+                    orSmaller: {type: boolean, description: Whether pods that request less count too.}
               vector:
                 type: object
                 description: What the solver reached, by objective, the most important first.

@@ -70,6 +70,7 @@ from policies.eviction.rails.pod import (
     check_terminating,
     check_vetoes,
 )
+from policies.eviction.rails.replacement import TEMPLATE, check_template
 from policies.eviction.rails.storage import (
     CLAIMS,
     DEVICE_CLAIMS,
@@ -147,6 +148,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(SOURCE_NODE, check_source_node),
     _rail(ROLLOUT, check_rollout),
     _rail(REVISION, check_revision),
+    _rail(TEMPLATE, check_template),
     _rail(STATEFUL_SET_ORDER, check_stateful_set_order),
     _rail(READY_FLOOR, check_ready_floor),
     _rail(MIN_AGE, check_min_age),

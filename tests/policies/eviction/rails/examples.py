@@ -18,6 +18,7 @@ from policies.values.controls import Controls, Pause
 from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Victim
 from policies.values.pods import Group, Owner, Phase, Pod
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, Volume
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.manifests import documents
@@ -31,6 +32,7 @@ KEYS = frozenset(
         "others",
         "nodes",
         "workload",
+        "template",
         "unknown",
         "unread",
         "policy",
@@ -108,6 +110,9 @@ def _cluster(given: Mapping[str, Any], pods: list[Pod]) -> Cluster:
         groups={str(group): group for group in map(_group, given.get("groups", []))},
         unreadable=given.get("unreadable", {}),
     )
+    if "template" in given:
+        template = PodTemplate(controller_uid=pods[0].owner.uid, **_snake(given["template"]))
+        cluster = replace(cluster, templates={template.controller_uid: template})
     if given.get("unknown"):
         return replace(cluster, workload_of={}, workloads={})
     return replace(cluster, workloads={}) if given.get("unread") else cluster

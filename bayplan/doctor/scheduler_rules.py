@@ -1,0 +1,96 @@
+"""Compares the hard rules in kube-scheduler's profiles with `scheduler.profiles` of the policy."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any, Final
+
+import yaml
+from pydantic import ValidationError
+
+from bayplan.doctor.findings import CannotCheckError, Finding, error, warning
+from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.scheduler import ProfileEntry, configurations
+from policies.model.scheduler_profiles import SchedulerProfile
+
+_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
+
+
+def check_profiles(site: InstallationReader) -> Iterator[Finding]:
+    """Find rules that only kube-scheduler has, and rules that only the policy states."""
+    stated = {profile.scheduler_name: profile for profile in site.policy.scheduler.profiles}
+    found = {
+        entry.scheduler_name: (_hard_rules(entry, configuration.origin), configuration.origin)
+        for configuration in configurations(site)
+        for entry in configuration.profiles
+        if entry.scheduler_name in stated or entry.scheduler_name in site.policy.scope.scheduler_names
+    }
+    fix = _fix([profile for profile, _ in found.values() if _rules(profile)])
+    for name, (profile, origin) in found.items():
+        actual, known = _rules(profile), _rules(stated[name]) if name in stated else {}
+        if unknown := [field for field in actual if actual[field] != known.get(field)]:
+            how = "states differently" if known.keys() >= set(unknown) else "does not state"
+            yield error(
+                f"the profile {name} in {origin} has {' and '.join(unknown)} that the policy {how}: "
+                "an evicted pod may come back to its node or stay Pending",
+                fix,
+            )
+        elif needless := [field for field in known if field not in actual]:
+            yield warning(
+                f"the policy states {' and '.join(needless)} that the profile {name} in {origin} does not have: "
+                "destinations are refused for nothing",
+                fix,
+            )
+    if absent := sorted(stated.keys() - found.keys()):
+        yield warning(f"scheduler.profiles has {', '.join(absent)}, but kube-scheduler has no such profile", fix)
+
+
+def _hard_rules(entry: ProfileEntry, origin: str) -> SchedulerProfile:
+    """Return what the policy would say about a profile.
+
+    Raises:
+        CannotCheckError: a plugin's arguments are malformed.
+    """
+    try:
+        constraints = _arguments(entry, "PodTopologySpread").get("defaultConstraints") or ()
+        required = (_arguments(entry, "NodeAffinity").get("addedAffinity") or {}).get(_REQUIRED)
+        # kube-scheduler accepts matchLabelKeys here, but then replaces the selector that they narrow.
+        hard = [
+            {field: value for field, value in one.items() if value is not None and field != "matchLabelKeys"}
+            for one in constraints
+            if one.get("whenUnsatisfiable") != "ScheduleAnyway"
+        ]
+        affinity = {_REQUIRED: required} if required else {}
+        fields = {"schedulerName": entry.scheduler_name, "defaultConstraints": hard, "addedAffinity": affinity}
+        return SchedulerProfile.model_validate(fields)
+    except ValidationError as problem:
+        why = "; ".join(f"{'.'.join(map(str, one['loc']))}: {one['msg']}" for one in problem.errors())
+    except (AttributeError, TypeError):
+        why = "expected the fields that kube-scheduler documents"
+    raise CannotCheckError(
+        f"the pluginConfig of {entry.scheduler_name} in {origin} cannot be read: {why}",
+        "correct it, or check scheduler.profiles in the policy by hand",
+    )
+
+
+def _arguments(entry: ProfileEntry, plugin: str) -> Mapping[str, Any]:
+    """Return the arguments of a plugin; none if the profile has switched its filter off."""
+    for point in ("filter", "multiPoint"):
+        plugins = entry.plugins.get(point) or {}
+        if any(one.get("name") == plugin for one in plugins.get("enabled") or ()):
+            break
+        if any(one.get("name") in {plugin, "*"} for one in plugins.get("disabled") or ()):
+            return {}
+    return next((one.get("args") or {} for one in entry.plugin_config if one.get("name") == plugin), {})
+
+
+def _rules(profile: SchedulerProfile) -> dict[str, frozenset[object]]:
+    """Return a profile's rules by field, in a form that ignores their order."""
+    rules = {"defaultConstraints": profile.hard_constraints, "addedAffinity": profile.node_terms or ()}
+    return {field: frozenset(parts) for field, parts in rules.items() if parts}
+
+
+def _fix(profiles: list[SchedulerProfile]) -> str:
+    if not profiles:
+        return "remove `scheduler.profiles` from the policy"
+    plain = [profile.model_dump(mode="json", by_alias=True, exclude_defaults=True) for profile in profiles]
+    lines = yaml.safe_dump({"scheduler": {"profiles": plain}}, sort_keys=False)
+    return f"in the policy, set\n{lines.rstrip()}"

@@ -1,0 +1,68 @@
+"""How the pod that kube-scheduler will place differs from the one that `bayplan explain` was asked about."""
+
+from collections.abc import Iterator
+
+from policies.feasibility.replacement import Replacements
+from policies.model.scope import Scheduler
+from policies.values.cluster import BUILT_IN, Cluster
+from policies.values.pods import Constraints, Pod
+from policies.values.resources import CPU, MEMORY, NodeSelectorTerm, Requirement
+
+
+def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) -> list[str]:
+    """Describe what a running pod's template changes, and the rules that the scheduler's profile adds."""
+    made, placed = Replacements(cluster).of(pod), Replacements(cluster, scheduler).of(pod)
+    lines = [*_from_template(pod, made), *_from_profile(made, placed)]
+    if pod.node is not None and pod.owner is not None and pod.owner.kind not in BUILT_IN:
+        lines.append(f"the template of a {pod.owner.kind} is not read; the pod and its siblings stand for it")
+    return lines
+
+
+def _from_template(pod: Pod, made: Pod) -> Iterator[str]:
+    for name in made.requests.lacking(pod.requests):
+        yield f"requests {name} {_quantity(name, made.requests[name])}, now {_quantity(name, pod.requests[name])}"
+    if made.scheduler_name != pod.scheduler_name:
+        yield f"is placed by {made.scheduler_name}, now {pod.scheduler_name}"
+    yield from (f"has the label {key}={value}" for key, value in made.labels.items() if pod.labels.get(key) != value)
+    yield from (f"needs the PVC {claim}" for claim in made.claims if claim not in pod.claims)
+    for toleration in pod.constraints.tolerations:
+        if toleration not in made.constraints.tolerations:
+            yield f"may not tolerate {toleration.key or 'every taint'}: the template does not"
+    before = set(_demands(pod.constraints))
+    yield from (f"needs {demand}" for demand in _demands(made.constraints) if demand not in before)
+
+
+def _demands(constraints: Constraints) -> Iterator[str]:
+    yield from (f"a node with {key}={value}" for key, value in constraints.node_selector)
+    if constraints.node_terms is not None:
+        yield f"a node with {_terms(constraints.node_terms)}"
+    yield from (f"pod affinity by {term.topology_key}" for term in constraints.affinity)
+    yield from (f"pod anti-affinity by {term.topology_key}" for term in constraints.anti_affinity)
+    yield from (f"spread by {one.topology_key} with maxSkew {one.max_skew}" for one in constraints.spread)
+    yield from (f"host port {port.port}/{port.protocol}" for port in constraints.host_ports)
+    yield from (f"the node feature {feature}" for feature in constraints.node_features)
+
+
+def _from_profile(made: Pod, placed: Pod) -> Iterator[str]:
+    name, constraints = placed.scheduler_name, placed.constraints
+    for one in constraints.spread[len(made.constraints.spread) :]:
+        among = " and ".join(map(_requirement, one.selector.requirements if one.selector else ()))
+        yield f"defaultConstraints of {name}: maxSkew {one.max_skew} by {one.topology_key}, among pods with {among}"
+    if constraints.added_node_terms is not None:
+        yield f"addedAffinity of {name}: a node with {_terms(constraints.added_node_terms)}"
+
+
+def _terms(terms: tuple[NodeSelectorTerm, ...]) -> str:
+    return ", or ".join(" and ".join(map(_requirement, (*term.expressions, *term.fields))) for term in terms)
+
+
+def _requirement(requirement: Requirement) -> str:
+    values = f" ({', '.join(requirement.values)})" if requirement.values else ""
+    return f"{requirement.key} {requirement.operator}{values}"
+
+
+def _quantity(resource: str, amount: int) -> str:
+    if resource == CPU:
+        return f"{amount / 1000:g}"
+    in_bytes = resource in {MEMORY, "ephemeral-storage"} or resource.startswith("hugepages-")
+    return f"{amount / 2**20:.0f}Mi" if in_bytes else str(amount)

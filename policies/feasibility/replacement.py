@@ -1,0 +1,219 @@
+"""The pod that kube-scheduler will have to place when a running one is evicted.
+
+A controller creates it from its template, admission adds to it, and the scheduler's profile adds its rules. What the
+running pod has beyond its template may come from admission or from a later change, so the stricter reading counts.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property, lru_cache, reduce
+from typing import Final, TypeVar
+
+from policies.model.scheduler_profiles import SchedulerProfile
+from policies.model.scope import Scheduler
+from policies.values.cluster import BUILT_IN, Cluster
+from policies.values.pods import DEFAULT_SCHEDULER, Constraints, Owner, Pod, Toleration, live_pods
+from policies.values.resources import (
+    PODS,
+    ContainerRequests,
+    LabelSelector,
+    NodeSelectorTerm,
+    Operator,
+    RequestParts,
+    Requirement,
+    Resources,
+    is_extended,
+)
+from policies.values.templates import PodTemplate
+
+T = TypeVar("T")
+
+NO_SCHEDULER_RULES: Final = Scheduler.model_construct()
+# The taints that DefaultTolerationSeconds and PodTolerationRestriction let every pod tolerate.
+_TOLERATED_BY_ADMISSION: Final = frozenset(
+    {"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.kubernetes.io/memory-pressure"}
+)
+_CACHE_SIZE: Final = 4096  # templates; pods of one template follow each other, so a miss costs little
+
+
+def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
+    """Return a running pod as it will be created again; the same object if nothing differs or the template is unknown.
+
+    Name, UID and node stay the pod's, so that the filters do not count the pod against its own replacement.
+    """
+    if template is None:
+        return pod
+    requests = _requests(pod.requests, pod.request_parts, template.request_parts)
+    admitted = pod.as_created and not template.edited
+    constraints = _constraints(pod.constraints, template.constraints, requests, admitted=admitted)
+    labels = pod.labels if template.labels.items() <= pod.labels.items() else {**pod.labels, **template.labels}
+    scheduler = replacement_scheduler(pod, template)
+    claims = _union(pod.claims, template.claims) if template.edited else pod.claims
+    soft_spread = pod.soft_spread and (template.soft_spread or not template.edited)
+    before = pod.requests, pod.constraints, pod.labels, pod.scheduler_name, pod.claims, pod.soft_spread
+    if (requests, constraints, labels, scheduler, claims, soft_spread) == before:
+        return pod
+    return replace(
+        pod,
+        requests=requests,
+        constraints=constraints,
+        labels=labels,
+        scheduler_name=scheduler,
+        claims=claims,
+        soft_spread=soft_spread,
+    )
+
+
+def replacement_scheduler(pod: Pod, template: PodTemplate) -> str:
+    """Return the replacement's scheduler. Where an unedited template names none, admission chose the pod's."""
+    unnamed = template.scheduler_name == DEFAULT_SCHEDULER and not template.edited
+    return pod.scheduler_name if unnamed else template.scheduler_name
+
+
+@lru_cache(_CACHE_SIZE)
+def _requests(held: Resources, running: RequestParts, template: RequestParts) -> Resources:
+    """Take the larger of each container, so that an injected sidecar adds to a container that was shrunk in place."""
+    containers = {one.name: one for one in running.containers}
+    for one in template.containers:
+        known = containers.get(one.name, one)
+        requests = one.requests.largest_with(known.requests)
+        containers[one.name] = ContainerRequests(one.name, requests, one.ends and known.ends)
+    merged = RequestParts(
+        containers=tuple(containers.values()),
+        pod_level=running.pod_level.largest_with(template.pod_level),
+        overhead=running.overhead.largest_with(template.overhead),
+    ).total()
+    return held.largest_with(merged) if merged.lacking(held) else held
+
+
+@lru_cache(_CACHE_SIZE)
+def _constraints(running: Constraints, template: Constraints, requests: Resources, *, admitted: bool) -> Constraints:
+    """Demand what either demands. Unless `admitted`, a toleration beyond the template may have been added by hand."""
+    kept = (
+        one for one in running.tolerations if admitted or one in template.tolerations or _is_standard(one, requests)
+    )
+    return Constraints(
+        node_selector=tuple((dict(running.node_selector) | dict(template.node_selector)).items()),
+        node_terms=_both(running.node_terms, template.node_terms),
+        # Admission saw the template's tolerations and dropped those that the pod lacks.
+        tolerations=tuple(kept) if admitted else _union(tuple(kept), template.tolerations),
+        affinity=_union(running.affinity, template.affinity),
+        anti_affinity=_union(running.anti_affinity, template.anti_affinity),
+        spread=_union(running.spread, template.spread),
+        host_ports=_union(running.host_ports, template.host_ports),
+        node_features=_union(running.node_features, template.node_features),
+    )
+
+
+def _is_standard(toleration: Toleration, requests: Resources) -> bool:
+    """Tell whether one of Kubernetes' own admission plugins adds a toleration."""
+    key = toleration.key
+    return key in _TOLERATED_BY_ADMISSION or (is_extended(key) and requests[key] > 0)
+
+
+def _union(first: tuple[T, ...], second: Iterable[T]) -> tuple[T, ...]:
+    return (*first, *(one for one in second if one not in first))
+
+
+def _both(
+    first: tuple[NodeSelectorTerm, ...] | None, second: tuple[NodeSelectorTerm, ...] | None
+) -> tuple[NodeSelectorTerm, ...] | None:
+    """Return the node affinity that holds where both hold."""
+    if first is None or second is None or first == second:
+        return second if first is None else first
+    empty = NodeSelectorTerm()  # matches no node, and would match some with requirements added
+    return tuple(
+        NodeSelectorTerm(_union(one.expressions, other.expressions), _union(one.fields, other.fields))
+        for one in first
+        for other in second
+        if empty not in (one, other)
+    )
+
+
+@lru_cache(_CACHE_SIZE)
+def _under_profile(own: Constraints, profile: SchedulerProfile, selector: LabelSelector | None) -> Constraints:
+    """Add a profile's rules; its default constraints only if there is a `selector` for them."""
+    spread = () if selector is None else tuple(one.compiled(selector) for one in profile.hard_constraints)
+    return replace(own, spread=own.spread + spread, added_node_terms=profile.node_terms)
+
+
+class Replacements:
+    """Gives the pods of one snapshot as kube-scheduler will see them when it next places them."""
+
+    def __init__(self, cluster: Cluster, scheduler: Scheduler = NO_SCHEDULER_RULES) -> None:
+        self._cluster = cluster
+        self._profiles = {profile.scheduler_name: profile for profile in scheduler.profiles}
+        self._inferred: dict[tuple[str, Owner], PodTemplate] = {}
+
+    def of(self, pod: Pod) -> Pod:
+        """Return a bound pod's replacement, or a pending pod itself, with the rules of its scheduler's profile."""
+        if pod.node is not None:
+            pod = expected_replacement(pod, self._template(pod))
+        profile = self._profiles.get(pod.scheduler_name)
+        if profile is None:
+            return pod
+        defaults = profile.hard_constraints and not (pod.constraints.spread or pod.soft_spread)
+        selector = self._default_selector(pod) if defaults else None
+        return replace(pod, constraints=_under_profile(pod.constraints, profile, selector))
+
+    def size_is_certain(self, pod: Pod) -> bool:
+        """Tell whether nothing suggests that a bound pod's replacement may request less than `of` says."""
+        template = self._template(pod)
+        if template is None:
+            return True
+        is_read = template.controller_uid in self._cluster.templates
+        return is_read and Counter(pod.requests.amounts) == Counter(template.request_parts.total().amounts)
+
+    def _template(self, pod: Pod) -> PodTemplate | None:
+        """Return the template. That of a custom resource is not read: a pod that may have changed has its siblings."""
+        if pod.owner is None:
+            return None
+        if pod.owner.kind in BUILT_IN:
+            return self._cluster.templates.get(pod.owner.uid)
+        return None if pod.as_created else self._inferred_template(pod, pod.owner)
+
+    def _default_selector(self, pod: Pod) -> LabelSelector | None:
+        """Return which pods a default constraint counts.
+
+        kube-scheduler joins the selectors of the pod's controller and Services. Services are not read: without a
+        controller's selector, one is assumed that selects the labels which the pod shares with its siblings.
+        """
+        if pod.owner is None:
+            return _selector_of(pod.labels)
+        return (self._cluster.templates.get(pod.owner.uid) or self._inferred_template(pod, pod.owner)).selector
+
+    def _inferred_template(self, pod: Pod, owner: Owner) -> PodTemplate:
+        key = pod.namespace, owner
+        if key not in self._inferred:
+            self._inferred[key] = _template_from_pods(owner, self._siblings.get(key) or [pod])
+        return self._inferred[key]
+
+    @cached_property
+    def _siblings(self) -> Mapping[tuple[str, Owner], list[Pod]]:
+        found: dict[tuple[str, Owner], list[Pod]] = {}
+        for pod in live_pods(self._cluster.pods.values()):
+            if pod.owner is not None and pod.owner.uid not in self._cluster.templates:
+                found.setdefault((pod.namespace, pod.owner), []).append(pod)
+        return found
+
+
+def _template_from_pods(owner: Owner, pods: Sequence[Pod]) -> PodTemplate:
+    """Return a template with the largest requests of some pods, and the labels and tolerations that all have."""
+    first = pods[0]
+    largest = reduce(Resources.largest_with, {pod.requests for pod in pods})
+    labels = {key: value for key, value in first.labels.items() if all(pod.labels.get(key) == value for pod in pods)}
+    tolerations = (
+        one for one in first.constraints.tolerations if all(one in pod.constraints.tolerations for pod in pods)
+    )
+    return PodTemplate(
+        controller_uid=owner.uid,
+        selector=_selector_of(labels),
+        request_parts=RequestParts(pod_level=(largest - first.request_parts.overhead).without({PODS})),
+        constraints=Constraints(tolerations=tuple(tolerations)),
+    )
+
+
+def _selector_of(labels: Mapping[str, str]) -> LabelSelector | None:
+    requirements = tuple(Requirement(key, Operator.IN, (value,)) for key, value in sorted(labels.items()))
+    return LabelSelector(requirements) if requirements else None

@@ -1,0 +1,130 @@
+"""Rules that a profile of kube-scheduler adds to every pod, under the names of its own configuration."""
+
+from collections.abc import Iterator
+from typing import Literal
+
+from pydantic import Field
+
+from policies.model.fields import Count, LabelKey, Remark, SchedulerName, Section
+from policies.values.pods import SpreadConstraint
+from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+
+
+class DefaultConstraint(Section):
+    """An entry of PodTopologySpread's `defaultConstraints`."""
+
+    topology_key: LabelKey = Field(
+        description="The node label whose values are the domains.", examples=["kubernetes.io/hostname"]
+    )
+    max_skew: Count = Field(ge=1, description="By how many pods two domains may differ.", examples=[1])
+    when_unsatisfiable: Literal["DoNotSchedule", "ScheduleAnyway"] = Field(
+        description="Only DoNotSchedule rules out nodes.", examples=["DoNotSchedule"]
+    )
+    min_domains: Count = Field(
+        default=1,
+        ge=1,
+        description="With fewer domains, the emptiest counts as 0. Default: 1, as in kube-scheduler.",
+    )
+    node_affinity_policy: Literal["Honor", "Ignore"] = Field(
+        default="Honor",
+        description="Whether only nodes that meet the pod's node affinity count. Default: as in kube-scheduler.",
+    )
+    node_taints_policy: Literal["Honor", "Ignore"] = Field(
+        default="Ignore",
+        description="Whether only nodes whose taints the pod tolerates count. Default: as in kube-scheduler.",
+    )
+
+    def compiled(self, selector: LabelSelector) -> SpreadConstraint:
+        """Return the constraint over the pods that a selector matches."""
+        return SpreadConstraint(
+            topology_key=self.topology_key,
+            max_skew=self.max_skew,
+            selector=selector,
+            min_domains=self.min_domains,
+            honour_affinity=self.node_affinity_policy == "Honor",
+            honour_taints=self.node_taints_policy == "Honor",
+        )
+
+
+class NodeRequirement(Section):
+    """A requirement on a node's label or field."""
+
+    key: LabelKey = Field(description="The label, or the field `metadata.name`.", examples=["pool"])
+    operator: Literal["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"] = Field(
+        description="How it is compared, as in a node affinity.", examples=["Exists"]
+    )
+    values: tuple[str, ...] = Field(
+        default=(), description="What it is compared with. Default: empty, as Exists and DoesNotExist take none."
+    )
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Refuse values that do not suit the operator."""
+        match self.operator:
+            case "In" | "NotIn":
+                expected, valid = "one value or more", bool(self.values)
+            case "Gt" | "Lt":
+                expected, valid = "one integer", len(self.values) == 1 and self.values[0].removeprefix("-").isdecimal()
+            case _:
+                expected, valid = "no values", not self.values
+        if not valid:
+            message = f"expected {expected} for operator {self.operator}, got {list(self.values)}"
+            yield Remark(at=("values",), message=message, about=(("operator",), ("values",)))
+
+    def compiled(self) -> Requirement:
+        """Return the value that nodes are matched against."""
+        return Requirement(self.key, Operator(self.operator), self.values)
+
+
+class NodeTerm(Section):
+    """A term of a node affinity; all its requirements must hold."""
+
+    match_expressions: tuple[NodeRequirement, ...] = Field(
+        default=(), description="Requirements on labels. Default: none."
+    )
+    match_fields: tuple[NodeRequirement, ...] = Field(default=(), description="Requirements on fields. Default: none.")
+
+    def compiled(self) -> NodeSelectorTerm:
+        """Return the value that nodes are matched against."""
+        expressions = tuple(one.compiled() for one in self.match_expressions)
+        return NodeSelectorTerm(expressions, tuple(one.compiled() for one in self.match_fields))
+
+
+class RequiredNodes(Section):
+    """A required node affinity."""
+
+    node_selector_terms: tuple[NodeTerm, ...] = Field(
+        default=(), description="A node must meet one of these. Default: none, which allows every node."
+    )
+
+
+class AddedAffinity(Section):
+    """NodeAffinity's `addedAffinity`, without its preferences."""
+
+    required_during_scheduling_ignored_during_execution: RequiredNodes = Field(
+        default_factory=RequiredNodes, description="The nodes that the profile may use."
+    )
+
+
+class SchedulerProfile(Section):
+    """What one profile demands of every pod that it places. `bayplan doctor` prints the lines for yours."""
+
+    scheduler_name: SchedulerName = Field(description="The profile's name.", examples=["default-scheduler"])
+    default_constraints: tuple[DefaultConstraint, ...] = Field(
+        default=(),
+        description="Spread constraints for pods that have none of their own, over the pods of the same controller. "
+        "Default: none, as kube-scheduler's own rule out no node.",
+    )
+    added_affinity: AddedAffinity = Field(
+        default_factory=AddedAffinity, description="A node affinity that holds beside each pod's own."
+    )
+
+    @property
+    def hard_constraints(self) -> tuple[DefaultConstraint, ...]:
+        """The default constraints that rule out nodes."""
+        return tuple(one for one in self.default_constraints if one.when_unsatisfiable == "DoNotSchedule")
+
+    @property
+    def node_terms(self) -> tuple[NodeSelectorTerm, ...] | None:
+        """The terms of the added affinity; None if there is none."""
+        required = self.added_affinity.required_during_scheduling_ignored_during_execution
+        return tuple(term.compiled() for term in required.node_selector_terms) or None
