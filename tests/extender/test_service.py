@@ -18,6 +18,7 @@ from simulator.clock import ManualClock
 from simulator.kube import faults
 from simulator.kube.server import ApiServer
 from sources.kube.custom_resources import encode_plan, encode_record, encode_slot
+from sources.kube.leases import SCHEDULERS
 from sources.policy_file import PolicyFile
 from sources.signals.prober import NOT_YET
 from sources.signals.probing import Report
@@ -283,7 +284,7 @@ def test_a_plan_whose_leader_died_is_dropped_and_the_lease_says_so(replica: Repl
 
     clock.advance(10.1)
 
-    eventually(lambda: says(replica) == {DROPPED: version})
+    eventually(lambda: says(replica) == {DROPPED: version, SCHEDULERS: "bayplan-scheduler"})
     eventually(lambda: replica.filter("n1", "n2") == ["n2"])  # and n1 is hot, once that has been read
     remarks = replica.admin.get("/readyz").get_json()["remarks"]
     assert "plan p was dropped: its slot was not renewed for over 10 s" in remarks
