@@ -10,7 +10,9 @@ from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE
 from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rails.order import CLUSTER_RAILS
 from policies.eviction.rules import buoyancy, soft_slo
+from policies.eviction.rules.analysis import SignalAnalysis
 from policies.scope import PodScope
+from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Candidate, Outcome, Refusal, Scope
 from policies.values.pods import Pod
 from policies.values.status import State, Status
@@ -71,6 +73,22 @@ def _blind_spots(state: CycleState) -> Iterator[str]:
     yield from (f"{step}: {state.troubles[step]}" for step in failed)
     if analysis is not None:
         yield from map(str, filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis))))
+        yield from _history_gaps(analysis)
+
+
+def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
+    """Yield a message if every hot node lacks samples that the debounce needs. Only their history was read."""
+    contention, saturation, debounce = (
+        analysis.contention,
+        analysis.saturation,
+        analysis.policy.buoyancy.deschedule_after,
+    )
+    if not contention.hot or contention.oversubscribed:
+        return
+    rows = [saturation.row[node] for node in contention.hot]
+    window = saturation.whole[saturation.verified][:, rows, -evaluations_over(debounce, saturation.step) :]
+    if not window.all(axis=(0, 2)).any():
+        yield f"no-history: {contention.hot[0]} is hot, but was not measured throughout the last {debounce:g} s"
 
 
 class EvictionRight:

@@ -47,6 +47,10 @@ def signals(**changes):
     return lambda site: setattr(site, "signals", replace(site.signals, **changes))
 
 
+def hot_for_a_minute(*, before):
+    return lambda site: site.signals.nodes.update(n1=lambda at: 1.4 if at > site.clock.now() - 60 else before)
+
+
 def settings(**eviction):
     return lambda site: setattr(site, "policy", policy(**eviction))
 
@@ -64,6 +68,8 @@ def settings(**eviction):
         (signals(failed={"cpu.node": "connection refused"}), "blind", "connection refused"),
         (signals(nodes={"n1": 0.2}), "blind", "coverage: 25%"),
         (signals(remembers=15), "blind", "no-history"),
+        (hot_for_a_minute(before=None), "blind", "no-history: n1 is hot, but was not measured"),
+        (hot_for_a_minute(before=0.2), "acting", "eviction.mode is enforce"),
         (forbid("*/replicasets"), "blind", "replicasets could not be read"),
         (forbid("*/evictionrecords"), "blind", "evictionrecords could not be read"),
         (forbid_leases, "blind", "evictions count as paused"),
