@@ -233,7 +233,9 @@ class Cycle:
             (record, seen) for record, seen in (*news, *measure_landed(scene)) if self._tools.keeper.land(record, seen)
         ]
         scene = scene.with_records(tuple(replace(record, verification=seen) for record, seen in written))
-        self._tools.keeper.forget(ledger.deletable_records(scene.ledger.records, scene.cluster, scene.policy))
+        changed = {record.name for record, _ in written}  # their versions are outdated, so deleting them would fail
+        deletable = ledger.deletable_records(scene.ledger.records, scene.cluster, scene.policy)
+        self._tools.keeper.forget(tuple(record for record in deletable if record.name not in changed))
         closed = (pair for pair in written if ledger.is_open(pair[0]))
         return scene, tuple(
             (record, seen) for record, seen in closed if seen.landing is not record.verification.landing

@@ -18,6 +18,7 @@ from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import evictions_in_window
 from policies.eviction.rails.order import RAILS
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
+from policies.eviction.rails.replacements import FAILED_REPLACEMENT, check_failed_replacement
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
 from policies.eviction.rules.registry import RULES, RuleInput
@@ -29,7 +30,7 @@ from policies.values.pods import NO_EVICT, Pod
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
 NOT_PROPOSED: Final = "not-proposed"
-_SIBLING_RAILS: Final = (READY_FLOOR, STARTING)
+_SIBLING_RAILS: Final = (READY_FLOOR, STARTING, FAILED_REPLACEMENT)
 _WORKLOAD_RAILS: Final = (*_SIBLING_RAILS, ROLLOUT, IN_FLIGHT, COOL_DOWN)
 _LONGEST_WAIT: Final = 7 * 86_400
 _USABLE: Final = {"ready": True, "cordoned": False, "taints": ()}
@@ -254,6 +255,8 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
         yield _Variation(text, lambda case, edit: _edit(case, edit[0], edit[1], **edit[2]), (edit,))
     if ref is not None:
         yield _Variation(f"{ref} has {{}} more Ready replica(s)", partial(_scale_up, pod), range(1, _MOST))
+    if check_failed_replacement(_candidate(case, pod.uid), case.context):
+        yield _Variation(f"a new pod of {ref} is Ready", partial(_start_new_pod, pod))
     for pdb in case.context.view.pdbs_of(pod):
         for allowed in (0, 1):
             yield _Variation(f"PDB {pdb} allows {{}} disruption(s)", partial(_allow, str(pdb)), (allowed,))
@@ -289,6 +292,12 @@ def _scale_up(pod: Pod, case: EvictionCase, count: int) -> EvictionCase:
     added = {uid: replace(pod, uid=uid, name=uid, node=None, ready=True) for uid in uids}
     owned = dict.fromkeys(uids, cluster.workload_of[pod.uid])
     return _in_cluster(case, pods={**cluster.pods, **added}, workload_of={**cluster.workload_of, **owned})
+
+
+def _start_new_pod(pod: Pod, case: EvictionCase, _value: None) -> EvictionCase:
+    now = case.context.now
+    new = replace(pod, created_at=now, ready_since=now - case.context.policy.eviction.ready_for)
+    return _scale_up(new, case, 1)
 
 
 def _allow(name: str, case: EvictionCase, count: int) -> EvictionCase:
@@ -343,6 +352,7 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     yield _setting("eviction.minPodAge", range(int(eviction.min_pod_age), -1, -1), duration_text)
     yield _setting("eviction.maxRecords", (max(eviction.max_records, len(case.context.records) + 1),))
     yield _setting("eviction.maxUnusableNodes", shares, "{:.0%}".format)
+    yield _setting("eviction.maxFailedWorkloads", range(eviction.max_failed_workloads, _MOST))
     yield _setting("eviction.maxBreachedShare", shares, "{:.0%}".format)
     yield _setting(
         "eviction.minRelief", [one for one in reversed(shares) if one < eviction.min_relief], "{:.0%}".format

@@ -243,6 +243,11 @@ class Eviction(Section):
         "removed; it goes on by itself afterwards. 100%: never a reason. Default 35%: one node of three is an ordinary "
         "drain, four of ten are an upgrade or an outage.",
     )
+    max_failed_workloads: Count = Field(
+        default=1,
+        description="Nothing is evicted once replacements have failed to start in more workloads than this, until new "
+        "pods start again. Default 1: one failure is that workload's own, two suggest a registry or a webhook.",
+    )
     evict_pods_with_claims: Flag = Field(
         default=True,
         description="Whether pods with PersistentVolumeClaims that can follow them may be evicted; volumes bound to a "

@@ -71,6 +71,12 @@ from policies.eviction.rails.pod import (
     check_vetoes,
 )
 from policies.eviction.rails.replacement import TEMPLATE, check_template
+from policies.eviction.rails.replacements import (
+    FAILED_REPLACEMENT,
+    PODS_NOT_STARTING,
+    check_failed_replacement,
+    check_pods_not_starting,
+)
 from policies.eviction.rails.storage import (
     CLAIMS,
     DEVICE_CLAIMS,
@@ -120,6 +126,7 @@ CLUSTER_RAILS: Final[tuple[Rail, ...]] = (
     _rail(READABLE, check_readable),
     _rail(LEDGER, check_ledger),
     _rail(UNUSABLE_NODES, check_unusable_nodes),
+    _rail(PODS_NOT_STARTING, check_pods_not_starting),
     _rail(NO_EXTENDER, check_extender),
 )
 
@@ -156,6 +163,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(RECORDED, check_recorded),
     _rail(REFUSED_LATELY, check_refused_lately),
     _rail(IN_FLIGHT, check_in_flight),
+    _rail(FAILED_REPLACEMENT, check_failed_replacement),
     _rail(STARTING, check_starting),
     _rail(COOL_DOWN, check_cool_down),
     _rail(JUST_MOVED, check_just_moved),

@@ -8,7 +8,8 @@ from policies.eviction import what_if
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAILS, Rail
 from policies.eviction.what_if import EvictionCase, judge_eviction, nearest_changes
-from policies.values.evictions import Refusal
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import RecordState, Refusal
 from tests.builders import NOW, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_record, make_slo, steady
 from tests.policies.scoring.histories import make_grid
@@ -63,6 +64,12 @@ def test_a_rule_that_declines_says_why():
 def test_a_used_limit_frees_with_time_or_a_higher_maximum():
     case = replace(make_case(records=(make_record(),)), history=None)
     assert leaves(case) == {"2m pass": (), "eviction.limits allows 2 per node in 3m": ()}
+
+
+def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
+    record = make_record(ago=700, state=RecordState.ACCEPTED, workload=WorkloadRef("Deployment", "default", "web"))
+    case = replace(make_case(records=(record,)), history=None)
+    assert leaves(case) == {"a new pod of Deployment default/web is Ready": ()}
 
 
 def test_the_effect_on_a_rail_that_it_has_never_heard_of_is_found(monkeypatch):

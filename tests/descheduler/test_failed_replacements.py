@@ -1,0 +1,118 @@
+"""Whole cycles after an eviction whose replacement does not start. Each cycle is a new process, as with `--once`."""
+
+import pytest
+
+from simulator.kube.objects import timestamp
+from simulator.kube.writes import with_condition
+from tests.descheduler.cycles import refusals
+from tests.descheduler.site import Site, policy
+
+DAY = 86_400.0
+
+
+def hot(*apps):
+    """Return a cluster whose n1 stays hot, with three pods of each app there, and in which no new pod starts."""
+    site = Site(policy=policy(), demands=dict.fromkeys((*apps, "other"), 0.3), start_after=10 * DAY)
+    site.others = {"n1": 4.6 - 0.3 * len(apps), "rest": -3.0}
+    for app in apps:
+        site.add(app, "n1", "n1", "n1", "rest", "rest")
+    return site
+
+
+def run(site, after=0.0):
+    site.clock.advance(after)
+    return refusals(site.process())
+
+
+def unready(site, app):
+    pods = (raw for raw in site.server.all("pods") if raw["metadata"]["labels"]["app"] == app)
+    return [raw for raw in pods if raw["status"]["phase"] == "Pending" and "deletionTimestamp" not in raw["metadata"]]
+
+
+def set_ready(site, pod, ready="True"):
+    now = site.clock.now()
+    status = pod["status"] | {"phase": "Running", "startTime": timestamp(now)}
+    site.edit("pods", pod["metadata"]["name"], {"status": with_condition(status, "Ready", ready, at=now)})
+
+
+@pytest.mark.parametrize("node", ["n2", "n1", None], ids=["bound elsewhere", "returned", "unschedulable"])
+def test_workload_loses_one_pod_only_until_its_replacement_is_ready(node):
+    site = hot("web")
+    site.place = lambda _: node
+    run(site)
+    run(site, 60)
+
+    for after in (600, DAY, DAY):
+        assert run(site, after)["web-1"] == "failed-replacement"
+    assert site.evictions() == ["web-0"]
+
+    (replacement,) = unready(site, "web")
+    if node is None:
+        site.server.bind(replacement["metadata"]["name"], "n2", "default")
+    set_ready(site, *unready(site, "web"))
+    run(site, 30)
+
+    assert len(site.evictions()) == 2
+    assert "readyAt" in site.records()["web-0"]
+
+
+def test_deleting_the_broken_replacement_lifts_nothing():
+    site = hot("web")
+    run(site)
+    run(site, 600)
+
+    site.server.remove("pods", unready(site, "web")[0]["metadata"]["name"])
+
+    assert run(site, DAY)["web-1"] == "failed-replacement"
+
+
+def test_scaling_the_broken_replacement_away_lifts_nothing():
+    site = hot("web")
+    run(site)
+    run(site, 600)
+
+    site.edit("replicasets", "web-rs", {"spec": {"replicas": 4}})
+    site.edit("deployments", "web", {"spec": {"replicas": 4}})
+
+    assert not unready(site, "web")
+    assert run(site, DAY)["web-1"] == "failed-replacement"
+
+
+def test_replacement_that_is_ready_only_at_the_timeout_has_not_recovered():
+    site = hot("web")
+    run(site)
+    run(site, 595)
+    (replacement,) = unready(site, "web")
+    set_ready(site, replacement)
+    run(site, 5)
+
+    set_ready(site, replacement, "False")
+
+    assert run(site, DAY)["web-1"] == "failed-replacement"
+    assert "readyAt" not in site.records()["web-0"]
+
+
+def test_record_of_a_failed_replacement_goes_with_its_workload():
+    site = hot("web")
+    run(site)
+    run(site, 600)
+
+    site.server.remove("deployments", "web")
+    run(site, DAY)
+
+    assert site.records() == {}
+
+
+def test_failures_in_two_workloads_stop_the_cluster_until_other_pods_start():
+    site = hot("api", "cart", "web")
+    run(site)
+    run(site, 300)
+    assert len(site.evictions()) == 2
+
+    assert set(run(site, DAY).values()) == {"pods-not-starting"}
+
+    site.add("other", None, created_at=site.clock.now())
+    set_ready(site, *unready(site, "other"))
+    run(site, 30)
+
+    assert [name.partition("-")[0] for name in site.evictions()] == ["api", "cart", "web"]
