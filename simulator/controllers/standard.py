@@ -18,7 +18,7 @@ from simulator.kube.server import SimulatedController
 from simulator.kube.store import Key, Store, StoreChange, controller_of, key_of, selector_of
 from simulator.kube.writes import PDBS, PODS, DeleteOptions, Writer, is_ready, with_condition
 
-_DELETION_TIMEOUT = 120.0  # DeletionTimeout: an eviction that was granted and never carried out
+_DELETION_TIMEOUT = 120.0  # DeletionTimeout: when a granted eviction that never happened expires
 _SCALABLE = {kind.name: kind for kind in map(kind_named, ("deployments", "replicasets", "statefulsets"))}
 _PDB_INPUT_KINDS = frozenset({PODS, PDBS, *_SCALABLE.values()})
 NODES: Final = kind_named("nodes", "")
@@ -111,7 +111,7 @@ def _scaled_by(raw: Raw, store: Store) -> Raw | None:
 
 
 class Kubelets:
-    """Starts bound pods after `start_after` seconds; they get Ready at once if `gets_ready` says so."""
+    """Starts bound pods after `start_after` seconds; they become Ready at once if `gets_ready` returns True."""
 
     def __init__(self, *, start_after: float = 0.0, gets_ready: Callable[[Raw], bool] = bool) -> None:
         self._start_after = start_after
@@ -150,7 +150,7 @@ class Binder:
         self._place = place
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Bind what can be bound now."""
+        """Bind the pending pods that can be placed now."""
         if change.kind is PODS and change.type != "DELETED":
             self._consider(change.now, writer)
         elif change.kind in {PODS, NODES}:
@@ -171,7 +171,7 @@ class Binder:
 
 
 def stop_kubelet(node: str, writer: Writer) -> None:
-    """Stop a node's kubelet for good; the control plane notices after its grace period."""
+    """Stop a node's kubelet permanently; the control plane notices after its grace period."""
     if writer.store.get(NODES, ("", node)) is None:
         raise ValueError(f"cannot lose node {node!r}: the cluster has no such node")
     if node not in writer.lost_nodes:
@@ -180,7 +180,7 @@ def stop_kubelet(node: str, writer: Writer) -> None:
 
 
 def _mark_unreachable(name: str, writer: Writer) -> None:
-    """Follow the node lifecycle controller (`monitorNodeHealth`, `MarkPodsNotReady`)."""
+    """Mark a node unreachable, like the node lifecycle controller (`monitorNodeHealth`, `MarkPodsNotReady`)."""
     node, at = writer.store.get(NODES, ("", name)), writer.clock.now()
     if node is None:
         return
@@ -196,7 +196,7 @@ def _mark_unreachable(name: str, writer: Writer) -> None:
 
 
 def _tolerated_for(pod: Raw) -> float | None:
-    """Return how long a pod stays on an unreachable node, None for ever; its first matching toleration counts."""
+    """Return how long a pod tolerates an unreachable node (None: forever), by its first matching toleration."""
     for toleration in pod["spec"].get("tolerations") or ():
         if toleration.get("key") in {None, "", _UNREACHABLE} and toleration.get("effect") in {None, "", "NoExecute"}:
             seconds: float | None = toleration.get("tolerationSeconds")
@@ -205,7 +205,7 @@ def _tolerated_for(pod: Raw) -> float | None:
 
 
 def _delete_for_taint(key: Key, uid: str, writer: Writer) -> None:
-    """Follow the taint eviction controller (`addConditionAndDeletePod`)."""
+    """Delete a pod, like the taint eviction controller (`addConditionAndDeletePod`)."""
     pod, at = writer.store.get(PODS, key), writer.clock.now()
     if pod is not None and pod["metadata"]["uid"] == uid:
         status = with_condition(pod["status"], "DisruptionTarget", "True", at=at, reason="DeletionByTaintManager")
@@ -221,7 +221,7 @@ def _waits_for_start(pod: Raw) -> bool:
 def standard_controllers(
     place: Callable[[Raw], str | None] | None = None, *, kubelets: Kubelets | None = None
 ) -> tuple[SimulatedController, ...]:
-    """Return controllers for workloads and PDBs, kubelets, and a binder if `place` says where pods go."""
+    """Return the workload and PDB controllers and the kubelets, plus a binder if `place` is given."""
     binder: tuple[SimulatedController, ...] = (Binder(place),) if place is not None else ()
     workloads: tuple[SimulatedController, ...] = (
         Deployments(),

@@ -11,17 +11,17 @@ from simulator.kube.writes import ENDED, PODS, DeleteOptions, Writer, is_ready
 
 
 def kind_named(plural: str, group: str = "apps") -> ServedKind:
-    """Return a kind by its plural."""
+    """Look up a kind by its plural name."""
     return next(kind for kind in KINDS if kind.plural == plural and kind.group == group)
 
 
 def owned(store: Store, kind: ServedKind, owner: Raw) -> list[Raw]:
-    """Return the objects of a kind that an object controls."""
+    """Return the objects of `kind` whose controller is `owner`."""
     return store.owned(kind, owner["metadata"]["uid"])
 
 
 def owner_in(store: Store, kind: ServedKind, raw: Raw) -> Raw | None:
-    """Return the object of a kind that controls this one."""
+    """Return the controller of `raw` if it exists and is of `kind`."""
     reference = controller_of(raw)
     if reference is None or reference["kind"] != kind.name:
         return None
@@ -45,7 +45,7 @@ def reference_to(owner: Raw) -> Raw:
 
 
 def active(pods: Iterable[Raw]) -> list[Raw]:
-    """Return the pods that count as replicas: neither terminating nor ended."""
+    """Return the pods that count as replicas: neither terminating nor completed."""
     return [
         pod
         for pod in pods
@@ -60,7 +60,7 @@ def pod_from(template: Raw, owner: Raw, **meta: str) -> Raw:
 
 
 class GarbageCollectorController:
-    """Deletes the dependents of a deleted object, pods with their grace period."""
+    """Deletes the dependents of a deleted object; pods get their grace period."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Delete the dependents of a removed object."""
@@ -118,7 +118,7 @@ _HASH = "pod-template-hash"
 
 
 class Deployments:
-    """Keeps one ReplicaSet per template: the new one surges to full size, old ones shrink as it gets ready."""
+    """Keeps one ReplicaSet per template: the new one surges to full size, old ones shrink as it becomes ready."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Reconcile the affected Deployment."""
@@ -217,7 +217,7 @@ class StatefulSets:
         self._update_status(owner, current, update, writer)
 
     def _revision(self, owner: Raw) -> str:
-        """Return the revision of the present template; the first one seen is the one that the status names."""
+        """Return the revision of the current template; the first template seen takes the revision in the status."""
         uid, template = owner["metadata"]["uid"], owner["spec"]["template"]
         named = (owner.get("status") or {}).get("updateRevision")
         if named and self._templates.setdefault((uid, named), template) == template:
@@ -239,7 +239,7 @@ class StatefulSets:
                 writer.delete(PODS, key_of(pod), DeleteOptions())
 
     def _roll(self, pods: list[Raw], update: str, split: int, writer: Writer) -> str | None:
-        """Delete the highest pod of another revision; return its revision, None when all are updated."""
+        """Delete the outdated pod with the highest ordinal and return its revision, or None if all are updated."""
         for pod in sorted(pods, key=_ordinal, reverse=True):
             revision = (pod["metadata"].get("labels") or {}).get(REVISION)
             if revision != update and _ordinal(pod) >= split:

@@ -13,7 +13,7 @@ from sources.kube.reviews import ACCESS_PATH, IDENTITY_PATH
 
 
 class ApiBackend(Protocol):
-    """What a connection needs of its server."""
+    """The server interface that a connection uses."""
 
     clock: ManualClock
     calls: ApiCallLog
@@ -21,7 +21,7 @@ class ApiBackend(Protocol):
     watches: Watches
 
     def answer(self, call: RecordedCall, target: Target, content_type: str) -> ApiResponse:
-        """Carry out a call."""
+        """Handle a call."""
         ...
 
     def open_watch(self, path: str, target: Target, query: dict[str, str]) -> Stream:
@@ -47,7 +47,7 @@ class Connection:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Answer one call."""
+        """Handle one request."""
         if method == "POST" and path in {IDENTITY_PATH, ACCESS_PATH}:
             return ApiResponse(201, {"status": self._review(copied(body))})
         try:
@@ -79,7 +79,7 @@ class Connection:
         return self._server.watches.events(opened, timeout)
 
     def _review(self, review: Raw) -> Raw:
-        """Return the status of a review about this user. Reviews store nothing and are not in the call log."""
+        """Return the status of a self-review by this user. Reviews are not stored and not logged."""
         if review["kind"] == "SelfSubjectReview":
             return {"userInfo": {"username": self.user}}
         return {"allowed": self._rights is None or self._rights.allow(review["spec"]["resourceAttributes"])}

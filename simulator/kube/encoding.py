@@ -1,4 +1,4 @@
-"""Encode decoded values as Kubernetes objects again; decoding these gives the same values."""
+"""Encode Bayplan's values as Kubernetes objects; the inverse of decoding."""
 
 from collections.abc import Iterable, Iterator
 from typing import Final
@@ -29,13 +29,13 @@ _CONTAINER_FEATURES: Final[dict[str, Raw]] = {
 
 
 def manifest(plural: str, **metadata: object) -> Raw:
-    """Return an object of a kind with nothing but metadata."""
+    """Return an object of the given kind that has only metadata."""
     kind = kind_named(plural)
     return {"apiVersion": kind.api_version, "kind": kind.name, "metadata": metadata}
 
 
 def encode_node(node: Node, *, now: float) -> Raw:
-    """Return a node; a terminating one was deleted `now`."""
+    """Encode a node; a terminating node gets `now` as its deletion time."""
     meta: Raw = {"name": node.name, "uid": node.uid, "creationTimestamp": timestamp(node.created_at)}
     meta |= {"labels": dict(node.labels), "annotations": dict(node.annotations)}
     if node.terminating:
@@ -54,7 +54,7 @@ def encode_node(node: Node, *, now: float) -> Raw:
 
 
 def encode_pod(pod: Pod, *, now: float) -> Raw:
-    """Return a pod with its requests in one container; a terminating one was deleted `now`."""
+    """Encode a pod with its requests in one container; a terminating pod's grace period starts at `now`."""
     meta: Raw = {"namespace": pod.namespace, "name": pod.name, "uid": pod.uid}
     meta |= {"creationTimestamp": timestamp(pod.created_at), "labels": dict(pod.labels)}
     meta["generation"] = 1 if pod.as_created else 2
@@ -69,7 +69,7 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
 
 
 def encode_template(template: PodTemplate) -> Raw:
-    """Return a pod template with its requests in one container."""
+    """Encode a pod template with its requests in one container."""
     pod = Pod(
         namespace="",
         name="",
@@ -117,7 +117,7 @@ def _pod_spec(pod: Pod) -> Raw:
         "volumes": [*_pod_volumes(pod)],
         **_placement(pod.constraints),
     }
-    if pod.soft_spread:  # its terms are not known, but it switches the scheduler's default constraints off
+    if pod.soft_spread:  # the terms are unknown, but any constraint disables the scheduler's defaults
         soft = {"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}
         spec["topologySpreadConstraints"].append(soft)
     if "UserNamespacesHostNetworkSupport" in pod.constraints.node_features:
@@ -236,7 +236,7 @@ def _condition(kind: str, *, holds: bool, since: float) -> Raw:
 
 
 def encode_pod_group(group: Group) -> Raw:
-    """Return the PodGroup of Kubernetes or of scheduler-plugins that describes a group."""
+    """Encode a group as a PodGroup, either Kubernetes' own or that of scheduler-plugins."""
     raw = manifest("podgroups", namespace=group.namespace, name=group.name)
     if group.kind == pods.COSCHEDULED:
         return raw | {"apiVersion": "scheduling.x-k8s.io/v1alpha1", "spec": {"minMember": group.minimum}}

@@ -15,7 +15,7 @@ _VERBS = {"POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "delete
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RecordedCall:
-    """One call; `at` is the clock's time when it came in, `target` what its path points at."""
+    """One API call; `at` is its arrival time and `target` is its parsed path."""
 
     user: str
     method: str
@@ -27,7 +27,7 @@ class RecordedCall:
 
     @property
     def verb(self) -> str:
-        """Return RBAC's verb."""
+        """Return the RBAC verb."""
         single = self.target.name is not None
         if self.query.get("watch") in {"1", "true"}:
             return "watch"
@@ -36,7 +36,7 @@ class RecordedCall:
 
     @property
     def resource(self) -> str:
-        """Return RBAC's resource, such as `pods/eviction`."""
+        """Return the RBAC resource, such as `pods/eviction`."""
         return "/".join(filter(None, (self.target.kind.plural, self.target.subresource)))
 
     def __str__(self) -> str:
@@ -80,7 +80,7 @@ class ApiCallLog:
 
 
 Serve = Callable[[], ApiResponse]
-"""Carries out the call and gives its answer."""
+"""Handles the call and returns its response."""
 
 
 class InjectedFault(Protocol):
@@ -93,7 +93,7 @@ class InjectedFault(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Fail:
-    """The server refuses with this answer and does nothing."""
+    """The server rejects the call with `failure` and changes nothing."""
 
     failure: Failure
 
@@ -113,7 +113,7 @@ class Unconnected:
 
 @dataclass(frozen=True, slots=True)
 class LostAnswer:
-    """The call takes effect, its answer never arrives; the client waits for its whole timeout."""
+    """The call takes effect but its response is lost, so the client times out."""
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:
         """Serve the call, then time out."""
@@ -124,7 +124,7 @@ class LostAnswer:
 
 @dataclass(frozen=True, slots=True)
 class LostRequest:
-    """The call has no effect and no answer; the client cannot tell it from a lost answer."""
+    """The request is lost before it takes effect; to the client this looks the same as a lost response."""
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
         """Time out without serving the call."""
@@ -139,7 +139,7 @@ class Delayed:
     seconds: float
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:
-        """Serve late."""
+        """Serve the call after the delay."""
         if self.seconds < timeout:
             clock.advance(self.seconds)
             return serve()
@@ -177,7 +177,7 @@ def _serve_and_discard(serve: Serve) -> None:
     try:
         serve()
     except Failure:
-        return  # the client that asked is gone
+        return  # the client has already timed out
 
 
 @dataclass(slots=True, kw_only=True)
@@ -207,7 +207,7 @@ class Faults:
             self._orders.append(_FaultRule(fault=fault, method=method, path=path, user=user, left=times))
 
     def remove(self, fault: InjectedFault) -> None:
-        """End one fault; an equal one that was added separately stays."""
+        """Remove one fault by identity; an equal fault that was added separately is kept."""
         with self._lock:
             self._orders = [order for order in self._orders if order.fault is not fault]
 

@@ -29,12 +29,12 @@ def merged(target: Any, patch: Any) -> Any:  # noqa: ANN401  # any JSON values
 
 
 def timestamp(seconds: float) -> str:
-    """Return Unix seconds in the API's form, cut to whole seconds as the API server does."""
+    """Format Unix seconds as an API timestamp, truncated to whole seconds like the API server's."""
     return datetime.fromtimestamp(int(seconds), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def seconds(text: str) -> float:
-    """Return Unix seconds of a timestamp in the API's form."""
+    """Parse an API timestamp into Unix seconds."""
     return datetime.fromisoformat(text).timestamp()
 
 
@@ -48,7 +48,7 @@ class FailureCause:
 
 @dataclass(slots=True)
 class Failure(Exception):  # noqa: N818  # it is Kubernetes' word: a Status with status "Failure"
-    """An answer other than success. `retry_after` also becomes the Retry-After header when it is not 0."""
+    """An error response. A non-zero `retry_after` also sets the Retry-After header."""
 
     status: int
     reason: str
@@ -77,33 +77,33 @@ class Failure(Exception):  # noqa: N818  # it is Kubernetes' word: a Status with
 
 
 def not_found(plural: str, name: str) -> Failure:
-    """Return the answer for an object that does not exist."""
+    """Return the error for an object that does not exist."""
     return Failure(404, "NotFound", f'{plural} "{name}" not found', details={"name": name, "kind": plural})
 
 
 def conflict(plural: str, name: str, why: str) -> Failure:
-    """Return the answer for a conflicting write."""
+    """Return the error for a conflicting write."""
     message = f'Operation cannot be fulfilled on {plural} "{name}": {why}'
     return Failure(409, "Conflict", message, details={"name": name, "kind": plural})
 
 
 def invalid(plural: str, name: str, why: str) -> Failure:
-    """Return the answer for an object that validation refuses."""
+    """Return the error for an object that fails validation."""
     return Failure(422, "Invalid", f'{plural} "{name}" is invalid: {why}', details={"name": name, "kind": plural})
 
 
 def bad_request(why: str) -> Failure:
-    """Return the answer for a malformed request."""
+    """Return the error for a malformed request."""
     return Failure(400, "BadRequest", why)
 
 
 def too_many_requests() -> Failure:
-    """Return the answer of API Priority and Fairness under overload."""
+    """Return the error that API Priority and Fairness sends under overload."""
     return Failure(429, "TooManyRequests", "Too many requests, please try again later.", retry_after=1)
 
 
 def expired(why: str) -> Failure:
-    """Return the answer for a resource version that is no longer kept."""
+    """Return the error for a resource version that has been compacted."""
     return Failure(410, "Expired", why)
 
 
@@ -129,23 +129,23 @@ class ServedKind:
 
     @property
     def api_version(self) -> str:
-        """Return `apiVersion` as objects carry it."""
+        """Return the `apiVersion` of objects of this kind."""
         return f"{self.group}/{self.version}" if self.group else self.version
 
     @property
     def qualified(self) -> str:
-        """Return the name that error texts use: `leases.coordination.k8s.io`."""
+        """Return the name used in error messages, such as `leases.coordination.k8s.io`."""
         return f"{self.plural}.{self.group}" if self.group else self.plural
 
     @property
     def custom(self) -> bool:
-        """Whether a CustomResourceDefinition defines it."""
+        """Whether this is one of Bayplan's custom resources."""
         return self.group == "bayplan.dev"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Target:
-    """What a path points at: a collection when `name` is None; `namespace` None is the whole cluster."""
+    """A parsed request path. `name` is None for a collection; `namespace` is None at cluster scope."""
 
     kind: ServedKind
     namespace: str | None = None
@@ -154,7 +154,7 @@ class Target:
 
 
 def _kinds(group: str, version: str, rows: str, *, conditional: bool = False) -> list[ServedKind]:
-    """Read rows of `plural Kind [cluster] [status]`."""
+    """Parse rows of the form `plural Kind [cluster] [status]`."""
     kinds = []
     for row in rows.strip().splitlines():
         plural, name, *flags = row.split()
@@ -231,7 +231,7 @@ _BY_PLURAL = {kind.plural: kind for kind in reversed(KINDS)}
 
 
 def kind_named(plural: str) -> ServedKind:
-    """Return the kind with this plural; where groups share one, the first of `KINDS`."""
+    """Return the kind with this plural name; if several groups use the name, the first in `KINDS`."""
     return _BY_PLURAL[plural]
 
 
@@ -239,17 +239,15 @@ def kind_of(raw: dict[str, object]) -> ServedKind:
     """Return the kind that an object names in `apiVersion` and `kind`."""
     named = (str(raw.get("apiVersion")), str(raw.get("kind")))
     if named not in _BY_NAME:
-        raise ValueError(
-            f"no kind {named[1]!r} in apiVersion {named[0]!r} is known; add it to simulator/kube/objects.py"
-        )
+        raise ValueError(f"unknown kind {named[1]!r} in apiVersion {named[0]!r}; add it to simulator/kube/objects.py")
     return _BY_NAME[named]
 
 
 def parse_path(path: str) -> Target:
-    """Return what a request path points at.
+    """Parse a request path.
 
     Raises:
-        Failure: 404, as for a path that no API is registered for.
+        Failure: 404 if no API is registered for the path.
     """
     return _parsed(path)
 
@@ -259,7 +257,7 @@ def _parsed(path: str) -> Target:
     parts = path.strip("/").split("/")
     group, version, rest = _split(parts, path)
     namespace = None
-    # `namespaces/x` is the Namespace object itself, `namespaces/x/pods` something in it
+    # `namespaces/x` is the Namespace object itself; `namespaces/x/pods` is a collection inside it
     if len(rest) > 2 and rest[0] == "namespaces" and (group, version, rest[2]) in _BY_PATH:  # noqa: PLR2004
         namespace, rest = rest[1], rest[2:]
     kind = _BY_PATH.get((group, version, rest[0]))

@@ -12,7 +12,7 @@ _BY_NAME: Final = "metadata.name="
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Grant:
-    """One rule of a bound role; `namespace` None means cluster-wide, empty `names` any name."""
+    """One rule of a bound role. A `namespace` of None means cluster-wide; empty `names` matches any name."""
 
     groups: frozenset[str]
     resources: frozenset[str]
@@ -61,7 +61,7 @@ class Rights:
         """Authorize a call.
 
         Raises:
-            Failure: 403, in the words of the API server.
+            Failure: 403, with the API server's message.
         """
         if any(grant.allows(call) for grant in self.grants):
             return

@@ -41,10 +41,10 @@ class RequestRouter:
     writer: Writer
 
     def handle(self, call: RecordedCall, target: Target, content_type: str) -> tuple[int, Raw]:
-        """Return the status and the body of the answer.
+        """Return the status code and body of the response.
 
         Raises:
-            Failure: what is wrong with the call.
+            Failure: the call is invalid or cannot be fulfilled.
         """
         if call.method not in {"GET", "DELETE"} and not isinstance(call.body, dict):
             raise bad_request(f"the body of {call.method} {call.path} is not a JSON object")
@@ -130,11 +130,11 @@ class SimulatedController(Protocol):
 
 
 class ApiServer:
-    """A cluster's API in memory, itself the `KubeApi` of the user `test`; `connect` gives one to each process.
+    """An in-memory API server. It acts as the `KubeApi` of the user `test`; `connect` returns one for another user.
 
-    `controllers` see every change in order, before the call that made it is answered, or `reaction_time` seconds
-    of the clock later. `skew` sets the server's wall clock (Date, creation times) apart from `clock`.
-    The users in `share_lists` list the stored objects instead of copies, and must not change them.
+    `controllers` see every change in order, either before the call that made it returns or `reaction_time` simulated
+    seconds later. `skew` offsets the server's wall clock (Date header, creation times) from `clock`. Users in
+    `share_lists` receive the stored objects instead of copies when they list, and must not modify them.
     """
 
     def __init__(
@@ -187,13 +187,13 @@ class ApiServer:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Answer a call of the user `test`."""
+        """Handle a request as the user `test`."""
         return self.connect("test").request(
             method, path, query=query, body=body, content_type=content_type, timeout=timeout
         )
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
-        """Answer a watch of the user `test`."""
+        """Open a watch as the user `test`."""
         return self.connect("test").stream(path, query=query, timeout=timeout)
 
     def connect(self, user: str, rights: Rights | None = None) -> Connection:
@@ -206,7 +206,7 @@ class ApiServer:
     # ------------------------------------------------------------------ direct access, not in the call log
 
     def put(self, *objects: Raw) -> None:
-        """Write objects as they are, status, UID and times included, over those of the same name."""
+        """Store objects verbatim, including status, UID and timestamps, replacing any of the same name."""
         with self._changed:
             for raw in objects:
                 self._writer.put(copied(raw), kind_of(raw))
@@ -219,7 +219,7 @@ class ApiServer:
             return self._store.version
 
     def find(self, plural: str, name: str, namespace: str = "default") -> Raw | None:
-        """Return an object, None where there is none; `plural` as in `nodes` or `leases`."""
+        """Return an object, or None if it does not exist; `plural` is a name such as `nodes` or `leases`."""
         kind = kind_named(plural)
         with self._changed:
             return copied(self._store.get(kind, (namespace if kind.namespaced else "", name)))  # type: ignore[no-any-return]  # `copied` keeps the type
@@ -245,7 +245,7 @@ class ApiServer:
             self._settle()
 
     def remove(self, plural: str, name: str, namespace: str = "default") -> None:
-        """Take an object away at once, as if its deletion had been finished."""
+        """Remove an object immediately, ignoring grace periods and finalizers."""
         kind = kind_named(plural)
         with self._changed:
             self._store.remove(kind, (namespace if kind.namespaced else "", name))
@@ -275,7 +275,7 @@ class ApiServer:
     # ------------------------------------------------------------------ faults of watches and lists
 
     def compact(self) -> None:
-        """Forget all history: old versions and continue tokens are answered by 410 from now on."""
+        """Discard all history, so that old resource versions and continue tokens get 410."""
         with self._changed:
             self._store.compact()
             self._lister.compact()
@@ -313,7 +313,7 @@ class ApiServer:
     # ------------------------------------------------------------------ serving
 
     def answer(self, call: RecordedCall, target: Target, content_type: str) -> ApiResponse:
-        """Carry out a call."""
+        """Handle a call."""
         with self._changed:
             if self._closed:
                 raise Unreachable(f"{call.method} {call.path}: connection refused")
@@ -376,7 +376,7 @@ class NonBlockingApi:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Answer one call."""
+        """Handle one request."""
         return self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:

@@ -36,7 +36,7 @@ _FIELDS: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StoreChange:
-    """One write: `type` as watches name it, the object as it is now and as it was before."""
+    """One write: its watch event `type`, and the object after (`now`) and before it."""
 
     version: int
     kind: ServedKind
@@ -67,7 +67,7 @@ def _owners(raw: Raw | None) -> list[str]:
 
 
 class Store:
-    """Objects by kind and key. What is inside is never changed in place; every write gives a new resource version.
+    """Objects by kind and key. Stored objects are never modified in place; each write gets a new resource version.
 
     Not thread-safe: the server holds its lock around every use.
     """
@@ -87,7 +87,7 @@ class Store:
         self.listeners: list[Callable[[StoreChange], None]] = []
 
     def get(self, kind: ServedKind, key: Key) -> Raw | None:
-        """Return one object, not to be changed."""
+        """Return the stored object; the caller must not modify it."""
         return self._objects[kind].get(key)
 
     def all(self, kind: ServedKind, namespace: str | None = None) -> Iterator[Raw]:
@@ -98,7 +98,7 @@ class Store:
                 yield raw
 
     def listed(self, kind: ServedKind, namespace: str | None = None) -> list[Raw]:
-        """Return what `all` yields, at once."""
+        """Return the same objects as `all`, as a list."""
         return self._listed[kind][self._span(kind, namespace)]
 
     def _span(self, kind: ServedKind, namespace: str | None) -> slice:
@@ -135,12 +135,12 @@ class Store:
         return self._write(kind, "MODIFIED", raw, before)
 
     def remove(self, kind: ServedKind, key: Key) -> Raw:
-        """Take an object away."""
+        """Remove an object."""
         before = self._objects[kind].pop(key)
         return self._write(kind, "DELETED", before, before)
 
     def since(self, version: int, kind: ServedKind) -> list[StoreChange]:
-        """Return the changes of a kind after a version.
+        """Return the changes to objects of `kind` after `version`.
 
         Raises:
             Failure: 410, the version was compacted away.
@@ -188,7 +188,7 @@ class Store:
 
 
 def parse_labels(text: str) -> LabelSelector:
-    """Read `a=b,c!=d,e in (x,y),!f,g`."""
+    """Parse a label selector such as `a=b,c!=d,e in (x,y),!f,g`."""
     return LabelSelector(tuple(_requirement(part.strip()) for part in _COMMAS.split(text) if part.strip()))
 
 
@@ -204,7 +204,7 @@ def _requirement(text: str) -> Requirement:
 
 
 def selector_of(raw: Raw | None) -> LabelSelector | None:
-    """Read a `selector` of an object: None where it is absent, which matches nothing."""
+    """Parse an object's `selector`. An absent selector gives None, which matches nothing."""
     if raw is None:
         return None
     equal = [Requirement(key, Operator.IN, (value,)) for key, value in raw.get("matchLabels", {}).items()]
@@ -224,7 +224,7 @@ def field_value(raw: Raw, path: str) -> Any:  # noqa: ANN401  # any JSON value
 
 
 def parse_fields(text: str, kind: ServedKind) -> ObjectPredicate:
-    """Read `spec.nodeName=n1,status.phase!=Failed`, as far as the kind supports the fields."""
+    """Parse a field selector such as `spec.nodeName=n1`; reject fields that the kind does not support."""
     known = ("metadata.name", "metadata.namespace", *_FIELDS.get(kind.plural, ()))
     wanted: list[tuple[tuple[str, str], bool, str]] = []
     for part in filter(None, text.split(",")):

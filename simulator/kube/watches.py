@@ -31,7 +31,7 @@ class Stream:
 
 @dataclass(slots=True, kw_only=True)
 class Watches:
-    """Every open watch. `changed` is the server's condition: notified when something may have to be sent."""
+    """All open watches. `changed` is the server's condition variable, notified when events may be pending."""
 
     store: Store
     clock: Clock
@@ -69,7 +69,7 @@ class Watches:
         return not over and told and stream.idle_at == self.clock.monotonic()
 
     def events(self, stream: Stream, timeout: float) -> Iterator[Raw]:
-        """Yield events until the watch ends; a silence longer than `timeout` of the clock is a TimedOut."""
+        """Yield events until the watch ends; raise `TimedOut` after `timeout` simulated seconds without an event."""
         opened = heard = self.clock.monotonic()
         lasts = float(stream.query.get("timeoutSeconds") or "inf")
         try:
@@ -81,7 +81,7 @@ class Watches:
                 if not batch and self.clock.monotonic() >= opened + lasts:
                     return
                 if not batch and self.clock.monotonic() >= heard + timeout:
-                    raise TimedOut(f"watch of {stream.path}: nothing came within {timeout} s")
+                    raise TimedOut(f"watch of {stream.path}: no events within {timeout:g} s")
         finally:
             with self.changed:
                 self._open.remove(stream)
@@ -124,7 +124,7 @@ def bookmark(kind: ServedKind, version: int) -> Raw:
 
 
 def _seen(change: StoreChange, passes: Callable[[Raw], bool]) -> Raw | None:
-    """Return a change as a watch with a selector sees it: coming into view is ADDED, leaving it DELETED."""
+    """Return the event for a filtered watch: ADDED if the object starts to match, DELETED if it stops matching."""
     was = change.before is not None and passes(change.before)
     now = change.type != "DELETED" and passes(change.now)
     if not was and not now:

@@ -64,7 +64,7 @@ def _priority(name: str | None, store: Store) -> Raw:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeleteOptions:
-    """What a deletion asks for; `grace` None means the pod's own."""
+    """The options of a deletion; if `grace` is None, the pod's own grace period applies."""
 
     grace: int | None = None
     uid: str | None = None
@@ -73,7 +73,7 @@ class DeleteOptions:
 
     @staticmethod
     def of(body: object, query: dict[str, str]) -> "DeleteOptions":
-        """Read a DeleteOptions object, with `dryRun` from either place."""
+        """Parse a DeleteOptions body; `dryRun` may be in the body or in the query."""
         raw: Raw = body if isinstance(body, dict) else {}
         preconditions = raw.get("preconditions") or {}
         return DeleteOptions(
@@ -86,7 +86,7 @@ class DeleteOptions:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Writer:
-    """The writes of a server. `later` runs an action after some seconds of the clock, under the server's lock.
+    """The server's write operations. `later` runs an action after a simulated delay, under the server's lock.
 
     On `lost_nodes` no kubelet runs, so pods there neither start nor finish terminating.
     """
@@ -127,7 +127,7 @@ class Writer:
             self.store.add(NAMESPACES, {"metadata": {"name": name, "labels": labels}, "status": {"phase": "Active"}})
 
     def create(self, kind: ServedKind, raw: Raw, *, namespace: str | None, dry_run: bool = False) -> Raw:
-        """Create an object as a client asks for it."""
+        """Create an object on behalf of a client, with validation and defaults."""
         meta = self._new_metadata(kind, raw, namespace)
         key = (meta.get("namespace", ""), meta["name"])
         if self.store.get(kind, key) is not None:
@@ -218,7 +218,7 @@ class Writer:
                 )
 
     def bind(self, key: Key, node: str) -> Raw:
-        """Give an unbound pod its node, as the binding subresource does."""
+        """Bind a pod to a node, like the binding subresource."""
         pod = self.require(PODS, key)
         if pod["spec"].get("nodeName"):
             raise conflict(
@@ -256,7 +256,7 @@ class Writer:
 
 
 def with_condition(status: Raw, kind: str, value: str, *, at: float, **more: str) -> Raw:
-    """Return a status in which one condition has this value; its transition time moves only when the value does."""
+    """Return `status` with one condition set; its transition time changes only if its value does."""
     others = [entry for entry in status.get("conditions") or () if entry["type"] != kind]
     old = next((entry for entry in status.get("conditions") or () if entry["type"] == kind), None)
     same = old is not None and old["status"] == value
@@ -289,7 +289,7 @@ def _ungated(current: Raw, wanted: Raw) -> Raw | None:
 
 
 def _spec_was_edited(kind: ServedKind, before: Raw, after: Raw) -> bool:
-    """Tell whether a pod's spec changed other than by binding, or a ReplicaSet's template."""
+    """Return whether a pod's spec changed (other than by binding) or a ReplicaSet's template changed."""
     old, new = before.get("spec") or {}, after.get("spec") or {}
     if kind is PODS:
         return _without(old, "nodeName") != _without(new, "nodeName")

@@ -77,6 +77,6 @@ def test_unknown_path_is_not_found(path: str) -> None:
 
 def test_unknown_kind_says_where_to_add_it() -> None:
     with pytest.raises(
-        ValueError, match=r"no kind 'Gadget' in apiVersion 'v1' is known; add it to simulator/kube/objects.py"
+        ValueError, match=r"unknown kind 'Gadget' in apiVersion 'v1'; add it to simulator/kube/objects.py"
     ):
         kind_of({"apiVersion": "v1", "kind": "Gadget"})

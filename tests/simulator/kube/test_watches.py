@@ -110,7 +110,7 @@ def test_silence_beyond_the_clients_patience_is_a_timeout(api: ApiServer, clock:
     stream = watch(api, timeout=10)
     pass_once_it_waits(api, clock, 10)
 
-    with pytest.raises(TimedOut, match=r"watch of /api/v1/pods: nothing came within 10 s"):
+    with pytest.raises(TimedOut, match=r"watch of /api/v1/pods: no events within 10 s"):
         next(stream)
 
 
