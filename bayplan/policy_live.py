@@ -22,6 +22,7 @@ from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
 from sources.signals.probing import Probe, Report, Targets, probe_metrics_server, probe_prometheus
 from sources.signals.prometheus_reader import QuerySource
+from sources.signals.reader import first_and_count
 
 
 def probe_cluster(policy: Policy, kubeconfig: Path | None, *, direct: bool = False) -> Report:
@@ -90,6 +91,7 @@ def as_json(report: Report) -> dict[str, Any]:
         "errors": report.errors,
         "warnings": report.warnings,
         "effective": {} if report.lost else _effective(report.policy),
+        "leftOut": dict(report.left_out),
         "queries": [] if report.lost else [_fields(one) for one in report.probes],
     }
 
@@ -128,6 +130,9 @@ def print_report(report: Report) -> None:
             table.add_row(*_row(one))
         out.print(table)
         out.print("in effect: " + ", ".join(f"{name} {value}" for name, value in _effective(report.policy).items()))
+    for why in sorted(set(report.left_out.values())):
+        nodes = sorted(name for name, reason in report.left_out.items() if reason == why)
+        out.print(f"left out: {first_and_count(nodes)} ({why})", markup=False, soft_wrap=True)
     lines = [*(f"error: {one}" for one in report.errors), *(f"warning: {one}" for one in report.warnings)]
     for line in lines or [_summary(report)]:
         out.print(line, markup=False, soft_wrap=True)

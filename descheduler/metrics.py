@@ -135,8 +135,10 @@ def _record_inputs(metrics: Metrics, scene: CycleState) -> None:
     metrics.signal_failed.clear()
     for query in scene.history.failures:
         metrics.signal_failed.labels(query).set(1)
+    left_out = set() if scene.world is None else scene.cluster.nodes.keys() - scene.world.saturation.row.keys()
     for name, grid in grids(scene.history):
-        states, ages = grid.states[:, -1:], grid.ages[:, -1:]
+        rows = [row for one, row in grid.row.items() if one not in left_out] if left_out else slice(None)
+        states, ages = grid.states[rows, -1:], grid.ages[rows, -1:]
         counted = {state: int(np.count_nonzero(states == state)) for state in Freshness}
         known = ages[np.isfinite(ages)]
         metrics.saw_signal(name, counted, float(known.max()) if known.size else None)

@@ -84,6 +84,7 @@ class CycleState:
             observing=self.observing,
             records=self.ledger.records,
             own_namespace=own_namespace,
+            measured=() if self.world is None else self.world.saturation.row,
             controls=self.controls,
         )
 
@@ -155,7 +156,7 @@ def evaluate(
     if not len(history.times):
         return scene
     seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, inhabitants=inhabitants)
-    ready = [node.name for node in cluster.nodes.values() if node.ready]
+    ready = [name for name in seen.saturation.nodes if cluster.nodes[name].ready]
     return replace(scene, world=seen, coverage=coverage(seen.saturation, among=ready))
 
 

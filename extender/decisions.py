@@ -135,7 +135,9 @@ class ExtenderHandler:
         with self.lock:
             view = self.view(pod)
             passing = self._state.plans.passes(view.plan, pod, candidates, now=self._state.clock.monotonic())
-            view = replace(view, plan_first=self._plan_first(pod), passing=passing)
+            # No plan makes room on a node that is left out.
+            plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
+            view = replace(view, plan_first=plan_first, passing=passing)
             decision = decide_preempt(pod, options, view)
             self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
         if decision.held:

@@ -44,6 +44,9 @@ class Gauges(Collector):
         policy.add_metric([self._memory.rulings.current.digest], 1)
         yield policy
 
+    def _counted_nodes(self) -> set[str]:
+        return self._memory.census.nodes.copy().keys() - self._memory.board.ratings.left_out.keys()
+
     def _signals(self) -> Iterator[Metric]:
         states = GaugeMetricFamily(
             "bayplan_extender_signal_nodes", "Nodes by state of a resource's signal.", labels=["resource", "state"]
@@ -52,14 +55,14 @@ class Gauges(Collector):
             "bayplan_extender_signal_age_seconds", "Age of the oldest fresh value.", labels=["resource"]
         )
         history = self._memory.board.current_history(now=self._clock.now())
-        known = self._memory.census.nodes
+        known = self._counted_nodes()
         for name in self._memory.rulings.current.policy.signals.resources:
             readings = history.resources.get(name)
             counts: Counter[int] = Counter()
             if readings is not None:
                 rows = [row for node, row in readings.node.row.items() if node in known]
                 counts.update(readings.node.states[rows, -1].tolist())
-                fresh = readings.node.ages[readings.node.states == Freshness.FRESH]
+                fresh = readings.node.ages[rows][readings.node.states[rows] == Freshness.FRESH]
                 if np.isfinite(fresh).any():
                     ages.add_metric([name], float(np.nanmax(fresh)))
             counts[Freshness.MISSING] += max(0, len(known) - sum(counts.values()))
@@ -73,8 +76,11 @@ class Gauges(Collector):
         nodes = GaugeMetricFamily("bayplan_extender_nodes", "Nodes by what is known of them.", labels=["confidence"])
         nodes.add_metric(["full"], len(ratings.scores))
         nodes.add_metric(["partial"], len(ratings.capped))
-        nodes.add_metric(["unknown"], max(0, len(memory.census.nodes) - len(ratings.scores) - len(ratings.capped)))
+        nodes.add_metric(["unknown"], max(0, len(self._counted_nodes()) - len(ratings.scores) - len(ratings.capped)))
         yield nodes
+        yield GaugeMetricFamily(
+            "bayplan_extender_left_out_nodes", "Nodes that are left out.", value=len(ratings.left_out)
+        )
         yield GaugeMetricFamily(
             "bayplan_extender_refusable_nodes", "Nodes with a buoyancy below the threshold.", value=len(ratings.below)
         )

@@ -46,7 +46,9 @@ class ReplicaState:
 
     def __post_init__(self) -> None:
         """Track kept room over the replica's own caches."""
-        object.__setattr__(self, "room", RoomTracker(self.census, self.rulings))
+        object.__setattr__(
+            self, "room", RoomTracker(self.census, self.rulings, left_out=lambda: self.board.ratings.left_out)
+        )
 
     @staticmethod
     def under(ruling: CompiledPolicy) -> "ReplicaState":

@@ -18,6 +18,7 @@ from extender.packed_names import NodeTable
 from extender.state import CompiledPolicyCache, PodAndNodeCache
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Signals
+from policies.node_scope import left_out_nodes, nodes_with_series
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.scoring.assumed_load import LoadEstimator, WorkloadPod, use_ratios
 from policies.scoring.node_scores import (
@@ -70,7 +71,7 @@ class NodeScoreCache:
     """The scores of all nodes. `freed` is set when a node is no longer below the threshold.
 
     `lines` holds the scores as encoded prioritize entries, so that a reply need not encode them; `table` holds them for
-    requests with thousands of names.
+    requests with thousands of names. Nodes that are left out have no scores, so they are never refused for their load.
     """
 
     def __init__(self, census: PodAndNodeCache, rulings: CompiledPolicyCache, *, freed: threading.Event) -> None:
@@ -78,6 +79,7 @@ class NodeScoreCache:
         self.lines: dict[str, str] = {}
         self.table = NodeTable()
         self.readings = NOTHING_READ
+        self._measured: frozenset[str] = frozenset()
         self._census = census
         self._rulings = rulings
         self._freed = freed
@@ -194,15 +196,20 @@ class NodeScoreCache:
         turns = self._census.all_turns(now=now)
         requested = self._census.requested()
         ratios = use_ratios(history, signals=policy.signals, requested=requested, turns=turns)
+        # An outage says nothing about which nodes can be measured.
+        self._measured = nodes_with_series(history) or self._measured
         with self._lock:
             nodes = dict(self._census.nodes)
-            saturation = compute_saturation(history, policy.signals, nodes=tuple(nodes))
+            left_out = left_out_nodes(nodes, policy, measured=self._measured)
+            scored = tuple(name for name in nodes if name not in left_out)
+            saturation = compute_saturation(history, policy.signals, nodes=scored)
             expected = LoadEstimator(saturation=saturation, signals=policy.signals, nodes=nodes, ratios=ratios)
             loads = expected.of_all(self._census.all_turns(now=now))
             include = policy.buoyancy.include_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)
             self._computed = _Computed(standings, expected, {})
-            self._rated(rate_all(standings, filter_below=policy.buoyancy.filter_below), standings.nodes)
+            ratings = rate_all(standings, filter_below=policy.buoyancy.filter_below)
+            self._rated(replace(ratings, left_out=left_out), tuple(nodes))
 
     def _rated(self, ratings: Ratings, nodes: tuple[str, ...]) -> None:
         fewer = self.ratings.below.keys() - ratings.below.keys()

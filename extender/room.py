@@ -1,6 +1,7 @@
 """A replica's view of the room that `plan.keepRoom` keeps, updated off the request path."""
 
 from collections import deque
+from collections.abc import Callable, Mapping
 from typing import Final
 
 from extender.state import CompiledPolicyCache, PodAndNodeCache
@@ -12,10 +13,14 @@ _NO_ROOM: Final = KeptRoom()
 class RoomTracker:
     """Watches queue the names of what changed, `step` applies them, and requests read `kept` without a lock."""
 
-    def __init__(self, census: PodAndNodeCache, rulings: CompiledPolicyCache) -> None:
+    def __init__(
+        self, census: PodAndNodeCache, rulings: CompiledPolicyCache, *, left_out: Callable[[], Mapping[str, str]] = dict
+    ) -> None:
         self.kept = _NO_ROOM
         self._census = census
         self._rulings = rulings
+        self._left_out = left_out
+        self._without: Mapping[str, str] = {}  # the nodes that the index leaves out
         self._index: RoomIndex | None = None
         self._tracking = False
         self._pods: deque[str] = deque()
@@ -38,8 +43,12 @@ class RoomTracker:
         if not self._tracking:
             self._index, self.kept = None, _NO_ROOM
             return
+        if (left_out := self._left_out()) is not self._without:
+            self._nodes.extend(left_out.keys() ^ self._without.keys())
+            self._without = left_out
         if self._index is None or self._index.entries != entries:
-            self._index = RoomIndex(entries, census.nodes.copy().values(), census.pods() + census.pending())
+            nodes = (node for name, node in census.nodes.copy().items() if name not in left_out)
+            self._index = RoomIndex(entries, nodes, census.pods() + census.pending())
         elif not self._pods and not self._nodes:
             return
         for _ in range(len(self._pods)):
@@ -47,5 +56,5 @@ class RoomTracker:
             self._index.set_pod(uid, census.pod(uid) or census.waiter(uid))
         for _ in range(len(self._nodes)):
             name = self._nodes.popleft()
-            self._index.set_node(name, census.nodes.get(name))
+            self._index.set_node(name, None if name in left_out else census.nodes.get(name))
         self.kept = self._index.kept()

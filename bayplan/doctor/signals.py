@@ -11,6 +11,7 @@ from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.policy import with_prometheus
 from bayplan.policy_live import open_prometheus, probe_signals
 from policies.model.policy import Policy
+from policies.node_scope import left_out_nodes
 from policies.values.cluster import NODES, PODS
 from sources.kube.decode_fields import unix_seconds
 from sources.kube.listing import list_raw
@@ -159,9 +160,9 @@ def check_node_clocks(site: InstallationReader) -> Iterator[Finding]:
     if apart:
         others = f"\nalso apart: {first_and_count(apart[1:])}" if apart[1:] else ""
         yield error(f"the clock of node {apart[0]} is {_apart(offsets[apart[0]])}{others}", _SYNCHRONISE)
-    if unknown := sorted(
-        name for name, node in site.cluster(NODES).nodes.items() if node.ready and name not in offsets
-    ):
+    nodes = site.cluster(NODES).nodes
+    known = offsets.keys() | left_out_nodes(nodes, site.policy).keys()  # a virtual node may have no Lease
+    if unknown := sorted(name for name, node in nodes.items() if node.ready and name not in known):
         yield unchecked(
             f"no Lease shows the clock of node {first_and_count(unknown)}",
             "compare `date` there with the control plane's, then use --skip clocks",

@@ -65,6 +65,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     case = inputs.case(pods, [name], scores)
     return _policy(inputs) | {
         "standing": next((row for row in scores["nodes"] if row["node"] == name), None) if scores else None,
+        "leftOut": case.context.view.left_out.get(name),
         "pods": _evictions(case, pods),
         "series": list(_node_series(case, name, pod=None, traces={})),
         "lastRun": _last_run(inputs, "node", name),

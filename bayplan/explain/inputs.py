@@ -1,7 +1,7 @@
 """Where an explanation's facts come from: a live cluster or a saved snapshot. Both note what they cannot tell."""
 
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 from functools import cached_property
@@ -25,9 +25,11 @@ from policies.feasibility.replacement import Replacements
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Prometheus
+from policies.node_scope import nodes_with_series
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.evictions import EvictionRecord
+from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.signals import Traces
@@ -51,10 +53,12 @@ _POLICY_MAP: Final = "bayplan-policy"
 _REPLICAS_TRIED: Final = 2
 
 
-def _context(cluster: Cluster, policy: Policy, records: tuple[EvictionRecord, ...], namespace: str) -> EvictionContext:
+def _context(
+    cluster: Cluster, policy: Policy, records: tuple[EvictionRecord, ...], namespace: str, *, measured: Container[str]
+) -> EvictionContext:
     observing = policy.eviction.mode == "observe"
     return EvictionContext(
-        cluster=cluster, policy=policy, observing=observing, records=records, own_namespace=namespace
+        cluster=cluster, policy=policy, observing=observing, records=records, own_namespace=namespace, measured=measured
     )
 
 
@@ -138,13 +142,14 @@ class LiveInputs:
         policy, rows = self.loaded.policy, [] if placement is None else placement["nodes"]
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
-        if not rows or "unusable" not in rows[0]:
+        if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
         owners = {ref for pod in pods for ref in controller_refs(pod)}
         cluster = ScaleReader(self._api, SystemClock()).add_to(self._objects.cluster(), policy, only=owners)
         measured = tuple(name for name in nodes if name in cluster.nodes)
+        counted = [row for row in rows if not row.get("leftOut")]
         # Rails only count the other nodes, and a list of thousands would take seconds.
-        others = {row["node"]: Node(name=row["node"], cordoned=bool(row.get("unusable"))) for row in rows}
+        others = {row["node"]: Node(name=row["node"], cordoned=bool(row.get("unusable"))) for row in counted}
         records = self.records
         self.missing |= cluster.unreadable
         unreadable = {
@@ -155,7 +160,8 @@ class LiveInputs:
         self.missing["whole-cluster checks"] = (
             "only the descheduler checks destination, coverage, mixed clusters and load that has just left"
         )
-        context = _context(cluster, policy, records, self.namespace)
+        scored = {row["node"] for row in counted if row["confidence"] != "unknown"}
+        context = _context(cluster, policy, records, self.namespace, measured=scored)
         return self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
 
     def _with_signals(self, case: EvictionCase) -> EvictionCase:
@@ -180,7 +186,9 @@ class LiveInputs:
             self.missing |= {f"signal {name}": cause for name, cause in reader.failures().items()}
         finally:
             reader.close()
-        context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
+        measured = nodes_with_series(history) | {name for name in cluster.nodes if name in case.context.measured}
+        policy = with_rate_windows(policy, history.rate_windows)
+        context = _context(cluster, policy, case.context.records, self.namespace, measured=measured)
         return replace(case, context=context, history=history, pod_use=use)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
@@ -240,7 +248,9 @@ class SavedInputs:
         self.traces: Mapping[str, Traces | None] = {}
         self.report: Json = {}
         self._snapshot = snapshot
-        self._context = _context(snapshot.cluster, self.loaded.policy, self.records, namespace)
+        self._context = _context(
+            snapshot.cluster, self.loaded.policy, self.records, namespace, measured=snapshot.standings
+        )
         if policy is None:
             self.missing["policy"] = "a snapshot has none, so defaults are used; give yours with --policy"
 
@@ -271,7 +281,8 @@ class SavedInputs:
     def scheduling(self, pod: Pod) -> str:
         """Run kube-scheduler's filters for a pending pod."""
         cluster = self._snapshot.cluster
-        occupancy = Occupancy(self._context.view, ignored=ignored_resources(cluster, self.loaded.policy.scheduler))
+        view = ClusterIndex(cluster, ())  # kube-scheduler leaves no node out
+        occupancy = Occupancy(view, ignored=ignored_resources(cluster, self.loaded.policy.scheduler))
         pod = Replacements(cluster, self.loaded.policy.scheduler).of(pod)
         left = run_predicates(pod, occupancy, among=occupancy.rows.named(cluster.nodes))
         reasons = "".join(f"; {count} {why}" for why, count in left.reasons.most_common())

@@ -51,6 +51,15 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     yield from _section("Not known", (f"{what}: {why}" for what, why in answer["missing"].items()))
 
 
+def _node_state(answer: _Json) -> str | None:
+    if why := answer.get("leftOut"):
+        return f"left out ({why}); Bayplan moves no pod from or to it"
+    if row := answer.get("standing"):
+        usual = "not measured" if row["confidence"] == "unknown" else "open to new pods"
+        return str(row["unusable"] or ("below buoyancy.filterBelow" if row["congested"] else usual))
+    return None
+
+
 def _headline(answer: _Json) -> str:
     subject = f"{answer['kind']} {answer['name']}"
     if step := answer.get("planStep"):
@@ -62,9 +71,8 @@ def _headline(answer: _Json) -> str:
             return f"{subject} on {answer['node']}: no rail protects it now, but the last cycle refused ({refused[0]})"
         destination = f"; it could move to {eviction['destination']}" if eviction["destination"] else ""
         return f"{subject} on {answer['node']}: {_VERDICTS[eviction['verdict']]}{destination}"
-    if row := answer.get("standing"):
-        usual = "not measured" if row["confidence"] == "unknown" else "open to new pods"
-        return f"{subject}: {row['unusable'] or ('below buoyancy.filterBelow' if row['congested'] else usual)}"
+    if state := _node_state(answer):
+        return f"{subject}: {state}"
     if answer["kind"] == "workload" and not answer["pods"] and not answer["pending"]:
         return f"{subject}: it has no pods"
     return f"{subject}: Pending" if answer["kind"] == "pod" else subject
@@ -159,6 +167,8 @@ def _group(row: _Json) -> tuple[int, str]:
         return 1, "feasible, although below buoyancy.filterBelow"
     if row.get("unusable"):
         return 2, f"passed, but {row['unusable']}"
+    if row.get("leftOut"):
+        return 2, f"passed, but left out ({row['leftOut']})"
     return (4, "feasible") if row["confidence"] == "full" else (3, "feasible, not fully measured")
 
 

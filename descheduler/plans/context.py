@@ -2,7 +2,7 @@
 
 import math
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import Final, Protocol, TypeAlias
@@ -133,6 +133,7 @@ class PlanDependencies:
     stopping: Callable[[], bool]
     policy: Callable[[], LoadedPolicy]
     pause: Callable[[float], bool]
+    measured_nodes: Callable[[], Container[str]] = tuple  # by the latest cycle
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
     rejection: Callable[[], str | None] = lambda: None
 

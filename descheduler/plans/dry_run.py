@@ -90,6 +90,7 @@ class DryRunner:
             observing=False,  # observed evictions must not count against limits
             records=self.snapshot.records,
             own_namespace=self.own_namespace,
+            measured=self.snapshot.standings,
         )
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
         return SolveInput(situation=situation, time_limit=policy.plan.time_limit, measured=measured)

@@ -185,6 +185,7 @@ class PlanExecutor:
             observing=False,
             records=records,
             own_namespace=self._tools.namespace,
+            measured=self._tools.measured_nodes(),
         )
 
     def _evict(self) -> PlanEnd | None:

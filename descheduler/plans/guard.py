@@ -324,6 +324,7 @@ class PlanEvictions:
             records=ledger.records,
             victims=tuple(self._done),
             own_namespace=self._tools.namespace,
+            measured=self._tools.measured_nodes(),
             controls=self._tools.controls.read(self._loaded.policy),
         )
 

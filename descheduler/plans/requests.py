@@ -3,7 +3,7 @@
 import logging
 import math
 import threading
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -54,6 +54,7 @@ class PlanRequestQueue:
     _computing: str = ""
     _measured: tuple[LoadMeasurements, float] = (NOTHING_MEASURED, -math.inf)
     _busy: bool = False
+    _measured_nodes: Container[str] = field(default=(), init=False)
 
     @property
     def busy(self) -> bool:
@@ -72,12 +73,18 @@ class PlanRequestQueue:
 
     def tell(self, measured: LoadMeasurements, *, at: float) -> None:
         """Store the latest measurements, used for all requests except relief, which brings its own."""
-        self._measured = measured, at
+        self._measured, self._measured_nodes = (measured, at), measured.standings
+
+    def measured_nodes(self) -> Container[str]:
+        """Return the nodes that the latest cycle did not leave out."""
+        return self._measured_nodes
 
     def ask(self, asked: PlanRequest) -> None:
         """Ask for a plan; the newest request of a trigger takes the place of the one before."""
         with self._lock:
             self._waiting[asked.trigger] = asked
+            if asked.trigger == RELIEF:
+                self._measured_nodes = asked.measured.standings
             self._asked.set()
             if self._computing == KEEP_ROOM:
                 self.cancel()

@@ -187,6 +187,7 @@ class PlanService:
             reporter=Reporter(setting.api, namespace=setting.namespace),
             metrics=self.metrics,
             gate=gate,
+            measured_nodes=self.desk.measured_nodes,
             clock=setting.clock,
             leads=setting.leads,
             stopping=setting.stop.is_set,

@@ -189,11 +189,12 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
     problem = built.problem
     allowed = {budget.name: budget.allowed for budget in problem.budgets}
     allowed |= {gang.name: gang.least for gang in problem.gangs}
+    closed = (site.name for site in problem.sites if not site.accepts)
     return state_hash(
         built.situation.cluster,
         SolveConditions(
             policy_hash=question.policy_hash,
-            hot={*question.relief, *(site.name for site in problem.sites if not site.accepts)},
+            hot={*question.relief, *closed, *built.situation.view.left_out},
             fixed={*built.fixed, *built.left_out},
             young=newly_ready(built.situation.cluster, built.situation.policy.eviction.min_pod_age),
             allowed=allowed | {"max": -1 if problem.max_disruptions is None else problem.max_disruptions},
@@ -378,6 +379,7 @@ class RequestSolver:
             observing=template.observing,
             records=ledger.records,
             own_namespace=tools.namespace,
+            measured=tools.measured_nodes(),
         )
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         tools.metrics.pending.set(pending)

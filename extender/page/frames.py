@@ -38,6 +38,7 @@ class _NodeRow(NamedTuple):
     congested: bool = False
     scores: Sequence[float | str | None] = ()  # by resource: its score, or why there is none
     assumed: Sequence[float | None] = ()
+    left_out: str | None = None
 
 
 class FrameReader:
@@ -115,7 +116,8 @@ class FrameReader:
         board = self.memory.board
         standing = board.standing(node.name)
         if standing is None:
-            return _NodeRow(node.name, why_unusable(node))
+            why = board.ratings.left_out.get(node.name)
+            return _NodeRow(node.name, why_unusable(node), "left out" if why else "missing", left_out=why)
         if standing.headroom is None:
             signals = "stale" if "stale" in standing.absent.values() else "missing"
         else:

@@ -1,10 +1,11 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse
 
 from policies.model.policy import Policy
+from policies.node_scope import left_out_nodes
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim
@@ -24,6 +25,7 @@ class EvictionContext:
     the part of the policy that refusals name: that of plans has values of its own. `per_workload` is how many pods of
     one workload may be in flight at once: only plans may allow more than one.
     `hypothetical` judges pods of other schedulers as if they were in scope; it has an effect only while `observing`.
+    `measured` holds the nodes known to have series; without that, nodes of the unmeasurable kinds are left out.
     `controls` are the pause, the live extenders and a rejected policy, as last read.
     """
 
@@ -38,12 +40,14 @@ class EvictionContext:
     per_workload: float = 1
     hypothetical: bool = False
     controls: Controls = field(default_factory=Controls)
+    measured: Container[str] = field(default=(), repr=False, compare=False)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
 
     def __post_init__(self) -> None:
         """Rebuild the index unless cluster and records are those of the context that this one was copied from."""
         if not self.view.shows(self.cluster, self.records):
-            object.__setattr__(self, "view", ClusterIndex(self.cluster, self.records))
+            left_out = left_out_nodes(self.cluster.nodes, self.policy, measured=self.measured)
+            object.__setattr__(self, "view", ClusterIndex(self.cluster, self.records, left_out=left_out))
 
     @property
     def now(self) -> float:

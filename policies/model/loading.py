@@ -299,5 +299,7 @@ def content_hash(policy: Policy) -> str:
         del settings["plan"]["repairs"]
     if not policy.scheduler.profiles:
         del settings["scheduler"]["profiles"]
+    if not policy.scope.exclude_nodes:
+        del settings["scope"]["excludeNodes"]
     canonical = json.dumps(settings, sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(canonical.encode()).hexdigest()[:HASH_DIGITS]

@@ -57,8 +57,7 @@ class SelectorRequirement(Section):
 
     key: LabelKey = Field(description="The label that is looked at.", examples=["app"])
     operator: Literal["In", "NotIn", "Exists", "DoesNotExist"] = Field(
-        description="How it is compared, with Kubernetes' meaning: a pod without the label meets NotIn and "
-        "DoesNotExist.",
+        description="How it is compared, with Kubernetes' meaning: a missing label meets NotIn and DoesNotExist.",
         examples=["Exists"],
     )
     values: tuple[LabelValue, ...] = Field(
@@ -77,11 +76,11 @@ class SelectorRequirement(Section):
 
 
 class Selector(Section):
-    """A Kubernetes label selector; an empty one matches every pod."""
+    """A Kubernetes label selector; an empty one matches everything."""
 
     match_labels: dict[LabelKey, LabelValue] = Field(
         default_factory=dict,
-        description="Labels a pod must carry with exactly these values. Default: none, which asks for nothing.",
+        description="Labels that must be present with exactly these values. Default: none, which asks for nothing.",
     )
     match_expressions: tuple[SelectorRequirement, ...] = Field(
         default=(),
@@ -157,7 +156,7 @@ class Scheduler(Section):
 
 
 class Scope(Section):
-    """The pods in scope: by namespace, label and scheduler name, all three at once."""
+    """The pods in scope: by namespace, label and scheduler name, all three at once. And the nodes that are not."""
 
     namespaces: Namespaces = Field(default_factory=Namespaces, description="Which namespaces are in scope.")
     pod_selector: Selector = Field(
@@ -171,3 +170,17 @@ class Scope(Section):
         "judges other schedulers' pods, and marks them `only if placed by` one of these.",
         min_length=1,
     )
+    exclude_nodes: tuple[Selector, ...] = Field(
+        default=(),
+        description="Nodes that match any of these label selectors are left out: no pod is evicted from them or moved "
+        "to them, the extender does not score them, and they count in no share of nodes. Default: none. Fargate, "
+        "virtual-kubelet and Windows nodes are left out anyway while they lack the series of a resource.",
+        examples=[[{"matchLabels": {"pool": "appliances"}}]],
+    )
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Reject a selector that would leave out every node."""
+        for index, selector in enumerate(self.exclude_nodes):
+            if not selector.compiled().requirements:
+                message = "expected matchLabels or matchExpressions, got an empty selector, which matches every node"
+                yield Remark(at=("excludeNodes", index), message=message)

@@ -76,10 +76,12 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
     """Return the view of an extender that has these node scores and this ledger, but no plan and no holds."""
     policy, refs = context.policy, () if pod is None else owners(pod)
     records = (one for one in context.records if one.workload in refs or one.controller in refs)
+    left_out = context.view.left_out
+    ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
     return PlacementView(
         reach=PodScope.of(policy.scope, context.own_namespace),
         buoyancy=policy.buoyancy,
-        ratings=_rate(standings, standings.get, policy.buoyancy.filter_below),
+        ratings=replace(ratings, left_out=left_out),
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),
         kept_room=kept_room(context).closed_to(pod) if pod is not None and policy.plan.keep_room else (),
     )
@@ -125,6 +127,7 @@ def describe_nodes(nodes: Mapping[str, Node], ratings: Ratings, standing: Standi
         {
             "node": name,
             "unusable": why_unusable(nodes[name]),
+            **({"leftOut": ratings.left_out[name]} if name in ratings.left_out else {}),
             "congested": name in ratings.below,
             **_scores(standing(name)),
         }

@@ -154,7 +154,8 @@ def kept_room(situation: EvictionContext, pods: Iterable[Pod] | None = None) -> 
     """Return the places in a cluster, or those it would have with these `pods` instead of its own."""
     cluster = situation.cluster
     counted = cluster.pods.values() if pods is None else pods
-    return RoomIndex(situation.policy.plan.keep_room, cluster.nodes.values(), counted).kept()
+    nodes = (node for name, node in cluster.nodes.items() if name not in situation.view.left_out)
+    return RoomIndex(situation.policy.plan.keep_room, nodes, counted).kept()
 
 
 def newly_unschedulable(situation: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
@@ -177,7 +178,7 @@ def why_not_quiet(situation: EvictionContext, room: KeptRoom) -> str | None:
     short = [placeholder(entry) for entry, count in zip(room.entries, room.counts, strict=True) if count < entry.count]
     for pod in cluster.pods.values():
         age = max(0.0, situation.now - (pod.bound_at or pod.created_at))
-        node = cluster.nodes.get(pod.node or "")
+        node = None if pod.node in situation.view.left_out else cluster.nodes.get(pod.node or "")
         if age < quiet_for and node is not None and any(_suits(node, one) for one in short):
             return f"{pod} was bound to {node.name} {age:.0f} s ago, plan.room.quietFor is {duration_text(quiet_for)}"
     return None

@@ -58,7 +58,7 @@ def validate_plan(
         or _pointless(plan, situation)
         or check_end_state(plan, situation.cluster, scheduler=situation.policy.scheduler)
         or check_room_plan(plan, situation)
-        or _young_target(plan.disruptions, situation)
+        or _closed_target(plan.disruptions, situation)
         or _refused(plan, situation, resting or {})
     )
 
@@ -76,7 +76,7 @@ def validate_step(plan: Plan, entry: PlanEntry, situation: EvictionContext) -> R
         or _moved_on(entry, situation.cluster)
         or _still_possible(plan, entry, situation)
         or _room_still_wanted(plan, situation)
-        or _young_target((entry,), situation)
+        or _closed_target((entry,), situation)
         or _still_worth(plan, entry, situation)
         or first_plan_refusal(_candidate(entry, situation.cluster), situation)
     )
@@ -96,18 +96,20 @@ def validate_later_steps(plan: Plan, entry: PlanEntry, situation: EvictionContex
     situation = situation.plus(Victim(candidate=_candidate(entry, cluster), destination=entry.target))
     for step in later:
         candidate = _candidate(step, cluster)
-        refusal = first_plan_refusal(candidate, situation) or _young_target((step,), situation)
+        refusal = first_plan_refusal(candidate, situation) or _closed_target((step,), situation)
         if refusal is not None:
             return Refusal(DOOMED, f"{step}, whose turn comes later, must stay: {refusal}", refusal.scope)
         situation = situation.plus(Victim(candidate=candidate, destination=step.target))
     return None
 
 
-def _young_target(steps: tuple[PlanEntry, ...], situation: EvictionContext) -> Refusal | None:
-    """Refuse a move to a node that has only just become Ready, as after a flap since the plan was solved."""
+def _closed_target(steps: tuple[PlanEntry, ...], situation: EvictionContext) -> Refusal | None:
+    """Refuse a move to a node that has been left out since the plan was solved, or has only just become Ready."""
     least = situation.policy.eviction.min_pod_age
     for step in steps:
         node = situation.cluster.nodes.get(step.target or "")
+        if node is not None and (why := situation.view.left_out.get(node.name)):
+            return Refusal(NO_NODE, f"{node.name}, where {step} is to go, is left out ({why})", Scope.NODE)
         if node is not None and (age := ready_for(node, situation.now)) < least:
             seen = f"{node.name}, where {step} is to go, has been Ready for {age:.0f} s"
             return Refusal(NO_NODE, f"{seen}, plan.eviction.minPodAge is {least:.0f} s", Scope.NODE)

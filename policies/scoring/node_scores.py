@@ -292,6 +292,7 @@ class Ratings:
     below: dict[str, float] = field(default_factory=dict)
     scores: dict[str, int] = field(default_factory=dict)
     capped: dict[str, int] = field(default_factory=dict)
+    left_out: Mapping[str, str] = field(default_factory=dict)  # nodes that get no rating, with the reason
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,8 +21,11 @@ _SCANS: Final = 12  # lookups that scan the ledger before it is indexed: enough 
 class ClusterIndex:
     """Indexes over one snapshot and its ledger, built lazily because a cycle has few candidates."""
 
-    def __init__(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> None:
+    def __init__(
+        self, cluster: Cluster, records: tuple[EvictionRecord, ...], *, left_out: Mapping[str, str] | None = None
+    ) -> None:
         self.cluster = cluster
+        self.left_out = left_out or {}
         self.records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
         self._lookups = self._pod_lookups = 0
@@ -116,7 +119,8 @@ class ClusterIndex:
     def unusable(self) -> Mapping[str, str]:
         """The nodes that can be neither source nor destination of a move, each with the reason."""
         reasons = ((node.name, why_unusable(node)) for node in self.cluster.nodes.values())
-        return {name: why for name, why in reasons if why is not None}
+        left_out = {name: f"left out ({why})" for name, why in self.left_out.items()}
+        return {name: why for name, why in reasons if why is not None} | left_out
 
     def pdbs_of(self, pod: Pod) -> list[Pdb]:
         """Return every PDB that selects a pod."""

@@ -15,10 +15,11 @@ from policies.eviction.rules.objectives import slo_matcher
 from policies.model.fields import duration_text, seconds
 from policies.model.policy import INTERVALS_PER_WINDOW, Policy, rate_window, with_rate_windows
 from policies.model.queries import fixed_ranges
+from policies.node_scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series
 from policies.scope import workload_of
 from policies.values.cluster import Node
 from policies.values.pods import Phase, Pod
-from policies.values.signals import Freshness, Grid
+from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from sources.kube.api import KubeApi
 from sources.prometheus.responses import QueryError, QueryRefused
 from sources.runtime import SystemClock
@@ -38,19 +39,32 @@ _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh s
 class Targets:
     """What answers are compared with: the objects that exist at `at`, and those that should have series.
 
-    `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO.
+    `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO. Nothing is expected of the nodes
+    in `left_out`, nor of their pods.
     """
 
     at: float
     inventory: Inventory
     expected: Mapping[str, Collection[str]] = field(default_factory=dict)
+    left_out: Mapping[str, str] = field(default_factory=dict)
+    running: Mapping[str, Pod] = field(default_factory=dict)
 
     @staticmethod
     def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
         """Expect series of Ready nodes, and of their pods in the scope's namespaces that have run for a while."""
-        ready = {name for name, node in nodes.items() if node.ready}
         live = {str(pod): pod for pod in pods if not pod.ended}
-        running = {name: pod for name, pod in live.items() if pod.node in ready and _warm(pod, at)}
+        running = {name: pod for name, pod in live.items() if _warm(pod, at)}
+        targets = Targets(at=at, inventory=Inventory(nodes=nodes, pods=set(live)), running=running)
+        return targets._without(excluded_nodes(nodes, policy), policy)
+
+    def given(self, history: SignalHistory, policy: Policy) -> "Targets":
+        """Return the targets without the nodes that are left out because they have no series in a history."""
+        left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
+        return self if left_out == self.left_out or not self.expected else self._without(left_out, policy)
+
+    def _without(self, left_out: Mapping[str, str], policy: Policy) -> "Targets":
+        ready = {name for name, node in self.inventory.nodes.items() if node.ready and name not in left_out}
+        running = {name: pod for name, pod in self.running.items() if pod.node in ready}
         scoped = [name for name, pod in running.items() if policy.scope.namespaces.cover(pod.namespace)]
         workloads = {workload_of(running[name]) for name in scoped}
         expected: dict[str, Collection[str]] = {"node": ready, "pod": scoped, "workload": workloads}
@@ -58,7 +72,7 @@ class Targets:
             selected = filter(slo_matcher(slo, policy), running.values())
             names = {workload_of(pod) if slo.per == "workload" else str(pod) for pod in selected}
             expected[queries.slo_name(slo.name)] = names
-        return Targets(at=at, inventory=Inventory(nodes=nodes, pods=set(live)), expected=expected)
+        return replace(self, expected=expected, left_out=left_out)
 
 
 def _warm(pod: Pod, at: float) -> bool:
@@ -92,13 +106,15 @@ class Probe:
 class Report:
     """The probes of all queries, and the policy as the measured scrape intervals leave it.
 
-    `lost` is why the source answers no query at all; `troubles` are other errors of the source as a whole.
+    `lost` is why the source answers no query at all; `troubles` are other errors of the source as a whole. `left_out`
+    has the reason for each node that is not counted.
     """
 
     policy: Policy
     probes: tuple[Probe, ...] = ()
     lost: str = ""
     troubles: tuple[str, ...] = ()
+    left_out: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def errors(self) -> list[str]:
@@ -145,12 +161,12 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
     skew = clock_skew(source.dated, at=targets.at, began=began)
     sampling = ScrapeIntervals(policy, source, clock, also=written.values())
     policy = with_rate_windows(policy, sampling.windows(targets.at))
-    probes = _Probing(policy, source, targets, sampling).run()
+    probes, targets = _Probing(policy, source, targets, sampling).run()
     with closing(ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=clock)) as asker:
         reader = PrometheusReader(policy, source, lambda: targets.inventory, asker=asker)
         # These queries are expensive, and one resource shows whether several clusters are mixed.
         mixed = reader.clusters(list(policy.signals.resources)[:1], targets.at)
-    return Report(policy=policy, probes=probes, troubles=tuple(filter(None, (skew, mixed))))
+    return _report(policy, targets, probes, troubles=(skew, mixed))
 
 
 def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Report:
@@ -159,6 +175,7 @@ def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Repo
     history, probes = reader.latest(targets.at), []
     if history.lost:
         return Report(policy=policy, lost=f"metrics-server: {history.lost}")
+    targets = targets.given(history, policy)
     for name, readings in history.resources.items():
         for kind, path, grid in (
             ("node", NODES_PATH, readings.node),
@@ -166,7 +183,14 @@ def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Repo
         ):
             found = Probe(name=f"{name}.{kind}", query=path, kind=kind, series=len(grid.objects))
             probes.append(_covered(found, grid, expected=targets.expected[kind], policy=policy))
-    return Report(policy=policy, probes=tuple(probes), troubles=tuple(_grouped(reader.failures().items())))
+    return _report(policy, targets, probes, troubles=_grouped(reader.failures().items()))
+
+
+def _report(policy: Policy, targets: Targets, probes: Iterable[Probe], *, troubles: Iterable[str | None]) -> Report:
+    found = [*filter(None, troubles)]
+    if targets.left_out and len(targets.left_out) == len(targets.inventory.nodes):
+        found.append(f"every node {EXCLUDED}")
+    return Report(policy=policy, probes=tuple(probes), troubles=tuple(found), left_out=targets.left_out)
 
 
 class _Probing:
@@ -181,9 +205,14 @@ class _Probing:
         self._namings = NameResolvers(policy, targets.inventory)
         self._tables: dict[str, SampleTable] = {}
 
-    def run(self) -> tuple[Probe, ...]:
+    def run(self) -> tuple[tuple[Probe, ...], Targets]:
+        """Return the probes, and the targets that they were compared with."""
         asked = [self._ask(name, query) for name, query in self._queries.items()]
-        return tuple(self._judge(one) if one.name in self._tables else one for one in asked)
+        tables = {name: self._tables.get(f"{name}.node") for name in self._policy.signals.resources}
+        resources = {name: ResourceReadings(node=grid_of(one, None)) for name, one in tables.items() if one is not None}
+        history = SignalHistory(times=np.array([self._targets.at]), step=self._policy.signals.step, resources=resources)
+        self._targets = self._targets.given(history, self._policy)
+        return tuple(self._judge(one) if one.name in self._tables else one for one in asked), self._targets
 
     def _expected(self, name: str) -> Collection[str] | None:
         key = name.removesuffix(".age") if _of_slo(name) else self._namings.of(name).what

@@ -91,6 +91,14 @@ def test_a_snapshot_without_node_scores_is_not_taken_for_a_full_cluster(saved, t
     assert (answer["eviction"]["rails"], "node scores" in answer["missing"]) == ([], True)
 
 
+def test_a_node_that_is_left_out_says_why(saved, tmp_path):
+    options = saved()
+    nodes = [make_node(), make_node("f1", labels={"eks.amazonaws.com/compute-type": "fargate"})]
+    write_snapshot(Snapshot(cluster=make_cluster(nodes, [make_pod("web-0", node="f1")])), tmp_path / "saved")
+    assert explain("node", "f1", *options).startswith("node f1: left out (Fargate node without series)")
+    assert "node f1 is left out (Fargate" in explain("pod", "default/web-0", *options)
+
+
 def test_steering_is_read_from_the_saved_ledger(saved):
     record = make_record(
         node="n3", state=RecordState.ACCEPTED, controller=WorkloadRef("ReplicaSet", "default", "web-rs")

@@ -31,9 +31,10 @@ const isHalted = ({ state }) => Boolean(state) && state !== "acting" && state !=
 
 function Warnings() {
   const { warnings, nodes, policy, cycle, at } = useContext(View);
+  const counted = nodes.filter((node) => !node.leftOut);
   const lacking = ["stale", "missing"].map((state) => {
-    const number = policy.resources.length && nodes.filter((node) => node.signals === state).length;
-    return number && `Signals are ${state} for ${count(number)} of ${plural(nodes.length, "node")}: headroom is unknown there.`;
+    const number = policy.resources.length && counted.filter((node) => node.signals === state).length;
+    return number && `Signals are ${state} for ${count(number)} of ${plural(counted.length, "node")}: headroom is unknown there.`;
   });
   const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
   const all = [

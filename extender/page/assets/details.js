@@ -69,7 +69,8 @@ function NodeDetails({ id }) {
     Buoyancy: `${decimal(node.buoyancy, 3)} (filtered below ${figure(policy.filterBelow)})`,
     Contested: node.contested,
     "Least slack": node.slack != null && signed(node.slack),
-    Signals: node.signals,
+    Signals: !node.leftOut && node.signals,
+    "Left out": node.leftOut,
     Unusable: node.unusable,
   };
   return html`<${Facts} facts=${facts} />

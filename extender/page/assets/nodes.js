@@ -4,11 +4,12 @@ const MAX_TILES = 48; // more nodes are drawn as small cells
 const MAX_LARGE_CELLS = 1000;
 const LOWEST_TILES = 6;
 const HEAT_BOUNDS = [0, 0.1, 0.25, 0.5]; // of headroom, between the classes heat-0 to heat-4
-const NO_DATA = { stale: "stale", missing: "no data" };
+const NO_DATA = { stale: "stale", missing: "no data", "left out": "left out" };
 
 /** The order is that of `_NodeRow` in frames.py. */
-function decodeNode([name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed]) {
-  return { name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed };
+function decodeNode(row) {
+  const [name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut] = row;
+  return { name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut };
 }
 
 const byHeadroom = (a, b) => (a.headroom ?? 2) - (b.headroom ?? 2);
@@ -18,7 +19,7 @@ const nodeRemark = (node) => node.unusable ?? (node.congested ? "congested" : no
 
 function nodeLabel(node) {
   const room = node.headroom != null && `headroom ${decimal(node.headroom)}`;
-  return [node.name, room, nodeGroup(node), nodeRemark(node)].filter(Boolean).join(", ");
+  return [node.name, room, nodeGroup(node), node.leftOut, nodeRemark(node)].filter(Boolean).join(", ");
 }
 
 function tileContent(node) {

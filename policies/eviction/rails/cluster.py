@@ -103,11 +103,12 @@ def check_unusable_nodes(_candidate: Candidate, situation: EvictionContext) -> R
     A node is unusable if it is cordoned, not Ready or being removed. Many such nodes indicate an upgrade or an outage,
     when the remaining capacity is needed and evictions would add churn. Evictions resume when the nodes are back.
     """
-    nodes, unusable = situation.cluster.nodes, len(situation.view.unusable)
+    left_out = len(situation.view.left_out)
+    nodes, unusable = len(situation.cluster.nodes) - left_out, len(situation.view.unusable) - left_out
     most = situation.policy.eviction.max_unusable_nodes
-    if unusable <= most * len(nodes) + 1e-9:
+    if unusable <= most * nodes + 1e-9:
         return None
-    message = f"{unusable} of {len(nodes)} nodes take no pods (cordoned, not Ready or going), at most {most:.0%} may"
+    message = f"{unusable} of {nodes} nodes take no pods (cordoned, not Ready or going), at most {most:.0%} may"
     return Refusal(UNUSABLE_NODES, message, Scope.CLUSTER)
 
 

@@ -14,7 +14,8 @@ SOURCE_NODE: Final = "source-node"
 def check_source_node(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
     """Pods on a node that is not Ready, being drained or being removed are left to whatever manages that node.
 
-    A drain is recognised by a cordon, the node's deletion, or the taint of Cluster Autoscaler or Karpenter.
+    A drain is recognised by a cordon, the node's deletion, or the taint of Cluster Autoscaler or Karpenter. Pods on a
+    node that is left out (`scope.excludeNodes`) stay too.
     """
     known = candidate.node in situation.cluster.nodes
     why = situation.view.unusable.get(candidate.node) if known else "not known"

@@ -15,6 +15,7 @@ from policies.eviction.rules.departures import PastEvictions, departed_loads, ev
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
+from policies.node_scope import left_out_nodes, nodes_with_series
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
 from policies.scoring.contention import (
     NOTABLE_SHARE,
@@ -47,7 +48,8 @@ from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecid
 class SignalAnalysis:
     """A cluster with its measured saturation, its contention corrected by the ledger, and every objective.
 
-    `pod_scores` holds `R_i` by resource and `namespace/name`, at least for `resources_to_query`.
+    `pod_scores` holds `R_i` by resource and `namespace/name`, at least for `resources_to_query`. `saturation` has no
+    rows for the nodes that are left out.
     """
 
     cluster: Cluster
@@ -76,7 +78,7 @@ def analyse_signals(
     seen = trim_history(history, span=policy.history_span)
     inhabitants = inhabitants or LiveBoundPods.of(cluster)
     evictions = read_ledger(records, cluster)
-    saturation = compute_saturation(seen, policy.signals, nodes=tuple(cluster.nodes))
+    saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
     return SignalAnalysis(
         cluster=cluster,
@@ -89,6 +91,11 @@ def analyse_signals(
     )
 
 
+def _judged_nodes(cluster: Cluster, history: SignalHistory, policy: Policy) -> tuple[str, ...]:
+    left_out = left_out_nodes(cluster.nodes, policy, measured=nodes_with_series(history))
+    return tuple(name for name in cluster.nodes if name not in left_out)
+
+
 def undecided(
     recent: SignalHistory, *, cluster: Cluster, records: Iterable[EvictionRecord], policy: Policy
 ) -> Undecided:
@@ -98,7 +105,9 @@ def undecided(
     later only adds headroom. An SLO's debounce matters only while its newest average breaches.
     """
     policy = with_rate_windows(policy, recent.rate_windows)
-    measured = compute_saturation(trim_history(recent, span=0.0), policy.signals, nodes=tuple(cluster.nodes))
+    measured = compute_saturation(
+        trim_history(recent, span=0.0), policy.signals, nodes=_judged_nodes(cluster, recent, policy)
+    )
     newest = without_departed(measured, read_ledger(records, cluster).departures, arithmetic=arithmetic(policy.signals))
     clear = newest.whole & ends_trouble(1.0 - newest.scores, buoyancy_trigger(policy, step=recent.step))
     return Undecided(

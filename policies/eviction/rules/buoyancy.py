@@ -41,7 +41,8 @@ def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
 
 def _thin_coverage(world: SignalAnalysis) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
-    names = [node.name for node in world.cluster.nodes.values() if node.ready and not node.terminating]
+    nodes = map(world.cluster.nodes.__getitem__, world.saturation.nodes)
+    names = [node.name for node in nodes if node.ready and not node.terminating]
     share, wanted = coverage(world.saturation, among=names), world.policy.signals.min_coverage
     if not below(share, wanted):
         return None

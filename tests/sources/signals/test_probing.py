@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.model.scope import Selector
+from policies.model.scope import Scope, Selector
 from policies.model.signals import Prometheus
 from policies.model.slos import Slo
 from policies.values.pods import Phase
@@ -163,3 +163,22 @@ def test_a_child_process_reports_and_can_be_stopped():
         assert "HTTP 503" in probe_in_child(policy, many, stop).lost
         stop.set()
         assert probe_in_child(policy, TARGETS, stop) is None
+
+
+def test_nothing_is_expected_of_nodes_that_are_left_out_nor_of_their_pods():
+    nodes = {name: make_node(name, labels={"type": "virtual-kubelet"} if name != "n1" else {}) for name in NODES}
+    policy = policy_of(cpu={"node": "use", "age": "age", "pod": "sum(pods)"})
+    pods = [POD, make_pod("far-0", node="n3", started_at=AT - 3600)]
+    answers = {"use": by_node(1, 1), "age": by_node(9, 9), "sum(pods)": [({"namespace": "default", "pod": "web-0"}, 1)]}
+
+    report = probe_prometheus(policy, FakeSource(**answers), Targets.of(policy, nodes=nodes, pods=pods, at=AT))
+
+    assert report.errors + report.warnings == []
+    assert report.left_out == dict.fromkeys(("n3", "n4", "n5"), "virtual-kubelet node without series")
+
+
+def test_a_selector_that_leaves_out_every_node_is_an_error():
+    everything = Selector(match_expressions=({"key": "absent", "operator": "DoesNotExist"},))
+    policy = POLICY.model_copy(update={"scope": Scope(exclude_nodes=(everything,))})
+
+    assert checked(policy).errors == ["every node matches scope.excludeNodes"]

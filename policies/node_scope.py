@@ -1,0 +1,63 @@
+"""Which nodes Bayplan leaves out: they neither give nor take pods, get no score, and count in no share of nodes."""
+
+from collections.abc import Container, Mapping
+from typing import Final
+
+import numpy as np
+
+from policies.model.policy import Policy
+from policies.values.cluster import Node
+from policies.values.signals import Freshness, SignalHistory
+
+EXCLUDED: Final = "matches scope.excludeNodes"
+_VIRTUAL_TAINT: Final = "virtual-kubelet.io/provider"
+
+
+def unmeasurable_kind(node: Node) -> str | None:
+    """Return the kind of a node on which the usual exporters cannot run, or None for any other node."""
+    labels = node.labels
+    if labels.get("eks.amazonaws.com/compute-type") == "fargate":
+        return "Fargate"
+    if labels.get("type") == "virtual-kubelet" or (
+        node.taints and any(one.key == _VIRTUAL_TAINT for one in node.taints)
+    ):
+        return "virtual-kubelet"
+    return "Windows" if labels.get("kubernetes.io/os") == "windows" else None
+
+
+def excluded_nodes(nodes: Mapping[str, Node], policy: Policy) -> dict[str, str]:
+    """Return the nodes that the policy leaves out by selector, each with the reason."""
+    selectors = [one.compiled() for one in policy.scope.exclude_nodes]
+    return {name: EXCLUDED for one in selectors for name, node in nodes.items() if one.matches(node.labels)}
+
+
+def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Container[str] = ()) -> dict[str, str]:
+    """Return the excluded nodes, and those of an unmeasurable kind that are not `measured`, each with the reason.
+
+    No node is left out for its kind if the policy measures nothing, or if no Ready node would remain: that is an outage
+    of the signals, and must show as one.
+    """
+    excluded = excluded_nodes(nodes, policy)
+    if not policy.signals.resources:
+        return excluded
+    unmeasured = {
+        name: f"{kind} node without series"
+        for name, node in nodes.items()
+        if (kind := unmeasurable_kind(node)) and name not in measured
+    }
+    left_out = unmeasured | excluded
+    return left_out if any(node.ready and name not in left_out for name, node in nodes.items()) else excluded
+
+
+def nodes_with_series(history: SignalHistory) -> frozenset[str]:
+    """Return the nodes that have a newest value, even a stale one, of every resource.
+
+    A resource of which no node has one is ignored: its query has failed, which says nothing about the nodes.
+    """
+    found = []
+    for readings in history.resources.values():
+        grid = readings.node
+        present = np.flatnonzero((grid.states[:, -1:] != Freshness.MISSING).any(axis=1)).tolist()
+        if present:
+            found.append(frozenset(map(grid.objects.__getitem__, present)))
+    return frozenset.intersection(*found) if found else frozenset()
