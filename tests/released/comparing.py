@@ -34,12 +34,18 @@ def listed(subject):
     return [entry for entry in entries if entry["item"].split(" > ")[0] == subject]
 
 
+def _outermost(added):
+    """Drop the fields inside other new fields: only those who write the outer one have to give them."""
+    inside = tuple(f"{key}{joint}" for key in added for joint in (".", "[]."))
+    return [key for key in added if not key.startswith(inside)]
+
+
 def differences(old, new, item, same=lambda old, new: old == new):
     """Yield what was removed or changed. A list of words may grow, a list of objects may not."""
     if isinstance(old, dict) and isinstance(new, dict):
         for key, value in old.items():
             yield from differences(value, new.get(key, NOTHING), f"{item} > {key}", same)
-        for key in new.keys() - old.keys():  # what was written for the old one does not give it
+        for key in _outermost(new.keys() - old.keys()):  # what was written for the old one does not give it
             if key == "required" or (isinstance(new[key], dict) and new[key].get("required")):
                 yield _changed(f"{item} > {key}", NOTHING, new[key])
     elif isinstance(old, list) and isinstance(new, list) and any(isinstance(one, dict) for one in old):
