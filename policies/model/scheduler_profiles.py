@@ -1,11 +1,11 @@
 """Rules that a profile of kube-scheduler adds to every pod, under the names of its own configuration."""
 
 from collections.abc import Iterator
-from typing import Literal
+from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import Field, Strict
 
-from policies.model.fields import Count, LabelKey, Remark, SchedulerName, Section
+from policies.model.fields import LabelKey, Remark, SchedulerName, Section
 from policies.values.pods import SpreadConstraint
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 
@@ -16,11 +16,13 @@ class DefaultConstraint(Section):
     topology_key: LabelKey = Field(
         description="The node label whose values are the domains.", examples=["kubernetes.io/hostname"]
     )
-    max_skew: Count = Field(ge=1, description="By how many pods two domains may differ.", examples=[1])
+    max_skew: Annotated[int, Strict()] = Field(
+        ge=1, description="By how many pods two domains may differ.", examples=[1]
+    )
     when_unsatisfiable: Literal["DoNotSchedule", "ScheduleAnyway"] = Field(
         description="Only DoNotSchedule rules out nodes.", examples=["DoNotSchedule"]
     )
-    min_domains: Count = Field(
+    min_domains: Annotated[int, Strict()] = Field(
         default=1,
         ge=1,
         description="With fewer domains, the emptiest counts as 0. Default: 1, as in kube-scheduler.",

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
+from policies.feasibility.replacement import Replacements
 from policies.values.cluster import Cluster
 from policies.values.pods import Phase, Pod
 from simulator.kube.encoding import encode_pod
@@ -87,7 +88,8 @@ class ReplayController:
             self._replacements[uid] += 1
             suffix, now = f"-r{self._replacements[uid]}", writer.clock.now()
             name = pod.name if keeps_name else pod.name + suffix
-            self._put(uid, replace(_pending(pod, now), name=name, uid=uid + suffix, created_at=now), writer)
+            made = Replacements(self.state).of(pod)
+            self._put(uid, replace(_pending(made, now), name=name, uid=uid + suffix, created_at=now), writer)
 
     def gets_ready(self, raw: Raw) -> bool:
         """Return whether a started pod becomes Ready: not while the recorded one is bound and not Ready."""

@@ -49,6 +49,7 @@ destination is searched for, as the plan names it. Three more rails apply only t
 | `max-grace` | the pod may take longer to end than `plan.maxGrace`, and the whole plan would wait for it |
 | `failed-plan` | a plan that took a pod of this workload off this node failed after its validation: that workload \
 and node wait for `plan.eviction.coolDown` |
+| `other-size` | a sibling of another size is pending, and the replacement could take its place |
 | `shared-volume` | another pod uses the same volume, and one node at a time may attach it |
 
 A plan leaves out these pending pods, and `bayplan plan solve` lists them:

@@ -11,6 +11,7 @@ from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import POD_GROUP, POD_GROUP_KINDS, Constraints, Group, NodeVolume, Owner
 from policies.values.resources import LabelSelector
+from policies.values.templates import PodTemplate
 from policies.values.volumes import Attachment
 from simulator.kube.encoding import encode_pod
 from simulator.kube.server import ApiServer
@@ -83,6 +84,15 @@ def test_other_owners_replace_their_pods(file, kind, name):
     scalable = [{"apiVersion": "example.org/v1", "kind": "Widget", "resource": "widgets"}]
 
     assert replay(record(file, state, past=15), eviction={"scalableOwners": scalable}).nodes[name] == "n2"
+
+
+@pytest.mark.parametrize("masked", [False, True])
+def test_a_recorded_template_protects_its_pods(file, masked):
+    template = PodTemplate(controller_uid=PODS[0].owner.uid, node="n1")
+    state = replace(cluster(), templates={template.controller_uid: template})
+    found = replay(record(file, state, masked=masked))
+
+    assert (found.rails, found.outcome.evictions) == ({"template"}, [])
 
 
 def budget(allowed):
