@@ -57,10 +57,11 @@ class Operator(FakeInstallation):
         self.readyz["policyHash"] = self.run["policyHash"] = load(data["policy.yaml"], file="").hash
 
     def patch_pods(self, change, first="default/"):
-        """Change the pods in the namespace of a pod."""
+        """Change the pods in the namespace of a pod, and their templates."""
+        changes = {"Pod": change, "ReplicaSet": {"spec": {"template": change}}}
         for raw in self.objects:
-            if raw["kind"] == "Pod" and raw["metadata"]["namespace"] == first.partition("/")[0]:
-                raw.update(merged(raw, change))
+            if raw["kind"] in changes and raw["metadata"]["namespace"] == first.partition("/")[0]:
+                raw.update(merged(raw, changes[raw["kind"]]))
 
     def set_scheduler(self, key, value):
         """Change a field of kube-scheduler's configuration or of its extender; "null" removes it."""
