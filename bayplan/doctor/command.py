@@ -20,7 +20,7 @@ from sources.kube.extender_proxy import get_page
 Step: TypeAlias = Callable[[InstallationReader], Iterator[Finding]]
 
 # Causes come before their effects: a missing right stops a service, a wrong clock makes samples look old, and
-# nearly anything fails the CronJob. A step that lacks an input does not stop the others.
+# almost any fault makes the CronJob fail. A step that lacks an input does not stop the others.
 CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "installation": (installation.check_installed,),
     "crds": (crds.check_crds,),
@@ -60,7 +60,7 @@ def _run(step: Step, site: InstallationReader) -> Iterator[Finding]:
     except Forbidden as problem:
         yield unchecked(str(problem), "run as a user who has this right")
     except ApiError as problem:
-        yield unchecked(str(problem), "try again when the API server is well: kubectl get --raw '/readyz?verbose'")
+        yield unchecked(str(problem), "try again when the API server is healthy: kubectl get --raw '/readyz?verbose'")
 
 
 @click.command()
@@ -69,13 +69,13 @@ def _run(step: Step, site: InstallationReader) -> Iterator[Finding]:
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     help="A copy of the KubeSchedulerConfiguration, if the cluster's own kube-scheduler calls the extender.",
 )
-@click.option("--prometheus-url", metavar="URL", help="Ask here instead of at signals.prometheus.url.")
+@click.option("--prometheus-url", metavar="URL", help="Query this URL instead of signals.prometheus.url.")
 @click.option(
     "--skip",
     type=click.Choice(list(CHECKS)),
     metavar="CHECK",
     multiple=True,
-    help=f"Leave out a check; may be repeated. The checks: {', '.join(CHECKS)}.",
+    help=f"Skip a check; may be repeated. Checks: {', '.join(CHECKS)}.",
 )
 @kubeconfig_option
 @namespace_option
@@ -91,9 +91,9 @@ def doctor(
 ) -> None:
     """Find what keeps Bayplan from working.
 
-    Prints each finding with its fix, in the order in which to fix them, and changes nothing. It ends with 0 when all
-    is well (warnings are not errors), with 9 when it found an error, with 10 when it found none but could not check
-    everything, with 5 when the cluster cannot be reached.
+    Prints each finding with its fix, causes first, and changes nothing. Exits with status 0 if there are at most
+    warnings, 9 if there is an error, 10 if there is none but some checks could not run, and 5 if the cluster is
+    unreachable.
     """
     url = None if prometheus_url is None else checked_prometheus_url(prometheus_url)
     with cluster_connection(kubeconfig) as api:

@@ -60,7 +60,7 @@ def check_crds(site: InstallationReader) -> Iterator[Finding]:
         elif extra := sorted(set(outline(served[_VERSION])) - set(expected)):
             yield warning(
                 f"CRD {name} is newer than this command: it has {first_and_count(extra)}",
-                "run the doctor of the installed release",
+                "use the `bayplan` command of the installed release",
             )
 
 

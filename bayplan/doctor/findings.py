@@ -1,4 +1,4 @@
-"""What the checks find, and its forms as text, JSON and exit code."""
+"""Findings, and how they are reported as text, JSON and an exit code."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -9,7 +9,7 @@ from bayplan.common import Exit
 
 
 class Severity(StrEnum):
-    """The kinds of finding, the gravest first."""
+    """The kinds of finding, most severe first."""
 
     ERROR = "error"
     UNCHECKED = "unchecked"
@@ -18,7 +18,7 @@ class Severity(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """What was seen, and the commands or settings that fix it. Both may have several lines."""
+    """What was observed, and the commands or settings that fix it. Both may have several lines."""
 
     severity: Severity
     seen: str
@@ -31,7 +31,7 @@ def error(seen: str, fix: str) -> Finding:
 
 
 def warning(seen: str, fix: str) -> Finding:
-    """Return a finding that may be intended, or that Bayplan works with."""
+    """Return a finding that may be intended, or that Bayplan can work around."""
     return Finding(Severity.WARNING, seen, fix)
 
 
@@ -61,8 +61,8 @@ class DoctorResult:
 
     @property
     def states(self) -> dict[str, str]:
-        """For each check its gravest severity, `ok` or `skipped`."""
-        return {name: "skipped" if found is None else _gravest(found) for name, found in self.checks.items()}
+        """The highest severity of each check, or `ok` or `skipped`."""
+        return {name: "skipped" if found is None else _highest_severity(found) for name, found in self.checks.items()}
 
     @property
     def exit_code(self) -> Exit:
@@ -96,6 +96,6 @@ class DoctorResult:
                 yield f"{state}: {', '.join(names)}"
 
 
-def _gravest(findings: Sequence[Finding]) -> str:
+def _highest_severity(findings: Sequence[Finding]) -> str:
     present = {one.severity for one in findings}
     return next((severity.value for severity in Severity if severity in present), "ok")

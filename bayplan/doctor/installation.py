@@ -103,7 +103,7 @@ class InstalledContainer:
 
 
 class InstallationReader:
-    """Reads each input of the checks on first use. What is unavailable raises `ApiError` or `CannotCheckError`."""
+    """Reads each input of the checks on first use. An unavailable input raises `ApiError` or `CannotCheckError`."""
 
     def __init__(
         self,
@@ -147,10 +147,10 @@ class InstallationReader:
         return [one for one in found if one.service]
 
     def running(self, *services: str) -> list[InstalledContainer]:
-        """Return the containers of these services, of which there must be one."""
+        """Return the containers of these services; raise `CannotCheckError` if there are none."""
         found = [one for one in self.containers if one.service in services]
         if not found:
-            raise CannotCheckError("a service to be checked is not installed", "see the check `installation`")
+            raise CannotCheckError("a service that this check needs is not installed", "see the check `installation`")
         return found
 
     @cached_property
@@ -172,7 +172,7 @@ class InstallationReader:
 
     @cached_property
     def replicas(self) -> list[ReplicaStatus]:
-        """What each running replica of the extender says about itself."""
+        """The status that each running extender replica reports."""
         pods = [one for one in find_replicas(self.api, self.namespace) if one.phase == "Running"]
         return read_replicas(self._get_page, pods)
 
@@ -187,7 +187,7 @@ class InstallationReader:
 
     @cached_property
     def policy_file(self) -> MountedFile:
-        """The policy that the services mount. One that mounts another shows by its hash."""
+        """The policy that the services mount. A service that mounts a different one is detected by its hash."""
         for one in self.running(EXTENDER, DESCHEDULER):
             if file := self.mounted(one, one.option("--policy", str(DEFAULT_POLICY))):
                 return file
@@ -225,12 +225,12 @@ def check_installed(site: InstallationReader) -> Iterator[Finding]:
         if not names:
             yield error(
                 f"no workload in namespace {site.namespace} runs the {service}",
-                f"give Bayplan's namespace with --namespace, or {REAPPLY}",
+                f"pass Bayplan's namespace with --namespace, or {REAPPLY}",
             )
         elif len(names) > 1:
             yield warning(
                 f"the {service} is installed more than once: {', '.join(names)}",
-                f"delete what is left of an earlier layout: {site.kubectl} delete KIND/NAME",
+                f"delete the leftovers of the earlier layout: {site.kubectl} delete KIND/NAME",
             )
 
 
@@ -246,7 +246,7 @@ def check_policy(site: InstallationReader) -> Iterator[Finding]:
     except PolicyErrors as errors:
         yield error("\n".join(map(str, errors.problems)), fix)
         return
-    # `policy check` cannot know how the descheduler runs; here such a warning is either an error or void.
+    # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
     needs_loop = [one for one in loaded.warnings if _NEEDS_LOOP in one.message]
     if needs_loop and all("--once" in one.words for one in site.containers if one.service == DESCHEDULER):
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=site.kubectl))

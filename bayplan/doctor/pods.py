@@ -73,7 +73,7 @@ def check_placed(site: InstallationReader) -> Iterator[Finding]:
             f"no scheduler has tried to place {_named(waiting)} for over {_TRIED_WITHIN:.0f} s",
             f"start the kube-scheduler with the profile {names}, or read its log",
         )
-    # Under the default scope, pods opt in by their scheduler name, and the others are no surprise.
+    # Under the default scope, pods opt in by their scheduler name, so other schedulers' pods are expected.
     explicit = wanted.namespaces.include or scope.selector.requirements
     if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
         yield warning(
@@ -97,7 +97,7 @@ def check_reservations(site: InstallationReader) -> Iterator[Finding]:
 
 
 def check_bypassed(site: InstallationReader) -> Iterator[Finding]:
-    """Find pods that were bound while no replica got a call; with `ignorable`, kube-scheduler only logs that."""
+    """Find pods that were bound while no replica received a call; with `ignorable`, kube-scheduler only logs that."""
     if any(one.samples is None or one.total("request_seconds_count") for one in site.replicas):
         return
     names = {one.name for one in site.replicas}
@@ -107,13 +107,13 @@ def check_bypassed(site: InstallationReader) -> Iterator[Finding]:
     until, scope = site.cluster(PODS).now - _TRIED_WITHIN, PodScope.of(site.policy.scope, site.namespace)
     if bound := [pod for pod in _live(site) if since < (pod.bound_at or 0) < until and scope.exemption(pod) is None]:
         yield error(
-            f"the extender has had no call, though pods in scope were placed while it ran: {_named(bound)}",
-            "check that kube-scheduler runs with the configuration; its log shows a wrong address or certificate",
+            f"the extender has had no call, although pods in scope were placed while it ran: {_named(bound)}",
+            "check that kube-scheduler uses this configuration, and read its log for a wrong address or certificate",
         )
 
 
 def check_evictable(site: InstallationReader) -> Iterator[Finding]:
-    """Find a policy under which no pod passes the rails, leaving aside refusals that end by themselves."""
+    """Find a policy under which no pod passes the rails, ignoring temporary refusals."""
     policy = site.policy
     if policy.eviction.paused:
         yield warning("evictions are paused", "set `eviction.paused: false` in the policy")
@@ -131,9 +131,9 @@ def check_evictable(site: InstallationReader) -> Iterator[Finding]:
     if policy.plan.active:
         found.append(_none_evictable(site, pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):
-        # Allowing only plans, or only single evictions, can be meant.
-        meant = not all(found) and finding.severity is Severity.ERROR
-        yield warning(finding.seen, finding.fix) if meant else finding
+        # Allowing only plans, or only single evictions, may be intended.
+        intended = not all(found) and finding.severity is Severity.ERROR
+        yield warning(finding.seen, finding.fix) if intended else finding
 
 
 def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
@@ -185,10 +185,12 @@ def _none_evictable(
         if refusal is None:
             return None
         by_rail.setdefault(refusal.rail, []).append(refusal)
-    # What the caller may not read, the descheduler perhaps may.
+    # The descheduler may have read rights that the caller lacks.
     hidden = [f"{kind}: {why}" for kind, why in context.cluster.unreadable.items() if kind.endswith(SCALE)]
     if hidden := hidden or [one.message for one in by_rail.get(READABLE, ())]:
-        return unchecked(f"whether any pod could be {what} is unknown: {hidden[0]}", "run as a user who may read these")
+        return unchecked(
+            f"whether any pod could be {what} is unknown: {hidden[0]}", "run as a user who may read these resources"
+        )
     # The pods that passed most rails come first: they show the smallest change that helps.
     rails = sorted(by_rail, key=lambda name: -_RANK.get(name, len(_RANK)))[:_REASONS_SHOWN]
     reasons = (f"{len(by_rail[name])} by {by_rail[name][0]}" for name in rails)

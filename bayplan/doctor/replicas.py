@@ -1,4 +1,4 @@
-"""What the extender's replicas say about themselves in `/readyz` and `/metrics`."""
+"""The status that the extender's replicas report in `/readyz` and `/metrics`."""
 
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -32,7 +32,7 @@ class ReplicaStatus:
 
     @property
     def remarks(self) -> list[str]:
-        """Its problems that do not affect readiness."""
+        """The reported problems that do not affect readiness."""
         return [text for text in self.readyz.get("remarks", ()) if text != REMARKS_WITHHELD]
 
     def series(self, name: str) -> list[Sample]:

@@ -1,6 +1,6 @@
 """The rights that each ServiceAccount needs under the installed policy, checked by SubjectAccessReview.
 
-A right that only an unused option needs is not asked for, since an installation may leave it out.
+Rights for unused options are not checked, since an installation may omit them.
 """
 
 import zlib
@@ -137,7 +137,7 @@ def check_rights(site: InstallationReader, *, service: str) -> Iterator[Finding]
             seen = (f"ServiceAccount {account} lacks rights that the {service} needs:", *map(_describe, missing))
             grants = _grants(missing, container, site.namespace)
             yield error("\n".join(seen), "\n".join(("add them to your manifests, or grant them now:", *grants)))
-        # A review goes by the name alone, and allows an account that has been deleted.
+        # A review only looks at the name, so it succeeds even for a deleted account.
         if site.find(f"/api/v1/namespaces/{site.namespace}/serviceaccounts/{account}") is None:
             yield error(f"ServiceAccount {account} of {container} does not exist", REAPPLY)
 
@@ -153,7 +153,7 @@ def _allowed(site: InstallationReader, account: str, right: NeededRight) -> bool
 
 
 def _merged(rights: Sequence[NeededRight]) -> list[NeededRight]:
-    """Join with commas the verbs of each resource, then the resources that have the same verbs."""
+    """Merge the verbs of each resource, then the resources with the same verbs, into comma-separated lists."""
     verbs: dict[NeededRight, list[str]] = {}
     for right in rights:
         verbs.setdefault(replace(right, verb=""), []).append(right.verb)

@@ -19,7 +19,7 @@ _ALWAYS_SEARCHED: Final = 100  # kube-scheduler's minFeasibleNodesToFind
 _TOLERATED_LATE: Final = 0.01
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION: Final = rf"(\d+(?:\.\d*)?|\.\d+)({'|'.join(_UNITS)})"
-_GIVE_FILE: Final = "give a copy of kube-scheduler's --config file: bayplan doctor --scheduler-config FILE"
+_GIVE_FILE: Final = "pass a copy of kube-scheduler's --config file: bayplan doctor --scheduler-config FILE"
 _NOMINATE: Final = "or set `plan.nominate: true` in the policy and, with Kustomize, add deploy/components/plan-nominate"
 
 
@@ -88,7 +88,7 @@ def parse_configuration(text: str | bytes, origin: str) -> KubeSchedulerConfigur
     """Read a configuration.
 
     Raises:
-        CannotCheckError: the text is not one.
+        CannotCheckError: the text is not a valid KubeSchedulerConfiguration.
     """
     try:
         raw = yaml.safe_load(text)
@@ -117,7 +117,7 @@ def mounted_configuration(site: InstallationReader, container: InstalledContaine
 
 def _given_configuration(site: InstallationReader) -> KubeSchedulerConfiguration:
     if site.scheduler_config is None:
-        raise CannotCheckError("kube-scheduler's configuration is a file that the API does not show", _GIVE_FILE)
+        raise CannotCheckError("kube-scheduler's configuration file cannot be read through the API", _GIVE_FILE)
     return parse_configuration(site.scheduler_config.read_bytes(), str(site.scheduler_config))
 
 
@@ -130,7 +130,7 @@ def configurations(site: InstallationReader) -> Iterator[KubeSchedulerConfigurat
 
 
 def _entries(site: InstallationReader, configuration: KubeSchedulerConfiguration) -> list[ExtenderEntry]:
-    """Return the entries that call Bayplan, told from other extenders by port and path, or by name."""
+    """Return the entries that call Bayplan, recognised by port and path, or by name."""
     ends = tuple(f":{one.option('--port', '8888')}/v1" for one in site.running(EXTENDER))
     urls = ((one, one.url_prefix.rstrip("/")) for one in configuration.extenders)
     return [one for one, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]
@@ -154,10 +154,10 @@ def _entry_faults(entry: ExtenderEntry) -> Iterator[tuple[str, str]]:
     if not entry.ignorable:
         yield "ignorable is false: while the extender is down, no pod is scheduled", "set `ignorable: true`"
     if not entry.node_cache_capable:
-        effect = "calls carry whole nodes, and kube-scheduler's own scores see every node as empty"
+        effect = "calls carry full Node objects, and kube-scheduler's own scores see every node as empty"
         yield f"nodeCacheCapable is false: {effect}", "set `nodeCacheCapable: true`"
     for verb, given, effect in (
-        ("filter", entry.filter_verb, "congestion, steering and plans refuse no node"),
+        ("filter", entry.filter_verb, "no node is filtered out for congestion, steering or plans"),
         ("prioritize", entry.prioritize_verb, "nodes with headroom are not preferred"),
         ("preempt", entry.preempt_verb, "pods preempt others for nodes that the filter then refuses"),
     ):
@@ -183,7 +183,7 @@ def check_timeout(site: InstallationReader) -> Iterator[Finding]:
     elif not any(replica.total("request_seconds_bucket", le="+Inf") for replica in site.replicas):
         yield unchecked(
             "the extender has had no call since it started, so there is no latency to compare with httpTimeout",
-            "run the doctor again after a pod in scope has been scheduled",
+            "run `bayplan doctor` again after a pod in scope has been scheduled",
         )
 
 
@@ -214,7 +214,7 @@ def _late_calls(replica: ReplicaStatus, timeout: float, configuration: KubeSched
 
 
 def nodes_searched(percentage: int, nodes: int) -> int:
-    """Return after how many feasible nodes kube-scheduler stops looking; 0 % is its adaptive default."""
+    """Return how many feasible nodes kube-scheduler looks for; 0 % is its adaptive default."""
     effective = percentage or max(5, 50 - nodes // 125)
     return min(nodes, max(_ALWAYS_SEARCHED, nodes * effective // 100))
 
@@ -233,7 +233,7 @@ def check_sampling(site: InstallationReader) -> Iterator[Finding]:
                 change = "set `percentageOfNodesToScore: 100`" + ("" if own is None else f" in the profile {name}")
                 yield error(
                     f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes} "
-                    "nodes, so plans may time out waiting for theirs",
+                    "nodes, so it may miss a plan's nodes and the plan times out",
                     f"{configuration.fix(change)}\n{_NOMINATE}",
                 )
 
@@ -243,9 +243,10 @@ def check_calls(site: InstallationReader) -> Iterator[Finding]:
     whole = sum(one.total("whole_object_requests_total", verb="filter") for one in site.replicas)
     calls = sum(one.total("request_seconds_count", verb="filter") for one in site.replicas)
     if whole:
-        finding = error if whole >= calls else warning  # counters outlast a fix
+        finding = error if whole >= calls else warning  # the counters keep their values after a fix
         yield finding(
-            f"{whole:.0f} of {calls:.0f} filter calls since the extender started carried whole nodes: "
+            f"{whole:.0f} of {calls:.0f} filter calls since the extender started carried full Node objects: "
             "they came from a kube-scheduler with nodeCacheCapable: false",
-            "set `nodeCacheCapable: true` for every kube-scheduler and restart it; restart the extender to count anew",
+            "set `nodeCacheCapable: true` for every kube-scheduler and restart it\n"
+            "restart the extender to reset its counters",
         )

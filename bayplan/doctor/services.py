@@ -38,7 +38,7 @@ def _age(site: InstallationReader, raw: Raw) -> float:
 
 
 def _pod_troubles(pod: Raw) -> Iterator[str]:
-    """Yield what a pod's status says about why it does not run."""
+    """Yield the reasons in a pod's status why it is not running."""
     if unscheduled := _condition(pod, "PodScheduled", "False"):
         yield f"not scheduled: {unscheduled.get('message') or unscheduled.get('reason')}"
     for status in pod["status"].get("containerStatuses", ()):
@@ -65,7 +65,7 @@ def _check_pods(site: InstallationReader, container: InstalledContainer) -> Iter
         yield error(f"{container} cannot create pods: {failure.get('message')}", f"{site.kubectl} describe {container}")
     elif not pods:
         yield error(
-            f"{container} has no pods", f"read its node selector and events: {site.kubectl} describe {container}"
+            f"{container} has no pods", f"check its node selector and events: {site.kubectl} describe {container}"
         )
     for pod in pods:
         name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
@@ -106,7 +106,7 @@ def _logs(site: InstallationReader, replica: ReplicaStatus) -> str:
 
 
 def _silent(site: InstallationReader, replica: ReplicaStatus) -> Finding:
-    """Tell a dead replica from one that only the API server cannot reach, by its Lease."""
+    """Use its Lease to distinguish a dead replica from one that the API server cannot reach."""
     leases = f"/apis/coordination.k8s.io/v1/namespaces/{site.namespace}/leases"
     lease = site.find(f"{leases}/bayplan-extender-{replica.name}")
     if lease is None or site.clock.now() - written_at(lease) > lease["spec"]["leaseDurationSeconds"]:
@@ -122,14 +122,14 @@ def _silent(site: InstallationReader, replica: ReplicaStatus) -> Finding:
 
 
 def check_extender_policy(site: InstallationReader) -> Iterator[Finding]:
-    """Find replicas that run another policy than the installed one, and pass on their remarks."""
+    """Find replicas that do not run the installed policy, and report their remarks."""
     answered = [one for one in site.replicas if one.readyz]
     hashes = {one.name: one.readyz.get("policyHash") for one in answered}
     if behind := [name for name, digest in hashes.items() if digest != site.loaded.hash]:
         differ = len(set(hashes.values())) > 1
-        head = "the extender's replicas differ in policy" if differ else "the extender runs another policy"
+        head = "the extender's replicas differ in policy" if differ else "the extender runs a different policy"
         lines = (f"{name} has {digest}" for name, digest in hashes.items())
-        release = "" if differ else "\nif it stays so, run the doctor of the installed release: hashes include defaults"
+        release = "" if differ else "\nif this persists, use the installed release's doctor: hashes include defaults"
         yield error(
             "\n".join((f"{head}; {site.policy_file} has {site.loaded.hash}", *lines)),
             f"a change may take two minutes to arrive; then: {site.kubectl} delete pod {' '.join(behind)}{release}",
@@ -169,7 +169,7 @@ def _check_cron_job(site: InstallationReader, container: InstalledContainer) -> 
             return
         name, pods = job["metadata"]["name"], [pod for pod in site.pods if _owned_by(pod, job)]
         if any(map(_found_lease_held, pods)) and any(_ran_at_start_of(other, job) for other in jobs):
-            continue  # it gave way to a long run, such as one with a plan
+            continue  # it yielded to a long run, such as one with a plan
         troubles = [text for pod in pods for text in _pod_troubles(pod)]
         if failed := _condition(job, "Failed"):
             troubles.append(f"{failed.get('reason')}: {failed.get('message')}")
@@ -202,7 +202,7 @@ def _period(site: InstallationReader, container: InstalledContainer) -> float:
 
 
 def check_last_run(site: InstallationReader) -> Iterator[Finding]:
-    """Find a last run that is missing, overdue, made under another policy, or that could not read everything."""
+    """Find a last run that is missing, overdue, used a different policy, or could not read everything."""
     container = min(site.running(DESCHEDULER), key=lambda one: _period(site, one))
     overdue = max(_LEAST_OVERDUE, _MISSED_RUNS * _period(site, container))
     logs = f"{site.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
@@ -221,5 +221,5 @@ def check_last_run(site: InstallationReader) -> Iterator[Finding]:
     if run.get("policyHash") != site.loaded.hash:
         yield warning(
             f"the descheduler's last run had policy {run.get('policyHash')}; {site.policy_file} has {site.loaded.hash}",
-            f"wait for its next run; if it stays so: {logs}",
+            f"wait for its next run; if this persists: {logs}",
         )

@@ -10,7 +10,7 @@ import re
 import pytest
 import yaml
 
-from bayplan.doctor.command import diagnose
+from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.doctor.installation import InstallationReader
 from policies.model.loading import load
 from simulator.kube.objects import merged
@@ -155,7 +155,7 @@ def test_fixes_for_scope_agree_with_each_other(layout, extended, scope):
         operator = Operator(layout, scope=SCOPES[scope] | {"schedulerNames": names}, eviction={"mode": mode})
         operator.patch_pods({"spec": {"schedulerName": used}})
 
-        assert_one_round_mends(operator, "crds", "rights")
+        assert_one_round_mends(operator, *set(CHECKS) - {"policy", "scope", "eviction"})
 
 
 def test_scope_is_never_widened_to_a_scheduler_without_the_extender():
