@@ -23,12 +23,12 @@ _MAX_EXACT_AMOUNT: Final = 2**46  # 70 TB: sums over 100,000 pods fit into 64 bi
 class ProblemArrays:
     """Pods are rows of `requests`, nodes rows of `room`; `masks[mask_of[pod]]` are a pod's eligible nodes.
 
-    `running` pods run and may stay; `leaving` pods are relief victims that must leave. `origin` is a running pod's node
-    and `left` a victim's, where it remains until it is placed; both are `NOWHERE` for other pods. `home` combines the
-    two as a list for Python loops, shared by the thousands of constraint trackers.
+    `running` pods are on a node and may stay there; `leaving` pods are relief victims that must move. `origin` is a
+    running pod's node. `left` is a victim's node, where it remains until it is placed. Both are `NOWHERE` for other
+    pods. `home` combines the two in a list, which is faster in Python loops and is shared by all constraint trackers.
 
-    `closed` nodes accept no new pods and are left out of the masks. If `exact` is false, amounts were rounded and no
-    result is a proof.
+    `closed` nodes accept no new pods and are left out of the masks. If `exact` is false, amounts were rounded, so
+    optimality cannot be proven.
     """
 
     requests: Ints
@@ -50,13 +50,13 @@ class ProblemArrays:
 
 
 def tabulate(problem: Problem) -> ProblemArrays:
-    """Return the problem as arrays. An overcommitted node is closed and its room raised to its current use."""
+    """Convert a problem to arrays. An overcommitted node is closed, and its room is raised to its current usage."""
     items, sites = problem.items, problem.sites
     amounts = _amounts(problem)
     node = np.array([NOWHERE if item.node is None else item.node for item in items], dtype=np.int64)
     leaving = np.array([item.must_leave for item in items], dtype=np.bool_) & (node >= 0)
     room, requests = amounts.room, amounts.requests
-    np.subtract.at(room, node[leaving], requests[leaving])  # a victim's space stays taken
+    np.subtract.at(room, node[leaving], requests[leaving])  # a relief victim's capacity is not freed
     origin = np.where(leaving, NOWHERE, node)
     use = np.zeros_like(room)
     np.add.at(use, origin[origin >= 0], requests[origin >= 0])
@@ -93,7 +93,7 @@ def covers(have: Ints, asked: Ints) -> Bools:
 
 
 def shares(amounts: Ints, scale: npt.NDArray[np.float64]) -> npt.NDArray[np.float64]:
-    """Return the sum of each row's amounts, each as a share of the largest node."""
+    """Return each row's size: the sum of its amounts, each as a fraction of the largest node's room."""
     total = np.zeros(len(amounts))
     for resource, factor in enumerate(scale.tolist()):
         total += amounts[:, resource] * factor
@@ -124,7 +124,7 @@ def _amounts(problem: Problem) -> _Amounts:
 
 
 def _masks(problem: Problem, closed: Bools) -> tuple[Bools, Ints]:
-    """Return the distinct sets of nodes and which one each pod has; a victim's set is without its node."""
+    """Return the distinct eligible-node masks and each pod's mask index. A victim's mask excludes its own node."""
     known: dict[tuple[int, int], int] = {}
     rows: list[Bools] = []
     same: dict[bytes, int] = {}
@@ -149,8 +149,8 @@ def _masks(problem: Problem, closed: Bools) -> tuple[Bools, Ints]:
 class PodClasses:
     """Classes of interchangeable pods. Models count pods per class; `assign_within_classes` picks them afterwards.
 
-    `of[pod]` is a pod's class. By class, `sample` is one of its pods, `size` the number of pods and `run` the number
-    that run and may stay. `order` lists the pods class by class, and `start` is each class's offset in it.
+    `of[pod]` is a pod's class. For each class, `sample` is one of its pods, `size` its number of pods and `run` its
+    number of running pods. `order` lists the pods class by class, and `start` is each class's offset in that list.
     """
 
     of: Ints
@@ -164,7 +164,7 @@ class PodClasses:
         return len(self.sample)
 
     def keys(self, tables: ProblemArrays, where: Ints) -> Ints:
-        """Return class and node of each pod in one number, for counting; only for pods with a place."""
+        """Encode each pod's class and node as one integer, for counting. Only meaningful for placed pods."""
         return self.of * len(tables.room) + where
 
     def members(self, which: int) -> Ints:
@@ -190,7 +190,7 @@ def classify(problem: Problem, tables: ProblemArrays) -> PodClasses:
 
 
 def _bound_by(problem: Problem, tables: ProblemArrays) -> Ints:
-    """Return a number for each pod: equal for pods that the same constraints bind in the same roles."""
+    """Return an ID for each pod; pods share an ID if they have the same roles in the same binding constraints."""
     sets: list[list[int]] = [[] for _ in problem.items]
     for number, members in enumerate(binding_member_sets(problem, tables)):
         for member in members:
@@ -269,8 +269,8 @@ def assign_within_classes(tables: ProblemArrays, classes: PodClasses, where: Int
 
 
 def _assign_class(tables: ProblemArrays, members: Ints, places: Ints) -> Ints:
-    """Distribute a class's slots: first to pods already on the node, then other running pods, then pending ones."""
-    # Stable: among equals the problem's own order decides, so that two runs agree.
+    """Assign a class's slots: first to pods already on the node, then to other running pods, then to pending pods."""
+    # The sort is stable, so ties follow the problem's order and runs are reproducible.
     ranked = np.lexsort((-tables.keep_first[members], ~tables.running[members]))
     left: dict[int, int] = {}
     for place in places[places >= 0].tolist():
@@ -293,7 +293,7 @@ def _assign_class(tables: ProblemArrays, members: Ints, places: Ints) -> Ints:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanScore:
-    """What a plan does: unplaced, evicted and disturbed weight by tier, and the disruptions it takes in all."""
+    """A plan's unplaced pods, evicted pods and disrupted weight by tier, and its total number of disruptions."""
 
     unplaced: tuple[int, ...]
     evicted: tuple[int, ...]

@@ -21,12 +21,12 @@ from descheduler.solver.solution import Options, Solution, SolverReport, Stop, d
 
 _LOG = logging.getLogger("descheduler.optimiser.external")
 _POLL_SECONDS: Final = 0.02  # a cancelled solve must end within 100 ms
-_MOST_BYTES: Final = 8 * 1024 * 1024  # a place takes a few bytes: enough for half a million pods
+_MOST_BYTES: Final = 8 * 1024 * 1024  # a node index takes a few bytes, so this is enough for half a million pods
 _STDERR_TAIL_BYTES: Final = 500  # bytes of standard error quoted in a message
 
 
 class ExternalError(Exception):
-    """The program gave no usable answer; `kind` is what to count it under."""
+    """The program gave no usable answer; `kind` is the name under which the failure is counted."""
 
     def __init__(self, kind: str, message: str) -> None:
         super().__init__(message)
@@ -34,7 +34,7 @@ class ExternalError(Exception):
 
 
 class CommandSolver:
-    """Asks a program: it reads a request from its standard input and writes an answer to its standard output."""
+    """Runs a program that reads a request from standard input and writes an answer to standard output."""
 
     name = "command"
 
@@ -69,12 +69,12 @@ class CommandSolver:
         with ExitStack() as files:
             # With files instead of pipes neither side can block, and the output size can be checked. They are in memory
             # because a volume may be read-only or full, or get this pod evicted for exceeding its size limit.
-            given, answered, words = (files.enter_context(_in_memory()) for _ in range(3))
-            given.write(request)
-            given.seek(0)
-            cut = self._run(given, answered, words, deadline=_Deadline(options.time_limit, stop))
-            answered.seek(0)
-            content = answered.read(_MOST_BYTES)
+            stdin, stdout, stderr = (files.enter_context(_in_memory()) for _ in range(3))
+            stdin.write(request)
+            stdin.seek(0)
+            cut = self._run(stdin, stdout, stderr, deadline=_Deadline(options.time_limit, stop))
+            stdout.seek(0)
+            content = stdout.read(_MOST_BYTES)
         whole = protocol.last_complete_object(content)
         if whole is None and cut is not None:
             raise cut
@@ -84,27 +84,27 @@ class CommandSolver:
             raise ExternalError("malformed", f"{self._command[0]}: {malformed}") from malformed
 
     def _run(
-        self, given: IO[bytes], answered: IO[bytes], words: IO[bytes], *, deadline: "_Deadline"
+        self, stdin: IO[bytes], stdout: IO[bytes], stderr: IO[bytes], *, deadline: "_Deadline"
     ) -> ExternalError | None:
         """Run the program; return the reason if it was killed."""
         try:
-            # A session of its own, so that whatever it starts can be ended with it. Not through a shell.
+            # Start a new session, so that the program's children can be killed with it. No shell is involved.
             child = subprocess.Popen(  # noqa: S603 - the command is the operator's own policy
-                self._command, stdin=given, stdout=answered, stderr=words, start_new_session=True
+                self._command, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True
             )
         except (OSError, ValueError) as failed:  # ValueError: a command with a null character
             raise ExternalError("failed", f"{self._command[0]}: could not be started: {failed}") from failed
         with child:
             try:
-                ended = _wait(child, (answered, words), deadline)
+                ended = _wait(child, (stdout, stderr), deadline)
             finally:
                 _end_group(child)
         if not ended:
-            return ExternalError(*deadline.reason(self._command[0], _largest(answered, words)))
+            return ExternalError(*deadline.reason(self._command[0], _largest(stdout, stderr)))
         if child.returncode == 0:
             return None
-        seen = f"{self._command[0]}: seen exit code {child.returncode}; allowed is 0. {_stderr_tail(words)}".rstrip()
-        trouble = ExternalError("failed", seen)
+        message = f"{self._command[0]}: exited with status {child.returncode}. {_stderr_tail(stderr)}".rstrip()
+        trouble = ExternalError("failed", message)
         if child.returncode > 0:  # a reported failure invalidates any answer
             raise trouble
         return trouble
@@ -122,12 +122,12 @@ class _Deadline:
         return self._stop.is_set() or time.monotonic() >= self._until
 
     def reason(self, program: str, size: int) -> tuple[str, str]:
-        """Return what to count an unfinished run under, and why it was ended."""
+        """Return the failure kind and the message for a run that was killed."""
         if size > _MOST_BYTES:
-            return "malformed", f"{program}: seen more than {_MOST_BYTES} bytes of output; allowed are as many"
+            return "malformed", f"{program}: output exceeds the limit of {_MOST_BYTES // 2**20} MiB"
         if self._stop.is_set():
-            return "cancelled", f"{program}: ended, as the solve was cancelled"
-        return "late", f"{program}: seen no end after {self._limit:g} s; allowed are {self._limit:g} s"
+            return "cancelled", f"{program}: killed because the solve was cancelled"
+        return "late", f"{program}: timed out after {self._limit:g} s"
 
 
 def _wait(child: "subprocess.Popen[bytes]", output: Sequence[IO[bytes]], deadline: _Deadline) -> bool:
@@ -159,7 +159,7 @@ def _size(file: IO[bytes]) -> int:
     return os.fstat(file.fileno()).st_size
 
 
-def _stderr_tail(words: IO[bytes]) -> str:
-    words.seek(max(0, _size(words) - _STDERR_TAIL_BYTES))
-    text = words.read().decode(errors="replace").strip()
-    return f"It said: {text}" if text else ""
+def _stderr_tail(stderr: IO[bytes]) -> str:
+    stderr.seek(max(0, _size(stderr) - _STDERR_TAIL_BYTES))
+    text = stderr.read().decode(errors="replace").strip()
+    return f"Standard error: {text}" if text else ""

@@ -51,8 +51,8 @@ def frozen_tier_limits(search: IncumbentSearch, model: Model, tier: int) -> list
 class LowerBounds:
     """Proven lower bounds.
 
-    `least` and `without_eviction` bound the unplaced pods, cumulatively by tier, in any plan and in plans without
-    evictions. `weight` bounds the disruptions of plans without evictions that leave `beside` pods unplaced by tier.
+    `least` bounds the unplaced pods of any plan, cumulatively by tier; `without_eviction` does the same for plans
+    without evictions. `weight` bounds the disruptions of plans without evictions whose unplaced counts equal `beside`.
     """
 
     least: tuple[int, ...]
@@ -61,7 +61,7 @@ class LowerBounds:
     beside: tuple[int, ...] = ()
 
     def targets(self) -> list[int]:
-        """Return the least unplaced pods by tier that plans without evictions might reach, most important first."""
+        """Return the fewest unplaced pods that each tier could reach without evictions, highest tier first."""
         found: list[int] = []
         for least in self.without_eviction:
             found.append(max(0, least - sum(found)))
@@ -91,11 +91,11 @@ class TargetLadder:
     def _joint(self, most: float) -> None:
         """Try to reach the targets of all tiers at once, which leaves only disruptions to minimise."""
         search, model = self._search, self._model
-        everybody = total(model.unplaced)
+        unplaced = total(model.unplaced)
         limits = [
             *zip(model.evicted, search.score.evicted, strict=True),
             *zip(model.unplaced, self._known.targets(), strict=True),
-            *price_limits(search, model, everybody, sum(search.score.unplaced)),
+            *price_limits(search, model, unplaced, sum(search.score.unplaced)),
         ]
         search.attempt(model, limits, total(model.weights), most=most)
 
@@ -179,7 +179,7 @@ class Prover:
         return search.attempt(self._model, limits, self._losses(number.tier), most=most)
 
     def _losses(self, tier: int) -> Sum:
-        """Return what a gain of a tier costs: pods of the tiers below without a place, and disruptions."""
+        """Return the cost of improving a tier: disruptions, plus a penalty for each pod that loses its node to it."""
         weights = total(self._model.weights)
         for lost in (*self._model.evicted[tier:], *self._model.unplaced[tier + 1 :]):
             weights = weights.plus(lost, _UNPLACED_PENALTY)

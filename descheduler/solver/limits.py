@@ -58,7 +58,7 @@ def rank_within(group: Ints, key: Ints) -> Ints:
 
 
 def least_within_limits(tables: ProblemArrays, limits: DisruptionLimits, lost: Bools) -> tuple[int, ...]:
-    """Return bounds like `least_unplaced` that follow from the limits. They hold with evictions too.
+    """Return bounds like those of `least_unplaced`, derived from the limits. They also hold with evictions.
 
     A node that loses k pods gains at most the room of its k largest, and takes at most the smallest pending pods that
     fit then. The plan's limit is shared out among the nodes by Lagrangian relaxation.
@@ -73,7 +73,7 @@ def least_within_limits(tables: ProblemArrays, limits: DisruptionLimits, lost: B
 
 
 def _free_after_departures(tables: ProblemArrays, limits: DisruptionLimits) -> Ints:
-    """Return the most free room by resource, number of departures and node."""
+    """Return an upper bound on the free room, indexed by resource, number of departures and node."""
     free = np.zeros((tables.room.shape[1], limits.by_node.max(initial=0) + 1, len(tables.room)), dtype=np.int64)
     nodes = tables.origin[limits.movable]
     for resource, asked in enumerate(tables.requests.T):

@@ -21,7 +21,7 @@ _GROWING: Final = 0.25  # initial time limit of a grow round, in seconds
 _LONGEST: Final = 0.8  # maximum to which timeouts raise that limit
 _POLISHING: Final = 0.4  # time limit of a polish round, in seconds
 _PATIENCE: Final = 6  # failures in a row before every third round polishes
-_WAITING: Final = 60  # pods without a place that enter a round
+_WAITING: Final = 60  # most unplaced pods included in a round
 
 
 class NeighbourhoodSearch:
@@ -99,7 +99,7 @@ class NeighbourhoodSearch:
         return search.score is not before
 
     def _linked(self, count: int) -> Ints:
-        """Draw a node that the plan touches, those that moves link it with, and some more with free room."""
+        """Choose a random node that the plan changes, nodes connected to it by moves, and others with free room."""
         search = self._search
         tables, where = search.cast.tables, search.where
         moved = np.flatnonzero(tables.running & (where >= 0) & (where != tables.origin))
@@ -137,7 +137,7 @@ class NeighbourhoodSearch:
         return drawn
 
     def _shares(self) -> "np.ndarray[tuple[int], np.dtype[np.float64]]":
-        """Return how much of each node is free, all resources together."""
+        """Return each node's free room, summed over resources as fractions of the largest node."""
         tables, where = self._search.cast.tables, self._search.where
         free = tables.room.copy()
         placed = where >= 0

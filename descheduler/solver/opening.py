@@ -34,10 +34,10 @@ from policies.model.plan import Plan
 
 _LOG = logging.getLogger("descheduler.optimiser.guarding")
 
-_GANG_ROUNDS: Final = 5  # arbitrary: each leaves out half of what is incomplete, and gets half of the time that is left
+_GANG_ROUNDS: Final = 5  # arbitrary; each round drops half of the incomplete gangs and gets half of the remaining time
 _UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
 
-_MOST_SAVED: Final = 20  # arbitrary: a bug that repeats is understood from the first ones
+_MOST_SAVED: Final = 20  # arbitrary; the first few files are enough to diagnose a recurring bug
 # A large problem takes several megabytes, and overfilling the volume gets this pod evicted.
 _MOST_BYTES: Final = 64 * 2**20
 _MAX_REPORTED: Final = 20  # violations reported for one plan
@@ -45,7 +45,7 @@ _PROVEN: Final = frozenset([Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER])
 
 
 def solve_with_gangs(solver: Solver, problem: Problem, options: Options, stop: Stop) -> Solution:
-    """Solve so that each gang gets its minimum of pods placed or none, with a solver that ignores gangs.
+    """Solve with a solver that ignores gangs, so that each gang gets either its minimum of pods or none.
 
     The solver is rerun without gangs that it left incomplete, so no pod is moved for a gang that cannot start. Only
     half of them are dropped in a round: of two gangs competing for the same room, the more complete one is retried.
@@ -72,7 +72,7 @@ def _limited(options: Options, ends: float, turn: int) -> Options:
 
 
 def _without_gangs(problem: Problem, closed: Collection[Gang]) -> Problem:
-    """Return the problem with no node open to the members of some gangs."""
+    """Return the problem with the members of the `closed` gangs made ineligible for every node."""
     if not closed:
         return problem
     items, nowhere = list(problem.items), len(problem.eligibility)
@@ -114,14 +114,14 @@ class GuardedSolver:
 
     @property
     def name(self) -> str:
-        """Return the name of the solver behind it."""
+        """Return the name of the wrapped solver."""
         return self._solver.name
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Return the solver's plan where it passes every rule, doing nothing otherwise."""
+        """Return the solver's plan if it passes the checker, otherwise the empty plan."""
         unsound = validation.all_faults(problem, options)
         if unsound:
-            _LOG.error("the problem cannot be solved: %s", "; ".join(unsound[:_MAX_REPORTED]))
+            _LOG.error("invalid placement problem: %s", "; ".join(unsound[:_MAX_REPORTED]))
             return _unsound(problem, self.name, unsound)
         solution = solve_with_gangs(self._solver, problem, options, stop)
         began = time.monotonic()
@@ -144,24 +144,24 @@ class GuardedSolver:
     def _reject(
         self, problem: Problem, options: Options, solution: Solution, violations: tuple[Violation, ...]
     ) -> Solution:
-        told = tuple(str(violation) for violation in violations[:_MAX_REPORTED])
-        saved = self._save(self._document(problem, options, solution, told), "rejected")
-        _LOG.error("a plan of solver %s was rejected (%s): %s", self.name, saved or "not saved", "; ".join(told))
+        errors = tuple(str(violation) for violation in violations[:_MAX_REPORTED])
+        saved = self._save(self._document(problem, options, solution, errors), "rejected")
+        _LOG.error("rejected a plan from solver %s (%s): %s", self.name, saved or "not saved", "; ".join(errors))
         findings = SolverReport(
             solver=solution.solver,
             timings=solution.timings,
             counts=_added(solution.counts, "rejected"),
-            troubles=(*solution.troubles, *told),
+            troubles=(*solution.troubles, *errors),
         )
         return conclude(problem, doing_nothing(problem), options, findings)
 
-    def _document(self, problem: Problem, options: Options, solution: Solution, told: tuple[str, ...]) -> Rejected:
+    def _document(self, problem: Problem, options: Options, solution: Solution, errors: tuple[str, ...]) -> Rejected:
         return Rejected(
             solver=self.name,
             problem=problem,
             options=options,
             assignment=tuple(map(_saveable, solution.assignment)),
-            violations=told,
+            violations=errors,
         )
 
     def _save(self, document: Rejected, what: str) -> Path | None:
@@ -177,7 +177,7 @@ class GuardedSolver:
                 return None
             path.write_bytes(content)
         except OSError as failed:
-            _LOG.warning("a problem could not be saved for replay: %s", failed)
+            _LOG.warning("could not save the problem for replay: %s", failed)
             return None
         return path
 
@@ -188,7 +188,7 @@ def has_failed(solution: Solution) -> bool:
 
 
 def _unsound(problem: Problem, name: str, unsound: tuple[str, ...]) -> Solution:
-    # No vector: a tier that does not exist cannot be counted.
+    # The vector is omitted, because a malformed problem may refer to tiers that do not exist.
     return Solution(
         assignment=doing_nothing(problem),
         proof=Proof.NOTHING_FOUND,
@@ -201,13 +201,13 @@ def _unsound(problem: Problem, name: str, unsound: tuple[str, ...]) -> Solution:
 def _recomputed(problem: Problem, options: Options, solution: Solution) -> Solution:
     """Recompute vector, baseline and proof from the assignment instead of trusting the solver's."""
     findings = SolverReport(solver=solution.solver, proven=solution.proof in _PROVEN)
-    deserved = conclude(problem, solution.assignment, options, findings)
+    verified = conclude(problem, solution.assignment, options, findings)
     return replace(
         solution,
-        assignment=deserved.assignment,
-        proof=deserved.proof,
-        vector=deserved.vector,
-        baseline=deserved.baseline,
+        assignment=verified.assignment,
+        proof=verified.proof,
+        vector=verified.vector,
+        baseline=verified.baseline,
     )
 
 
@@ -221,10 +221,10 @@ def _added(counts: Mapping[str, int], name: str) -> dict[str, int]:
 
 
 def open_solver(plan: Plan, *, resident: bool, folder: Path | None = None) -> GuardedSolver:
-    """Return the policy's solver; every answer of it is checked, rejected ones are kept in `folder`.
+    """Return the policy's solver. Every answer is checked, and rejected answers are saved in `folder`.
 
-    `resident` solves in a worker process, which can be cancelled at once and may crash alone. A command is a process
-    of its own anyway.
+    With `resident`, the solver runs in a worker process, which can be cancelled promptly and whose crash does not
+    affect the caller. An external command always runs in its own process.
     """
     return GuardedSolver(_solver(plan, resident=resident), folder=folder)
 
@@ -255,7 +255,7 @@ def _solver(plan: Plan, *, resident: bool) -> Solver:
 
 
 def in_process(name: str) -> Solver:
-    """Return one of our own solvers by its name in the policy, unguarded, in this process."""
+    """Return the built-in solver with this name. It runs in this process, and its answers are not checked."""
     if name == "released":
         from descheduler.solver.baselines.released import ReleasedSolver  # noqa: PLC0415 - it imports OR-Tools
 
@@ -268,26 +268,26 @@ def in_process(name: str) -> Solver:
         from descheduler.solver.stages import BayplanSolver  # noqa: PLC0415 - it imports OR-Tools
 
         return BayplanSolver()
-    raise ValueError(f"seen solver {name!r}; allowed are bayplan, released and repaired")
+    raise ValueError(f"unknown solver {name!r}: expected bayplan, released or repaired")
 
 
 def replay(saved: Rejected, solver: GuardedSolver, stop: Stop) -> Iterator[str]:
     """Yield report lines for a saved problem: its original violations, a fresh check and a fresh solve."""
     problem = saved.problem
-    yield f"solver {saved.solver}, asked about {len(problem.items)} pods on {len(problem.sites)} nodes; wrong was:"
+    yield f"solver {saved.solver}, {len(problem.items)} pods on {len(problem.sites)} nodes; original errors:"
     yield from _indented(saved.violations)
-    still = tuple(map(str, check(problem, saved.assignment, saved.options)))  # type: ignore[arg-type]  # texts are refused
-    yield "the check of this version " + ("refuses that answer:" if still else "accepts that answer")
+    still = tuple(map(str, check(problem, saved.assignment, saved.options)))  # type: ignore[arg-type]  # checks the type
+    yield "the current checker " + ("rejects the saved answer:" if still else "accepts the saved answer")
     yield from _indented(still)
     began = time.monotonic()
     solution = solver.solve(problem, saved.options, stop)
     took = time.monotonic() - began
     if has_failed(solution):
-        yield f"solver {solver.name} fails now, after {took:.2f} s"
+        yield f"solver {solver.name} now fails after {took:.2f} s"
     else:
         refused = solution.counts.get("rejected") or solution.counts.get("unsound")
-        verdict = "refuses" if refused else "accepts"
-        yield f"solver {solver.name} answers now in {took:.2f} s, and the check {verdict} it: {solution.proof}"
+        verdict = "rejects" if refused else "accepts"
+        yield f"solver {solver.name} now answers in {took:.2f} s, and the checker {verdict} it: {solution.proof}"
     yield from _indented(solution.troubles)
 
 

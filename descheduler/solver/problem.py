@@ -8,15 +8,15 @@ declares it. See docs/design/optimiser.md.
 from dataclasses import dataclass
 
 Domains = tuple[int, ...]
-"""The topology domain of each node under one key, -1 where it has none."""
+"""Each node's topology domain for one topology key, or -1 if the node lacks the key."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Site:
-    """A node. `room` is allocatable minus everything fixed on it, `allocatable` the whole, both by resource.
+    """A node. `room` is `allocatable` minus the requests of fixed pods; both are indexed by resource.
 
-    `room` may be negative where a node shrank below its use. `accepts` False: nothing may come, what is there may
-    stay (a node below the buoyancy filter's threshold).
+    `room` is negative if the node shrank below its usage. If `accepts` is False, pods on the node may stay but no pod
+    may arrive, as on a node below the buoyancy filter's threshold.
     """
 
     name: str
@@ -29,11 +29,13 @@ class Site:
 class Item:
     """A pod that the plan may place or move.
 
-    `key` is its UID. `tier` 0 is the most important. `node` is where it runs, None while it is pending. `eligible`
-    points into `Problem.eligibility`. `weight` is the price of disturbing it. `owner` tells pods of one controller
-    and request vector apart from others (identities are interchangeable within). `must_leave` marks the victim of a
-    relief: it may go anywhere but `node`, its room there is not freed for others, and without a place it stays.
-    `keep_first` orders pods of one owner: those with the larger value keep their place (old and ready ones).
+    `key` is its UID. `tier` 0 has the highest priority. `node` is where it runs, or None while it is pending.
+    `eligible` is an index into `Problem.eligibility`. `weight` is the cost of disrupting it. Pods with the same `owner`
+    have the same controller and requests, and are interchangeable; among them, those with a larger `keep_first` (old
+    and ready pods) are the first to keep their node.
+
+    `must_leave` marks a relief victim. It may go to any node except `node`, and its capacity there is not freed for
+    other pods. If it cannot be placed, it stays.
     """
 
     key: str
@@ -49,7 +51,7 @@ class Item:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Budget:
-    """At most `allowed` disruptions among `members`: a PDB, a workload's, a node's or a namespace's limit."""
+    """At most `allowed` disruptions among `members`: a PDB, or a limit per workload, node or namespace."""
 
     name: str
     members: tuple[int, ...]
@@ -58,7 +60,7 @@ class Budget:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HostPortConflict:
-    """At most one of `members` on a node: a host port. Nodes where a fixed pod has it are not eligible already."""
+    """A host port: at most one of `members` per node. Nodes where a fixed pod uses it are already ineligible."""
 
     name: str
     members: tuple[int, ...]
@@ -66,9 +68,10 @@ class HostPortConflict:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodAntiAffinity:
-    """Required anti-affinity: in no domain one of `carriers` together with one of `others` (never with itself).
+    """Required anti-affinity: no pod in `carriers` may share a domain with a different pod in `others`.
 
-    `carriers` equal to `others`: at most one of them a domain. What fixed pods forbid is in the eligibility already.
+    If `carriers` equals `others`, each domain holds at most one of them. Conflicts with fixed pods are already
+    reflected in the eligibility.
     """
 
     name: str
@@ -79,10 +82,10 @@ class PodAntiAffinity:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodAffinity:
-    """Required affinity: each of `carriers` stands in a domain with one of `matching`, or with a fixed match.
+    """Required affinity: each pod in `carriers` needs a pod in `matching`, or a fixed match, in its domain.
 
-    `fixed` are the domains with a fixed match. `first_exempt`: while nothing matches anywhere, the first of a group
-    that matches itself may go where it likes (on a node that has the key).
+    `fixed` lists the domains with a fixed match. With `first_exempt`, while no pod matches anywhere, the first pod of a
+    group that matches itself may go to any node that has the topology key.
     """
 
     name: str
@@ -95,10 +98,10 @@ class PodAffinity:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Spread:
-    """Topology spread with DoNotSchedule: a domain that takes one of `carriers` holds at most the least plus skew.
+    """A DoNotSchedule spread: a domain that receives a carrier may hold at most the minimum plus `max_skew` pods.
 
-    `counted` are the items that the selector matches, `fixed` the fixed pods it matches by domain. `least_over` are
-    the domains whose minimum counts; it is 0 where there are fewer of them than `min_domains`.
+    `counted` lists the items that the selector matches, and `fixed` the number of matching fixed pods by domain. The
+    minimum is taken over the domains in `least_over`, and is 0 if there are fewer than `min_domains` of them.
     """
 
     name: str
@@ -113,7 +116,7 @@ class Spread:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Gang:
-    """Pods that start together or not at all: of the pending `members` at least `least` get a place, or none does."""
+    """Pods that start together: either at least `least` of the pending `members` are placed, or none is."""
 
     name: str
     members: tuple[int, ...]

@@ -23,7 +23,7 @@ _Document = TypeVar("_Document", bound=BaseModel)
 
 
 class MalformedError(ValueError):
-    """A document that cannot be used; `faults` has a line for everything that is wrong with it."""
+    """An invalid document; `faults` has one line for each error."""
 
     def __init__(self, faults: tuple[str, ...]) -> None:
         super().__init__("; ".join(faults))
@@ -35,7 +35,7 @@ class _Strict(BaseModel):
 
 
 class Request(_Strict):
-    """What a solver is asked."""
+    """A request to a solver."""
 
     version: Literal[1] = VERSION
     problem: Problem
@@ -43,7 +43,7 @@ class Request(_Strict):
 
 
 class Answer(_Strict):
-    """What a solver answers. `proven`: that no plan is better under these options."""
+    """A solver's answer. `proven` claims that no plan is better under the request's options."""
 
     version: Literal[1] = VERSION
     assignment: Assignment
@@ -51,10 +51,9 @@ class Answer(_Strict):
 
 
 class _Given(_Strict):
-    """An answer whose places and unknown fields are still to be looked at, however many there are.
+    """An answer whose assignment and unknown fields have not been validated yet.
 
-    What pydantic says of one fault takes a kilobyte: a solver that writes names for a million places would fill the
-    memory of whoever asked it.
+    Each pydantic error takes about a kilobyte, so leaving a million invalid entries to pydantic would exhaust memory.
     """
 
     model_config = ConfigDict(extra="allow")
@@ -65,9 +64,9 @@ class _Given(_Strict):
 
 
 class Rejected(_Strict):
-    """An answer that the checker refused, or a problem that a solver failed on, with all that is needed to try again.
+    """A rejected answer, or a problem on which a solver failed, with everything needed to replay it.
 
-    `violations` says what was wrong. A place that was no number stands in it as the text it showed as.
+    `violations` lists the errors. An entry of `assignment` that was not an integer is stored as its `repr`.
     """
 
     version: Literal[1] = VERSION
@@ -101,8 +100,8 @@ def decode_answer(content: bytes, problem: Problem) -> Answer:
     """Decode an answer to this problem, or raise `MalformedError`. Constraints are left to the checker."""
     given = _decode(_Given, content, "answer")
     faults = itertools.chain(_unknown(given.model_extra or {}), _misplaced(given.assignment, problem))
-    told = tuple(itertools.islice(faults, _MAX_REPORTED))
-    _raise_if(told if next(faults, None) is None else (*told, "and more"))
+    reported = tuple(itertools.islice(faults, _MAX_REPORTED))
+    _raise_if(reported if next(faults, None) is None else (*reported, "and more"))
     return Answer(assignment=tuple(given.assignment), proven=given.proven)
 
 
@@ -122,7 +121,7 @@ def last_complete_object(content: bytes) -> bytes | None:
 
 
 def decode_rejected(content: bytes) -> Rejected:
-    """Return a saved rejection, or raise `MalformedError`."""
+    """Decode a saved rejection, or raise `MalformedError`."""
     rejected = _decode(Rejected, content, "rejected")
     _raise_if(validation.all_faults(rejected.problem, rejected.options))
     return rejected
@@ -142,12 +141,12 @@ def _decode(kind: type[_Document], content: bytes, name: str) -> _Document:
 def _fault(name: str, path: tuple[int | str, ...], message: str, value: object, *, kind: str) -> str:
     where = name + "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in path)
     if kind == "json_invalid":
-        return f"{where}: seen text that is no JSON ({message}); allowed is one JSON object"
+        return f"{where}: expected a JSON object ({message})"
     if kind == "missing":
-        return f"{where}: seen nothing; allowed is a value"
+        return f"{where}: required field is missing"
     if kind in {"extra_forbidden", "unexpected_keyword_argument"}:
-        return f"{where}: seen an unknown field; allowed are the documented ones"
-    return f"{where}: seen {_shown(value)}; allowed is {message.removeprefix('Input should be ')}"
+        return f"{where}: unknown field"
+    return f"{where}: expected {message.removeprefix('Input should be ')}, got {_shown(value)}"
 
 
 def _shown(value: object) -> str:
@@ -161,14 +160,14 @@ def _unknown(fields: Mapping[str, object]) -> Iterator[str]:
 
 def _misplaced(places: Sequence[object], problem: Problem) -> Iterator[str]:
     if len(places) != len(problem.items):
-        yield f"answer.assignment: seen {len(places)} places; allowed is one for each of {len(problem.items)} pods"
+        yield f"answer.assignment: expected one entry per pod ({len(problem.items)}), got {len(places)}"
         return
     for at, node in enumerate(places):
-        if node is not None and type(node) is not int:  # a bool is an int to Python
-            yield f"answer.assignment[{at}]: seen {_shown(node)}; allowed is a valid integer"
+        if node is not None and type(node) is not int:  # `isinstance` would accept a bool
+            yield f"answer.assignment[{at}]: expected a valid integer, got {_shown(node)}"
         elif node is not None and not 0 <= node < len(problem.sites):
-            seen = f"answer.assignment[{at}]: seen {_shown(node)}"
-            yield f"{seen}; allowed is null, or a node from 0 to {len(problem.sites) - 1}"
+            expected = f"null or a node index from 0 to {len(problem.sites) - 1}"
+            yield f"answer.assignment[{at}]: expected {expected}, got {_shown(node)}"
 
 
 def _raise_if(faults: tuple[str, ...] | list[str]) -> None:

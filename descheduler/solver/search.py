@@ -48,7 +48,7 @@ class SolveClock:
         return 0.0 if self._stop.is_set() else max(0.0, self.limit - self.used())
 
     def over(self) -> bool:
-        """Whether the solve is to end."""
+        """Whether the time is up or the solve was cancelled."""
         return self.left() <= 0.0
 
     def allows_model(self) -> bool:
@@ -72,7 +72,7 @@ class Status(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CpSatResult:
-    """A status, the variables' values where there is a solution, the objective's proven bound, and the effort."""
+    """The status of a CP-SAT call, its solution if any, the objective's proven bound, and the time used."""
 
     status: Status
     values: Values | None
@@ -92,7 +92,7 @@ class CpSatSettings:
 
 
 class CpSatRunner:
-    """Solves one model at a time; another thread ends a solve once the stop is set."""
+    """Solves one model at a time; a watcher thread interrupts the solve on cancellation."""
 
     def __init__(self, stop: Stop) -> None:
         self._stop = stop
@@ -165,7 +165,7 @@ def _configure(solver: cp_model.CpSolver, effort: CpSatSettings) -> None:
     parameters.symmetry_level = 0
     parameters.stop_after_first_solution = effort.first
     if effort.workers == 1:
-        parameters.linearization_level = 2  # alone on a dozen nodes it found plans up to ten times as fast
+        parameters.linearization_level = 2  # up to ten times faster with one worker on a dozen nodes
     if effort.deterministic:
         # Deterministic parallel search occasionally aborts the process (OR-Tools 9.15, when a worker proves
         # infeasibility while loading). A single worker is deterministic too.
@@ -180,11 +180,11 @@ class Formulation(Protocol):
 
     @property
     def draft(self) -> ModelBuilder:
-        """The proto."""
+        """The builder that holds the model's proto."""
         ...
 
     def aim(self, limits: Limits, objective: Sum, where: Ints) -> None:
-        """Set upper limits, what is minimised, and the plan to start from."""
+        """Set the upper limits, the objective to minimise and the starting plan."""
         ...
 
     def plan(self, values: Values) -> Ints:
@@ -193,7 +193,7 @@ class Formulation(Protocol):
 
 
 class IncumbentSearch:
-    """Holds the incumbent; whatever is offered replaces it only where it is better."""
+    """Holds the incumbent (the best plan so far) and replaces it when a better plan is offered."""
 
     def __init__(self, cast: PreparedProblem, options: Options, clock: SolveClock, engine: CpSatRunner) -> None:
         self.cast, self.options, self.clock = cast, options, clock
@@ -206,7 +206,7 @@ class IncumbentSearch:
         self.failures: Path | None = None
 
     def offer(self, where: Ints) -> bool:
-        """Take a plan if it is better than the best so far."""
+        """Adopt a plan if it is better than the incumbent; return whether it was."""
         settled = assign_within_classes(self.cast.tables, self.cast.classes, where)
         found = score(self.cast.tables, settled)
         if self.key(found) >= self.key(self.score):
@@ -225,9 +225,9 @@ class IncumbentSearch:
         alone: bool = False,
         first: bool = False,
     ) -> CpSatResult:
-        """Solve a model within limits, starting from the incumbent, and offer what comes out.
+        """Solve a model within limits, starting from the incumbent, and offer each solution found.
 
-        `alone`: with one worker, which takes half of the effort on small models. `first`: any solution will do.
+        `alone` uses a single worker, which halves the effort on small models. `first` stops at the first solution.
         """
         limit = min(most, self.clock.left())
         if limit < _MIN_SOLVE_SECONDS:

@@ -12,10 +12,10 @@ from typing import Final, Literal, Protocol
 from descheduler.solver.problem import Item, Problem
 
 LARGEST: Final = 2**31 - 1
-"""The largest seed that CP-SAT takes, and a price that no plan can reach."""
+"""The largest seed that CP-SAT accepts; also serves as an unlimited price."""
 
 Assignment = tuple[int | None, ...]
-"""The node of each item, None for an item without a place. A `must_leave` item that stays has None."""
+"""Each item's node, or None if it is unplaced. A `must_leave` item that stays on its node has None."""
 
 Order = Literal["placement-first", "frozen"]
 
@@ -31,12 +31,12 @@ class Proof(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
-    """How to solve. `time_limit` in seconds of wall clock, the model's build included.
+    """Solver options. `time_limit` is in wall-clock seconds and includes building the model.
 
-    `order` is the comparison of plans (docs/design/optimiser.md). `evict_for_count` drops the rule that a pod is
-    evicted only for a strictly more important tier. `price` is how many more disruptions one more placed pod may
-    cost, None: any. `deterministic` replaces the wall clock by CP-SAT's own measure, so that a run can be repeated.
-    `start` is an earlier plan to begin with; it need not be valid any more, and a solver may ignore it.
+    `order` selects how plans are compared (docs/design/optimiser.md). `evict_for_count` drops the rule that a pod is
+    evicted only for a strictly higher tier. `price` is the number of extra disruptions allowed for each extra placed
+    pod, or None for no limit. `deterministic` replaces the time limit with one in CP-SAT's deterministic time, which
+    makes runs reproducible. `start` is an earlier plan to start from; it need not be valid, and a solver may ignore it.
     """
 
     time_limit: float = 10.0
@@ -62,9 +62,9 @@ class ProgressPoint:
 class Solution:
     """The best plan found, with its objective `vector` (`V[0]`, `U[0]`, …, `D`) and the empty plan's as `baseline`.
 
-    `bounds` are proven lower bounds on the unplaced pods by tier; `disruptions_bound` is one on the disruptions at this
-    vector's counts, or None. `path` lists each improvement, `timings` the seconds by stage, `counts` named events
-    (solver statuses, failed checks) and `troubles` error messages.
+    `bounds` are proven lower bounds on the unplaced pods by tier. `disruptions_bound` is a lower bound on the
+    disruptions of plans that place as many pods, or None. `path` lists each improvement, `timings` the seconds by
+    stage, `counts` named events (solver statuses, failed checks) and `troubles` error messages.
     """
 
     assignment: Assignment
@@ -93,11 +93,11 @@ class Solver(Protocol):
 
     @property
     def name(self) -> str:
-        """Return the name it goes by in policies, plans and metrics."""
+        """Return the solver's name, as used in policies, plans and metrics."""
         ...
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Return the best plan found within the options, doing nothing at least."""
+        """Return the best plan found within the options, or the empty plan if none is better."""
         ...
 
 
@@ -108,10 +108,10 @@ def doing_nothing(problem: Problem) -> Assignment:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TierCounts:
-    """What an assignment does, by tier. `weights` are the summed prices of the disturbed pods.
+    """An assignment's pod counts by tier. `weights` is the total weight of the disrupted pods.
 
-    A victim that must leave is `placed` or `unplaced` like a pending pod: never evicted, its disruption in no weight,
-    as both are the same for every plan.
+    A relief victim counts as `placed` or `unplaced`, like a pending pod. It is never counted as evicted and adds no
+    weight, because that would be the same for every plan.
     """
 
     placed: tuple[int, ...]
@@ -151,15 +151,15 @@ def effective_node(item: Item, node: int | None) -> int | None:
 
 
 def disruptions(problem: Problem, assignment: Assignment) -> int:
-    """Return how many pods are moved or evicted, victims that must leave among them."""
+    """Return the number of moved or evicted pods, including relief victims."""
     return sum(disturbed(item, node) for item, node in zip(problem.items, assignment, strict=True))
 
 
 def vector(problem: Problem, assignment: Assignment, *, order: Order, evict_for_count: bool) -> dict[str, int]:
-    """Return what is compared, most important first: the lexicographically smaller plan is the better one.
+    """Return a plan's objective vector, most important component first; lexicographically smaller is better.
 
-    `V[t]` evicted and `U[t]` unplaced pods of tier t; then `D`, the weight of all disturbed pods, or under `frozen`
-    `D[t]` after each tier, its own weight only: where it is reached, the tiers above it are equal already.
+    `V[t]` and `U[t]` are the evicted and unplaced pods of tier t. The last component, `D`, is the weight of all
+    disrupted pods. Under `frozen`, each tier is instead followed by `D[t]`, the disrupted weight of that tier alone.
     """
     counted = tally(problem, assignment)
     named: dict[str, int] = {}
@@ -180,7 +180,7 @@ def vector_of(problem: Problem, assignment: Assignment, options: Options) -> dic
 
 
 def smaller(left: Mapping[str, int], right: Mapping[str, int]) -> bool:
-    """Whether the first of two vectors of one problem and order is the better one."""
+    """Whether `left` is better than `right`; both vectors must come from the same problem and order."""
     return tuple(left.values()) < tuple(right.values())
 
 

@@ -35,12 +35,12 @@ from descheduler.solver.solution import Assignment, Options, Solution, SolverRep
 MAX_FULL_MODEL_VARIABLES: Final = 12_000  # variables up to which the whole problem is one model
 # (Variables, share of the time) for the full model: small models are solved to optimality, large ones leave a gap.
 _SHARES: Final = ((1_000, 0.95), (4_000, 0.45), (MAX_FULL_MODEL_VARIABLES, 0.1))
-_GREEDY, _MIN_GREEDY_SECONDS = 0.15, 0.25  # share of the time for the heuristic before the model by sizes
-_SIZES: Final = 0.5  # largest share of the remaining time for the model by sizes, which usually ends sooner
+_GREEDY, _MIN_GREEDY_SECONDS = 0.15, 0.25  # share of the time for the heuristic before the size-based model
+_SIZES: Final = 0.5  # largest share of the remaining time for the size-based model
 _BEFORE: Final = 0.1  # share of the time for reworking before column generation
 # Share of the remaining time for column generation, without and with constraints that it ignores.
 _GENERATE, _GENERATE_TIED = 0.7, 0.3
-_CELLS: Final = 600  # pairs of pod and node for each second that is left, up to which columns are tried
+_CELLS: Final = 600  # most (pod, node) pairs per remaining second for which column generation is tried
 _OFFERED: Final = 4  # greedy placements between incumbent updates, which take 1 ms each at 1,000 nodes
 _DONE, _NEVER = 10, 1_000_000  # failed polish rounds in a row before stopping, with and without a proof to try
 _GROW: Final = 0.8  # share of the time after which grow rounds stop
@@ -89,7 +89,7 @@ class SolveState:
 
     @contextmanager
     def timed(self, stage: str) -> Iterator[None]:
-        """Note how long a stage takes."""
+        """Record how long a stage takes."""
         began = self.clock.wall()
         yield
         self._timings[stage] = self._timings.get(stage, 0.0) + self.clock.wall() - began
@@ -143,12 +143,12 @@ def _assignment(where: Ints) -> Assignment:
 
 
 def _by_tier(least: tuple[int, ...]) -> tuple[int, ...]:
-    """Return the bound of each tier, given that the tiers above it are at theirs."""
+    """Return each tier's own bound, assuming that all higher tiers reach theirs."""
     return tuple(here - before for before, here in zip((0, *least), least, strict=False))
 
 
 class BayplanSolver:
-    """Implements `Solver` in this process. `failures` is a folder for models that should not have failed."""
+    """Bayplan's `Solver`, run in this process. Models that fail unexpectedly are saved in the `failures` folder."""
 
     name = "bayplan"
 
@@ -156,9 +156,9 @@ class BayplanSolver:
         self._failures = failures
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Return the best plan found within the options, doing nothing at least."""
+        """Return the best plan found within the options, or the empty plan if none is better."""
         if not problem.items or not problem.sites:
-            findings = SolverReport(solver=self.name, proven=True)  # there is nothing else
+            findings = SolverReport(solver=self.name, proven=True)  # the empty plan is the only one
             nothing = solution.conclude(problem, doing_nothing(problem), options, findings)
             return replace(nothing, bounds=(0,) * problem.tiers)
         engine = CpSatRunner(stop)
@@ -175,7 +175,7 @@ class _Stages:
         self._run, self._search, self._clock = run, run.search, run.clock
 
     def go(self) -> None:
-        """Go through all stages until the plan is proven or the time is used."""
+        """Run the stages until the plan is proven optimal or time runs out."""
         run = self._run
         if run.options.start is not None:
             self._resume(run.options.start)
@@ -218,7 +218,7 @@ class _Stages:
             self._search.offer(state.where)
 
     def _within_limits(self) -> None:
-        """Place the cheapest pods first, improve that plan by sizes, and spend the moves that are left."""
+        """Place the cheapest pods first, improve the plan with the size-based model, then use any remaining moves."""
         run, search, clock, options = self._run, self._search, self._clock, self._run.options
         if options.price is None:
             options = replace(options, price=run.limits.total * int(run.tables.weight.max()))
@@ -232,7 +232,7 @@ class _Stages:
             self._greedy(search.where, options)
         spare = search.score.disruptions < run.limits.total
         if run.options.price is None and spare and not run.full and not clock.over():
-            # Room is scarcer than moves, so the largest pods first may place more.
+            # Room is scarcer than moves here, so starting with the largest pods may place more.
             self._greedy(run.tables.origin, run.options)
 
     def _tiny(self) -> bool:
@@ -240,7 +240,7 @@ class _Stages:
         return self._small() and full_subproblem(self._run.cast, self._search.where).variables() <= _SHARES[0][0]
 
     def _model(self) -> None:
-        """Solve the whole problem as one model, where it is small enough."""
+        """Solve the whole problem as one model, if it is small enough."""
         run = self._run
         if not self._small():
             return
@@ -286,10 +286,10 @@ class _Stages:
             closer.choose(until=self._clock.limit)
         run.known.weight, run.known.beside = closer.bound, self._search.score.unplaced
         if closer.proven:
-            self._prove()  # else the rest of the time is better spent on fewer disruptions first
+            self._prove()  # otherwise the remaining time is better spent on reducing disruptions
 
     def _prove(self, until: float | None = None) -> None:
-        """Use what time there is for the proof."""
+        """Try to prove the incumbent optimal in the remaining time."""
         run = self._run
         if run.model is not None:
             prover = Prover(self._search, run.model, run.known)

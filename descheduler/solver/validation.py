@@ -14,7 +14,7 @@ from descheduler.solver.solution import LARGEST, Options
 
 _MOST: Final = 2**63 - 1  # Kubernetes keeps quantities in 64 bits; a request beyond that fits nowhere
 _MOST_PODS: Final = 2**31 - 1  # Kubernetes keeps a skew in 32 bits; rows of several such numbers fit into 64
-_HEAVIEST: Final = 2**40  # sums over 100,000 pods, times what a loss counts for, fit into 64 bits
+_HEAVIEST: Final = 2**40  # keeps penalised sums over 100,000 pods within 64 bits
 
 _Fault = tuple[str, object, str]
 
@@ -28,16 +28,16 @@ def _start_faults(problem: Problem, options: Options) -> Iterator[str]:
     if options.start is None:
         return
     if len(options.start) != len(problem.items):
-        yield f"options.start: seen {len(options.start)} places; allowed is one for each of {len(problem.items)} pods"
+        yield f"options.start: expected one entry per pod ({len(problem.items)}), got {len(options.start)}"
     for at, node in enumerate(options.start):
         if node is not None and not 0 <= node < len(problem.sites):
-            yield f"options.start[{at}]: seen {node}; allowed is {_below(problem.sites)}"
+            yield f"options.start[{at}]: expected {_below(problem.sites)}, got {node}"
 
 
 def faults(problem: Problem) -> tuple[str, ...]:
-    """Return all that is wrong with a problem, each with its path, what was seen and what is allowed."""
+    """Return every error in a problem, each with its path, the expected value and the actual one."""
     return tuple(
-        f"problem.{path}: seen {seen}; allowed is {allowed}"
+        f"problem.{path}: expected {allowed}, got {seen}"
         for part in (_heads, _sites, _items, _eligibility, _groups, _domains, _spreads, _gangs)
         for path, seen, allowed in part(problem)
     )
@@ -45,7 +45,7 @@ def faults(problem: Problem) -> tuple[str, ...]:
 
 def option_faults(options: Options) -> tuple[str, ...]:
     """Return every error in the options, in the format of `faults`."""
-    return tuple(f"options.{path}: seen {seen}; allowed is {allowed}" for path, seen, allowed in _options(options))
+    return tuple(f"options.{path}: expected {allowed}, got {seen}" for path, seen, allowed in _options(options))
 
 
 def _options(options: Options) -> Iterator[_Fault]:
@@ -73,7 +73,7 @@ def _repeated(path: str, label: str, names: Sequence[str]) -> Iterator[_Fault]:
     seen: set[str] = set()
     for at, name in enumerate(names):
         if name in seen:
-            yield f"{path}[{at}].{label}", repr(name), "each only once"
+            yield f"{path}[{at}].{label}", f"{name!r} again", "a unique value"
         seen.add(name)
 
 
@@ -81,7 +81,7 @@ def _sites(problem: Problem) -> Iterator[_Fault]:
     for at, site in enumerate(problem.sites):
         for label, amounts in (("room", site.room), ("allocatable", site.allocatable)):
             if len(amounts) != len(problem.resources):
-                yield f"sites[{at}].{label}", f"{len(amounts)} amounts", f"one for each of {len(problem.resources)}"
+                yield f"sites[{at}].{label}", len(amounts), f"one amount per resource ({len(problem.resources)})"
             for resource, amount in enumerate(amounts):
                 if abs(amount) > _MOST:
                     yield f"sites[{at}].{label}[{resource}]", amount, f"-{_MOST} to {_MOST}"
@@ -95,7 +95,7 @@ def _items(problem: Problem) -> Iterator[_Fault]:
 
 def _item(problem: Problem, item: Item) -> Iterator[_Fault]:
     if len(item.requests) != len(problem.resources):
-        yield "requests", f"{len(item.requests)} amounts", f"one for each of {len(problem.resources)}"
+        yield "requests", len(item.requests), f"one amount per resource ({len(problem.resources)})"
     for at, amount in enumerate(item.requests):
         if not 0 <= amount <= _MOST:
             yield f"requests[{at}]", amount, f"0 to {_MOST}"
@@ -104,7 +104,7 @@ def _item(problem: Problem, item: Item) -> Iterator[_Fault]:
     if not 0 <= item.eligible < len(problem.eligibility):
         yield "eligible", item.eligible, _below(problem.eligibility)
     if item.node is not None and not 0 <= item.node < len(problem.sites):
-        yield "node", item.node, f"{_below(problem.sites)}, or null"
+        yield "node", item.node, f"null or {_below(problem.sites)}"
     if not 1 <= item.weight <= _HEAVIEST:
         yield "weight", item.weight, f"1 to {_HEAVIEST}"
     if not math.isfinite(item.keep_first):
@@ -115,7 +115,7 @@ def _eligibility(problem: Problem) -> Iterator[_Fault]:
     for at, nodes in enumerate(problem.eligibility):
         yield from _indices(f"eligibility[{at}]", nodes, problem.sites)
         if any(left >= right for left, right in itertools.pairwise(nodes)):
-            yield f"eligibility[{at}]", "nodes out of order or repeated", "each once, in rising order"
+            yield f"eligibility[{at}]", "unsorted or repeated indices", "unique node indices in ascending order"
 
 
 def _groups(problem: Problem) -> Iterator[_Fault]:
@@ -139,7 +139,7 @@ def _domains(problem: Problem) -> Iterator[_Fault]:
     named += [(f"spreads[{at}].domains", each.domains) for at, each in enumerate(problem.spreads)]
     for path, domains in named:
         if len(domains) != len(problem.sites):
-            yield path, f"{len(domains)} domains", f"one for each of {len(problem.sites)} nodes"
+            yield path, len(domains), f"one domain per node ({len(problem.sites)})"
 
 
 def _spreads(problem: Problem) -> Iterator[_Fault]:
@@ -159,7 +159,7 @@ def _spread(spread: Spread) -> Iterator[_Fault]:
 def _gangs(problem: Problem) -> Iterator[_Fault]:
     for at, gang in enumerate(problem.gangs):
         if not 1 <= gang.least <= len(gang.members):
-            yield f"gangs[{at}].least", gang.least, f"1 to its {len(gang.members)} members"
+            yield f"gangs[{at}].least", gang.least, f"1 to {len(gang.members)} (the number of members)"
 
 
 def _indices(path: str, indices: Iterable[int], of: Sequence[object]) -> Iterator[_Fault]:
@@ -169,4 +169,4 @@ def _indices(path: str, indices: Iterable[int], of: Sequence[object]) -> Iterato
 
 
 def _below(of: Sequence[object]) -> str:
-    return f"0 to {len(of) - 1}" if of else "nothing, as there is none"
+    return f"0 to {len(of) - 1}" if of else "no index (the list is empty)"

@@ -23,10 +23,10 @@ STARTS_WITHIN: Final = 60.0
 
 _FAILURE_MESSAGES: Final = {
     "crashed": "died",
-    "late": "gave no answer long after its time limit",
+    "late": "did not answer within its time limit and grace period",
     "killed": f"did not stop within {_CANCELLED_WITHIN * 1000:.0f} ms",
     "starting": "had not started when the solve was cancelled",
-    "stuck": f"had not started within {STARTS_WITHIN:.0f} s",
+    "stuck": f"did not start within {STARTS_WITHIN:.0f} s",
 }
 
 
@@ -89,7 +89,7 @@ class ResidentSolver:
         return None if self._worker is None else self._worker.pid
 
     def close(self) -> None:
-        """End the worker; a solve that is under way becomes doing nothing."""
+        """Stop the worker; a solve in progress returns the empty plan."""
         worker, self._worker = self._worker, None
         if worker is not None:
             worker.close()

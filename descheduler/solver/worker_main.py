@@ -18,13 +18,13 @@ _POLL: Final = 0.005
 
 
 def serve(line: Connection, solver: Solver) -> None:
-    """Answer until the parent is gone, or a solver raised."""
+    """Serve solve requests until the parent exits or the solver raises."""
     try:
         line.send(Ready())
         while True:
             message = line.recv()
             if isinstance(message, Cancel):
-                continue  # of a task that had ended when it was sent
+                continue  # its task finished before the cancellation arrived
             answer = _solve(message, line, solver)
             if answer is None:
                 return

@@ -15,7 +15,7 @@ from tests.descheduler.solver.builders import make_item, make_problem
 from tests.descheduler.solver.scripted import ScriptedSolver
 
 PROBLEM = make_problem([make_item("running", node=0), make_item("large", requests=(950, 1, 1))])
-OVERFULL = "capacity: cpu of n1: seen 1050; allowed is at most 1000"
+OVERFULL = "capacity: cpu of n1: expected at most 1000, got 1050"
 
 
 def run(*arguments: str) -> Result:
@@ -34,11 +34,11 @@ def test_a_refused_answer_is_judged_again_and_the_problem_solved(tmp_path: Path,
     result = run(kept(tmp_path, ScriptedSolver((0, 0))), "--solver", solver)
 
     first, wrong, verdict, still, now = result.stdout.splitlines()
-    assert (result.exit_code, first) == (Exit.OK, "solver scripted, asked about 2 pods on 2 nodes; wrong was:")
+    assert (result.exit_code, first) == (Exit.OK, "solver scripted, 2 pods on 2 nodes; original errors:")
     assert wrong == still == f"  {OVERFULL}"
-    assert verdict == "the check of this version refuses that answer:"
-    assert now.startswith(f"solver {solver} answers now in ")
-    assert now.endswith(" s, and the check accepts it: improved-proven")
+    assert verdict == "the current checker rejects the saved answer:"
+    assert now.startswith(f"solver {solver} now answers in ")
+    assert now.endswith(" s, and the checker accepts it: improved-proven")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
@@ -46,19 +46,19 @@ def test_a_problem_is_read_as_editors_save_it(tmp_path: Path, encoding: str) -> 
     path = Path(kept(tmp_path, ScriptedSolver((0, 0))))
     path.write_text(path.read_text() + "\r\n", encoding=encoding)
 
-    assert "refuses that answer:" in run(str(path)).stdout
+    assert "rejects the saved answer:" in run(str(path)).stdout
 
 
 def test_a_place_that_was_no_number_is_refused_still(tmp_path: Path) -> None:
     printed = run(kept(tmp_path, ScriptedSolver((0, 1.5)))).stdout
 
-    assert "refuses that answer:\n  fate: large: seen node '1.5'; allowed is none, or one of 0 to 1\n" in printed
+    assert "rejects the saved answer:\n  fate: large: expected null or a node index from 0 to 1, got '1.5'\n" in printed
 
 
 def test_a_solver_that_failed_had_no_wrong_answer(tmp_path: Path) -> None:
     printed = run(kept(tmp_path, ScriptedSolver((0, None), counts={"crashed": 1}))).stdout
 
-    assert "accepts that answer\n" in printed
+    assert "accepts the saved answer\n" in printed
 
 
 def test_a_solver_that_is_wrong_again_is_refused_again(tmp_path: Path) -> None:
@@ -70,7 +70,7 @@ def test_a_solver_that_is_wrong_again_is_refused_again(tmp_path: Path) -> None:
 
     printed = run(kept(tmp_path / "kept", ScriptedSolver((0, 0))), "--policy", str(policy)).stdout
 
-    assert f"and the check refuses it: nothing-found\n  {OVERFULL}\n" in printed
+    assert f"and the checker rejects it: nothing-found\n  {OVERFULL}\n" in printed
 
 
 def test_a_solver_that_fails_again_is_said_to_fail(tmp_path: Path) -> None:
@@ -81,7 +81,7 @@ def test_a_solver_that_fails_again_is_said_to_fail(tmp_path: Path) -> None:
 
     *_, last = replay(saved, solver, threading.Event())
 
-    assert last.startswith("solver scripted fails now, after 0.")
+    assert last.startswith("solver scripted now fails after 0.")
 
 
 def test_a_problem_that_makes_no_sense_ends_with_every_fault(tmp_path: Path) -> None:
@@ -101,5 +101,5 @@ def test_a_file_that_is_no_saved_problem_ends_with_every_fault(tmp_path: Path) -
     result = run(str(path))
 
     assert result.exit_code == Exit.BAD_SNAPSHOT
-    assert f"{path}: rejected.solver: seen 1; allowed is a valid string\n" in result.stderr
-    assert f"{path}: rejected.problem: seen nothing; allowed is a value\n" in result.stderr
+    assert f"{path}: rejected.solver: expected a valid string, got 1\n" in result.stderr
+    assert f"{path}: rejected.problem: required field is missing\n" in result.stderr

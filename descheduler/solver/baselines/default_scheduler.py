@@ -26,8 +26,8 @@ _INTER_POD_CHECKS = (check_host_ports, check_anti_affinity, check_affinity, chec
 class SearchSpace:
     """A baseline's search space, which always contains the current placement.
 
-    `rooms` is by node and resource. `reach` lists each pod's candidate nodes, its own first; `homes` is where it may
-    stay. A relief victim has no home and is treated as pending, while its old room stays taken.
+    `rooms` is indexed by node and resource. `reach` lists each pod's candidate nodes, its own node first. `homes` is
+    the node where each pod may stay. A relief victim has none: it counts as pending, but its capacity is not freed.
     """
 
     rooms: tuple[tuple[int, ...], ...]
@@ -36,7 +36,7 @@ class SearchSpace:
 
 
 def build_search_space(problem: Problem, *, ties: bool) -> SearchSpace:
-    """Return the search space. With `ties`, pods in inter-pod constraints get no node but their own."""
+    """Return the search space. With `ties`, pods in inter-pod constraints may only stay on their own node."""
     homes = tuple(None if item.must_leave else item.node for item in problem.items)
     rooms = [list(site.room) for site in problem.sites]
     for item in problem.items:
@@ -66,14 +66,14 @@ def oversized(problem: Problem) -> tuple[str, ...]:
     """Return a message for each resource whose total requests would overflow CP-SAT's 64-bit sums."""
     sums = [sum(item.requests[resource] for item in problem.items) for resource in range(len(problem.resources))]
     return tuple(
-        f"{name}: seen requests of {asked} in all; allowed is less than {_MOST}"
+        f"{name}: expected total requests below {_MOST}, got {asked}"
         for name, asked in zip(problem.resources, sums, strict=True)
         if asked >= _MOST
     )
 
 
 def constrained_pods(problem: Problem) -> frozenset[int]:
-    """Return the pods that stand in a port, anti-affinity, affinity or spread constraint."""
+    """Return the pods that take part in a host port, anti-affinity, affinity or spread constraint."""
     members: set[int] = set()
     for exclusive in problem.exclusives:
         members.update(exclusive.members)
@@ -106,7 +106,7 @@ def least_allocated(problem: Problem, *, preempting: bool) -> Assignment:
 
 
 class _Queue:
-    """The scheduling queue and the cluster as it fills."""
+    """The scheduling queue, and the cluster state as pods are placed."""
 
     def __init__(self, problem: Problem) -> None:
         self._problem = problem

@@ -30,7 +30,7 @@ _FOR_MOVES: Final = 0.30
 
 
 def invalid_solution(problem: Problem, options: Options, *, solver: str) -> Solution | None:
-    """Return doing nothing, with the reasons, for a problem whose amounts CP-SAT cannot add up; None for any other."""
+    """Return the empty plan with error messages if the problem's amounts would overflow CP-SAT, otherwise None."""
     troubles = oversized(problem)
     if not troubles:
         return None
@@ -40,7 +40,7 @@ def invalid_solution(problem: Problem, options: Options, *, solver: str) -> Solu
 
 @dataclass(slots=True)
 class TimeBudget:
-    """Spare time, in the options' unit, that any phase may use beyond its own share."""
+    """Spare time that any phase may use beyond its own share, in wall-clock or deterministic seconds."""
 
     unused: float
 
@@ -49,12 +49,12 @@ class TimeBudget:
         return max(0.0, share + self.unused)
 
     def pay(self, share: float, used: float) -> None:
-        """Take what a phase used beyond its share."""
+        """Deduct the time that a phase used beyond its share."""
         self.unused -= max(0.0, used - share)
 
 
 def total_solve_time(options: Options) -> float:
-    """Return the time of a run: seconds, or CP-SAT's own measure."""
+    """Return the time limit of a run, in wall-clock or deterministic seconds."""
     return options.time_limit if options.deterministic is None else options.deterministic
 
 
@@ -73,7 +73,7 @@ class PhaseResult:
 
     @property
     def optimal(self) -> bool:
-        """Whether it is proven to be the best."""
+        """Whether the solution is proven optimal."""
         return self.status == cp_model.OPTIMAL
 
     @property
@@ -83,7 +83,7 @@ class PhaseResult:
 
 
 def solve_phase(model: cp_model.CpModel, limit: float, options: Options, stop: Stop, *, symmetry: bool) -> PhaseResult:
-    """Solve within this limit, in the unit of the options."""
+    """Solve one phase within `limit`, in wall-clock or deterministic seconds as `options` selects."""
     solver = cp_model.CpSolver()
     if stop.is_set():
         return PhaseResult(status=cp_model.UNKNOWN, solver=solver, used=0.0)
@@ -127,7 +127,7 @@ class ReleasedSolver:
     name = "released"
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Return its plan, or doing nothing where any phase found none in time."""
+        """Return the algorithm's plan, or the empty plan if any phase found no solution in time."""
         invalid = invalid_solution(problem, options, solver=self.name)
         if invalid is not None:
             return invalid
@@ -144,7 +144,7 @@ class ReleasedSolver:
 
 
 class _Model:
-    """One boolean for each pod and node, written as expressions."""
+    """A model with one boolean per pod and node, built from OR-Tools' Python expressions."""
 
     def __init__(self, problem: Problem, ground: SearchSpace) -> None:
         self.cp = cp_model.CpModel()
@@ -171,7 +171,7 @@ class _Model:
             self.cp.add_hint(self.x[index][node], 1)
 
     def learn(self, assignment: Assignment) -> None:
-        """Hint the last solution, in the released way: placed pods only."""
+        """Use the last solution as the hint. Like the released code, this hints only placed pods."""
         self._hint({(index, node) for index, node in enumerate(assignment) if node is not None})
 
 
@@ -188,11 +188,11 @@ class _Run:
         self.build = time.monotonic() - self.began
         self.counts: Counter[str] = Counter()
         self.path: list[ProgressPoint] = []
-        self.spent = 0.0  # in CP-SAT, in the unit of the options
-        self.purse = TimeBudget((1 - _FOR_PLACING - _FOR_MOVES) * total_solve_time(options))
+        self.spent = 0.0  # time spent in CP-SAT, in wall-clock or deterministic seconds
+        self.spare_time = TimeBudget((1 - _FOR_PLACING - _FOR_MOVES) * total_solve_time(options))
 
     def through_the_tiers(self) -> Assignment | None:
-        """Return the last phase's solution, None as soon as one has none."""
+        """Run every phase and return the last solution, or None as soon as a phase finds no solution."""
         plan: Assignment | None = None
         for tier in range(self.problem.tiers):
             for minimise in (False, True):
@@ -206,8 +206,8 @@ class _Run:
         metric = self._disturbance(tier) if minimise else self._placed(tier)
         (cp.minimize if minimise else cp.maximize)(metric)
         share = (_FOR_MOVES if minimise else _FOR_PLACING) * total_solve_time(self.options) / self.problem.tiers
-        found = solve_phase(cp, self.purse.offer(share), self.options, self.stop, symmetry=True)
-        self.purse.pay(share, found.used)
+        found = solve_phase(cp, self.spare_time.offer(share), self.options, self.stop, symmetry=True)
+        self.spare_time.pay(share, found.used)
         self.spent += found.used
         self.counts[found.status.name] += 1
         if not found.solved:
@@ -222,7 +222,7 @@ class _Run:
         return plan
 
     def _placed(self, tier: int) -> cp_model.LinearExprT:
-        """Return how many pods down to this tier are placed."""
+        """Return the number of placed pods in this tier and all higher ones."""
         return sum(
             x
             for places, item in zip(self.model.x, self.problem.items, strict=True)
@@ -231,7 +231,7 @@ class _Run:
         )
 
     def _disturbance(self, tier: int) -> cp_model.LinearExprT:
-        """Return placed minus twice stayed, over the running pods: a stay -1, an eviction 0, a move 1."""
+        """Return the paper's disruption metric: -1 for each pod that stays, 0 if it is evicted, 1 if it moves."""
         return sum(
             sum(places.values()) - 2 * places[home]
             for places, item, home in zip(self.model.x, self.problem.items, self.ground.homes, strict=True)

@@ -29,7 +29,7 @@ _ANY_PRICE: Final = 10**6
 
 @dataclass(frozen=True, slots=True)
 class Metric:
-    """A weighted sum of booleans; a boolean may stand in it more than once."""
+    """A weighted sum of booleans; the same boolean may appear more than once."""
 
     terms: tuple[tuple[cp_model.IntVar, int], ...]
     constant: int = 0
@@ -40,7 +40,7 @@ class Metric:
         return Metric(self.terms + taken, self.constant - times * other.constant)
 
     def expression(self) -> cp_model.LinearExprT:
-        """Return it for a row or an objective."""
+        """Return the sum as a CP-SAT expression, for use in a constraint or an objective."""
         variables, weights = [x for x, _ in self.terms], [weight for _, weight in self.terms]
         return cp_model.LinearExpr.weighted_sum(variables, weights) + self.constant
 
@@ -48,7 +48,7 @@ class Metric:
 class PodModel:
     """One boolean per pod and node, and one per pod for being unplaced.
 
-    Constraints are either permanent or last for one tier's turn.
+    Constraints are either permanent or last only while one tier is being optimised (a *turn*).
     """
 
     def __init__(self, problem: Problem, ground: SearchSpace) -> None:
@@ -95,16 +95,16 @@ class PodModel:
                 yield self._out[index], -1
 
     def running(self, index: int) -> bool:
-        """Whether a pod runs and could lose its place; one that must leave anyway could not."""
+        """Whether a pod is running and may stay on its node; false for a relief victim."""
         return self._ground.homes[index] is not None
 
     def placed(self, tier: int) -> Metric:
-        """Return how many pods down to this tier have a place."""
+        """Return the number of placed pods in this tier and all higher ones."""
         outs = [self._out[index] for index, item in enumerate(self._problem.items) if item.tier <= tier]
         return Metric(tuple((out, -1) for out in outs), len(outs))
 
     def kept(self, tier: int) -> Metric:
-        """Return 2 for each running pod down to this tier that stays, 1 for each that moves."""
+        """Return a metric over this tier and all higher ones: 2 for each pod that stays, 1 for each that moves."""
         terms = []
         running = [index for index, item in enumerate(self._problem.items) if item.tier <= tier and self.running(index)]
         for index in running:
@@ -114,7 +114,7 @@ class PodModel:
         return Metric(tuple(terms), len(running))
 
     def lost(self, tiers: Iterable[int]) -> Metric:
-        """Return how many running pods of these tiers have no place."""
+        """Return the number of evicted pods in these tiers."""
         wanted = set(tiers)
         return Metric(
             tuple(
@@ -125,7 +125,7 @@ class PodModel:
         )
 
     def gained(self, tier: int) -> Metric:
-        """Return how many pods down to this tier have a place and had none."""
+        """Return the number of newly placed pods in this tier and all higher ones."""
         outs = [
             self._out[index]
             for index, item in enumerate(self._problem.items)
@@ -134,7 +134,7 @@ class PodModel:
         return Metric(tuple((out, -1) for out in outs), len(outs))
 
     def seat(self, indices: Iterable[int]) -> None:
-        """Let these running pods keep a place for this turn."""
+        """Forbid evicting these running pods until the turn ends."""
         for index in indices:
             self._bound_out(index, 0)
             self._seated.append(index)
@@ -150,7 +150,7 @@ class PodModel:
         self.cp.add_linear_constraint(metric.expression(), least, _MOST)
 
     def end_turn(self) -> None:
-        """Drop the rows of this turn."""
+        """Drop the constraints of this turn."""
         for index in self._seated:
             self._bound_out(index, 1)
         self._seated.clear()
@@ -175,12 +175,12 @@ class PodModel:
                 yield x, int(node == chosen)
 
     def value(self, metric: Metric, plan: Assignment) -> int:
-        """Return what a metric is in a plan."""
+        """Evaluate a metric for a plan."""
         values = {x.index: value for x, value in self._values(plan)}
         return metric.constant + sum(weight * values[x.index] for x, weight in metric.terms)
 
     def read(self, solver: cp_model.CpSolver) -> Assignment:
-        """Return the plan of a solution."""
+        """Decode the solver's solution into a plan."""
         return tuple(next((node for node, x in places.items() if solver.boolean_value(x)), None) for places in self._x)
 
 
@@ -190,7 +190,7 @@ class RepairedSolver:
     name = "repaired"
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Return the best plan of its two passes."""
+        """Return the better plan of the two passes."""
         invalid = invalid_solution(problem, options, solver=self.name)
         if invalid is not None:
             return invalid
@@ -207,7 +207,7 @@ class RepairedSolver:
 
 
 class _Run:
-    """A run through the tiers, twice where preemption could help."""
+    """One run through the tiers, with a second pass if preemption could help."""
 
     def __init__(self, problem: Problem, options: Options, stop: Stop) -> None:
         self.began = time.monotonic()
@@ -222,7 +222,7 @@ class _Run:
         self.spent = 0.0
 
     def both_passes(self) -> Assignment:
-        """Return the plan of the first pass, or of the second where that ran through and is better."""
+        """Return the second pass's plan if that pass completed and is better, otherwise the first pass's plan."""
         first, _ = self._pass(doing_nothing(self.problem), preempting=False)
         if not self._could_preempt(first):
             return first
@@ -231,24 +231,24 @@ class _Run:
         return second if accepted else first
 
     def _left(self) -> float:
-        """Return what is left of the time, in the unit of the options."""
+        """Return the remaining time, in wall-clock or deterministic seconds."""
         used = time.monotonic() - self.began if self.options.deterministic is None else self.spent
         return max(0.0, released.total_solve_time(self.options) - used)
 
     def _could_preempt(self, plan: Assignment) -> bool:
-        """Whether a pod without a place is more important than one that runs."""
+        """Whether an unplaced pod has a higher priority than some running pod."""
         counted = solution.tally(self.problem, plan)
         short = next((tier for tier in range(self.problem.tiers) if counted.unplaced[tier]), self.problem.tiers)
         homes = zip(self.problem.items, self.ground.homes, strict=True)
         return any(item.tier > short for item, home in homes if home is not None)
 
     def _pass(self, plan: Assignment, *, preempting: bool) -> tuple[Assignment, bool]:
-        """Go through the tiers from a plan; say whether every phase had an answer."""
+        """Optimise tier by tier, starting from `plan`; also return whether every phase found a solution."""
         began = time.monotonic()
         model = PodModel(self.problem, self.ground)
         self.build += time.monotonic() - began
         left = self._left()
-        pace = _Pace(share=_ALPHA * left / max(1, 2 * self.problem.tiers), purse=TimeBudget((1 - _ALPHA) * left))
+        pace = _Pace(share=_ALPHA * left / max(1, 2 * self.problem.tiers), spare_time=TimeBudget((1 - _ALPHA) * left))
         complete = True
         for tier in range(self.problem.tiers):
             self._rows_of_turn(model, tier, plan, preempting=preempting)
@@ -279,8 +279,10 @@ class _Run:
     def _phase(self, model: PodModel, metric: Metric, plan: Assignment, pace: "_Pace") -> Assignment | None:
         model.hint(plan)
         model.cp.maximize(metric.expression())
-        found = released.solve_phase(model.cp, pace.purse.offer(pace.share), self.options, self.stop, symmetry=False)
-        pace.purse.pay(pace.share, found.used)
+        found = released.solve_phase(
+            model.cp, pace.spare_time.offer(pace.share), self.options, self.stop, symmetry=False
+        )
+        pace.spare_time.pay(pace.share, found.used)
         self.spent += found.used
         self.counts[found.status.name] += 1
         self.proven = self.proven and found.optimal
@@ -293,7 +295,7 @@ class _Run:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _Pace:
-    """A phase's own share of the time, and what it may use beyond."""
+    """Each phase's share of the time, and the spare time that it may also use."""
 
     share: float
-    purse: TimeBudget
+    spare_time: TimeBudget

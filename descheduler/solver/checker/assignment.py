@@ -29,7 +29,7 @@ class ViolationKind(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Violation:
-    """One breach of one rule: where it is, what was seen there, and what is allowed."""
+    """One violation of a rule: where it occurs, the actual value (`seen`) and the expected one (`allowed`)."""
 
     rule: ViolationKind
     where: str
@@ -37,7 +37,7 @@ class Violation:
     allowed: str
 
     def __str__(self) -> str:
-        return f"{self.rule}: {self.where}: seen {self.seen}; allowed is {self.allowed}"
+        return f"{self.rule}: {self.where}: expected {self.allowed}, got {self.seen}"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -87,8 +87,8 @@ def check_assignment(problem: Problem, assignment: Assignment) -> Iterator[Viola
         yield Violation(
             rule=ViolationKind.FATE,
             where="assignment",
-            seen=f"{len(assignment)} places",
-            allowed=f"one for each of {len(problem.items)} pods",
+            seen=str(len(assignment)),
+            allowed=f"one entry per pod ({len(problem.items)})",
         )
         return
     for item, node in zip(problem.items, assignment, strict=True):
@@ -97,6 +97,6 @@ def check_assignment(problem: Problem, assignment: Assignment) -> Iterator[Viola
             yield Violation(
                 rule=ViolationKind.FATE,
                 where=item.key,
-                seen=f"node {node!r}",
-                allowed=f"none, or one of 0 to {len(problem.sites) - 1}",
+                seen=repr(node),
+                allowed=f"null or a node index from 0 to {len(problem.sites) - 1}",
             )

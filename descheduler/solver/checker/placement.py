@@ -1,7 +1,7 @@
 """Checks of where pods end up: capacity, eligibility, host ports, affinity, topology spread and gangs.
 
-Like kube-scheduler, they constrain only pods that arrive on a node. An existing violation may remain, be it an
-overcommitted node, a port clash, an anti-affinity conflict or a skew, but no arriving pod may add to it.
+Like kube-scheduler, they constrain only pods that arrive on a node. An existing violation (an overcommitted node, a
+port clash, an anti-affinity conflict or a skew) may remain, but no arriving pod may add to it.
 """
 
 from collections import Counter, defaultdict
@@ -35,7 +35,7 @@ def check_capacity(judged: ResolvedAssignment) -> Iterator[Violation]:
 
 
 def _taken(judged: ResolvedAssignment) -> Iterator[tuple[int, int | None]]:
-    """Yield each pod with each node where it takes room: a victim keeps its old room even where it goes."""
+    """Yield (pod, node) for each node where a pod uses capacity. A moved relief victim also counts on its old node."""
     for index, (item, place) in enumerate(zip(judged.problem.items, judged.places, strict=True)):
         yield index, place
         if item.must_leave and place != item.node:
@@ -60,8 +60,8 @@ def _overfull_arrivals(judged: ResolvedAssignment, overfull: set[int]) -> Iterat
             yield Violation(
                 rule=ViolationKind.CAPACITY,
                 where=judged.pod(index),
-                seen=f"coming to {judged.problem.sites[place].name}, which holds more than its room today",
-                allowed="no pod more there",
+                seen=f"{judged.site(place)}",
+                allowed="a node that is not overcommitted",
             )
 
 
@@ -75,15 +75,15 @@ def check_eligibility(judged: ResolvedAssignment) -> Iterator[Violation]:
         if place is not None and not problem.sites[place].accepts:
             yield _closed(judged, index, "a node that accepts pods")
         if place not in eligible[item.eligible]:
-            yield _closed(judged, index, f"one of the {len(eligible[item.eligible])} nodes it may run on")
+            yield _closed(judged, index, f"an eligible node ({len(eligible[item.eligible])} in total)")
     for index, (item, node) in enumerate(zip(problem.items, judged.assignment, strict=True)):
         if item.must_leave and node is not None and node == item.node:
-            yield _closed(judged, index, "any other node, or none")
+            yield _closed(judged, index, "a node other than its current one")
 
 
 def _closed(judged: ResolvedAssignment, index: int, allowed: str) -> Violation:
     place = judged.places[index]
-    seen = "nowhere" if place is None else judged.site(place)
+    seen = "no node" if place is None else judged.site(place)
     return Violation(rule=ViolationKind.ELIGIBILITY, where=judged.pod(index), seen=seen, allowed=allowed)
 
 
@@ -115,7 +115,7 @@ def check_anti_affinity(judged: ResolvedAssignment) -> Iterator[Violation]:
 
 
 def by_domain(judged: ResolvedAssignment, members: Iterable[int], separation: PodAntiAffinity) -> dict[int, list[int]]:
-    """Return the members by the domain they stand in; nodes without the key are in none."""
+    """Group the members by topology domain, skipping those on nodes without the topology key."""
     found: dict[int, list[int]] = defaultdict(list)
     for member in sorted(set(members)):
         place = judged.places[member]
@@ -134,8 +134,8 @@ def _conflicts(
                 yield Violation(
                     rule=ViolationKind.SEPARATION,
                     where=f"{separation.name}: {judged.pod(comer)}",
-                    seen=f"together with {judged.pod(met[0])}",
-                    allowed="no such pod in its domain",
+                    seen=judged.pod(met[0]),
+                    allowed="no conflicting pod in its topology domain",
                 )
 
 
@@ -155,8 +155,8 @@ def check_affinity(judged: ResolvedAssignment) -> Iterator[Violation]:
         yield Violation(
             rule=ViolationKind.ATTRACTION,
             where=f"{', '.join(term.name for term in drawn[comer])}: {judged.pod(comer)}",
-            seen=f"no match bound before it in its domain at {_site(judged, comer)}",
-            allowed="a domain where a match stands already",
+            seen=f"none in the domain of {_site(judged, comer)}",
+            allowed="a matching pod to be bound first",
         )
 
 
@@ -200,7 +200,7 @@ def _met(judged: ResolvedAssignment, term: PodAffinity, comer: int, bound: set[i
 
 
 def _is_exempt_first(judged: ResolvedAssignment, term: PodAffinity, comer: int, bound: set[int]) -> bool:
-    """Whether the pod is the first of a group that matches itself; it needs the key on its node all the same."""
+    """Whether the pod is the first of a group that matches itself. Its node must still have the topology key."""
     nothing = not term.fixed and not any(
         _domain(judged, term, match) >= 0 for match in bound.intersection(term.matching)
     )
@@ -213,19 +213,19 @@ def _site(judged: ResolvedAssignment, comer: int) -> str:
 
 
 def check_spreads(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each domain that takes a carrier beyond the skew, and each carrier on a node without the key."""
+    """Yield each domain where an arriving pod exceeds `maxSkew`, and each arrival on a node without the key."""
     for spread in judged.problem.spreads:
         taking = _receiving_domains(judged, spread)
         if not taking:
-            continue  # there are thousands, and a plan moves a few pods
+            continue  # skip early: there may be thousands of constraints, and a plan moves few pods
         counts = _counts(judged, spread)
         allowed = _least(spread, counts) + spread.max_skew
         for domain, comer in taking.items():
             if domain < 0:
-                yield _breach(spread, judged.pod(comer), "a node without the key", "a node that has it")
+                yield _breach(spread, judged.pod(comer), "a node without it", "a node with the topology key")
             elif counts[domain] > allowed:
-                where = f"domain {domain}, where {judged.pod(comer)} comes"
-                yield _breach(spread, where, f"{counts[domain]} pods", f"at most {allowed}")
+                where = f"pods in domain {domain}, which receives {judged.pod(comer)}"
+                yield _breach(spread, where, str(counts[domain]), f"at most {allowed}")
 
 
 def _counts(judged: ResolvedAssignment, spread: Spread) -> Counter[int]:
@@ -245,7 +245,7 @@ def _least(spread: Spread, counts: Counter[int]) -> int:
 
 
 def _receiving_domains(judged: ResolvedAssignment, spread: Spread) -> dict[int, int]:
-    """Return the domains that a carrier comes to, each with the first of them."""
+    """Return each domain in which a carrier arrives, with the first such carrier."""
     taking: dict[int, int] = {}
     for carrier in sorted(judged.comers.intersection(spread.carriers)):
         place = judged.places[carrier]
@@ -266,6 +266,6 @@ def check_gangs(judged: ResolvedAssignment) -> Iterator[Violation]:
             yield Violation(
                 rule=ViolationKind.GANG,
                 where=gang.name,
-                seen=f"{placed} placed",
-                allowed=f"none, or at least {gang.least}",
+                seen=str(placed),
+                allowed=f"0 or at least {gang.least} placed pods",
             )

@@ -35,11 +35,13 @@ def check_budgets(judged: ResolvedAssignment) -> Iterator[Violation]:
         yield from _overdrawn("the plan", len(disturbed), judged.problem.max_disruptions)
 
 
+def _at_most(allowed: int) -> str:
+    return f"at most {max(0, allowed)} disruption{'' if allowed == 1 else 's'}"
+
+
 def _overdrawn(where: str, seen: int, allowed: int) -> Iterator[Violation]:
     if seen > max(0, allowed):
-        yield Violation(
-            rule=ViolationKind.BUDGET, where=where, seen=f"{seen} disruptions", allowed=f"at most {max(0, allowed)}"
-        )
+        yield Violation(rule=ViolationKind.BUDGET, where=where, seen=str(seen), allowed=_at_most(allowed))
 
 
 def check_evictions(judged: ResolvedAssignment) -> Iterator[Violation]:
@@ -54,8 +56,8 @@ def check_evictions(judged: ResolvedAssignment) -> Iterator[Violation]:
             yield Violation(
                 rule=ViolationKind.EVICTION,
                 where=f"tier {tier}",
-                seen=f"{planned.evicted[tier]} evicted, and no more important tier has fewer unplaced pods",
-                allowed="none",
+                seen=str(planned.evicted[tier]),
+                allowed="no evictions unless a higher tier gains a pod",
             )
         gaining = gaining or planned.unplaced[tier] < today.unplaced[tier]
 
@@ -74,13 +76,13 @@ def check_gains(judged: ResolvedAssignment) -> Iterator[Violation]:
         yield Violation(
             rule=ViolationKind.USAGE,
             where="the cluster",
-            seen=f"{float(after):.6f}, and no tier gains that is more important than those that lose pods",
-            allowed=f"at least {float(before):.6f}",
+            seen=f"{float(after):.4%}",
+            allowed=f"at least {float(before):.4%} unless a higher tier gains a pod",
         )
 
 
 def _excused(judged: ResolvedAssignment) -> bool:
-    """Whether a tier more important than every one that loses pods has more of them placed."""
+    """Whether a tier above all tiers with evictions gains placed pods."""
     planned = solution.tally(judged.problem, judged.assignment)
     today = solution.tally(judged.problem, doing_nothing(judged.problem))
     losing = next((tier for tier, evicted in enumerate(planned.evicted) if evicted), judged.problem.tiers)
@@ -105,16 +107,16 @@ def check_ordering(judged: ResolvedAssignment) -> Iterator[Violation]:
     for position, step in enumerate(judged.steps):
         where = f"step {position}"
         if step not in open_steps:
-            yield _wrong(where, _name(judged, step), "a pod that the plan moves or evicts, and only once")
+            yield _wrong(where, _name(judged, step), "a pod that the plan disrupts and that has no earlier step")
             continue
         open_steps.remove(step)
         yield from _overdrawn_at_step(judged, step, where, spent)
     for index in sorted(open_steps):
-        yield _wrong(judged.pod(index), "a disruption without a step", "one step")
+        yield _wrong(judged.pod(index), "none", "a step for its disruption")
 
 
 def _overdrawn_at_step(judged: ResolvedAssignment, step: int, where: str, spent: Counter[int]) -> Iterator[Violation]:
-    # By position: two budgets may have the same name.
+    # Budgets are keyed by index, because two may have the same name.
     limits = [
         (at, budget.name, budget.allowed) for at, budget in enumerate(judged.problem.budgets) if step in budget.members
     ]
@@ -123,7 +125,7 @@ def _overdrawn_at_step(judged: ResolvedAssignment, step: int, where: str, spent:
     for at, name, allowed in limits:
         spent[at] += 1
         if spent[at] > max(0, allowed):
-            yield _wrong(where, f"{judged.pod(step)}, number {spent[at]} of {name}", f"at most {max(0, allowed)}")
+            yield _wrong(where, f"{spent[at]} with {judged.pod(step)}", f"{_at_most(allowed)} for {name}")
 
 
 def _name(judged: ResolvedAssignment, step: int) -> str:

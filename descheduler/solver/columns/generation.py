@@ -49,7 +49,7 @@ _ROUNDING_MARGIN: Final = 1e-5  # allowance for floating-point error in sums
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UnplacedAllowance:
-    """By kind its `tier` and how many `pending` pods it has; by tier how many of them may stay `unplaced`."""
+    """Each kind's `tier` and number of `pending` pods, and the number of pods each tier may leave `unplaced`."""
 
     tier: Ints
     pending: Ints
@@ -86,7 +86,7 @@ class MasterProblem:
         self._cover = [self._solver.Constraint(int(size), infinity) for size in loads.size]
         self._one = [self._solver.Constraint(1, 1) for _ in range(loads.nodes)]
         self._limit = np.where(allowance.pending > 0, _PENDING, _RUNNING) * loads.weight
-        self._makeshift = [self._variable(limit, {kind: 1.0}) for kind, limit in enumerate(self._limit.tolist())]
+        self._artificial = [self._variable(limit, {kind: 1.0}) for kind, limit in enumerate(self._limit.tolist())]
         self._leave_out(allowance)
         self._contents: list[list[Ints]] = [[] for _ in range(loads.nodes)]
         self._known: set[tuple[int, bytes]] = set()
@@ -110,14 +110,14 @@ class MasterProblem:
             cost=self._objective.Value(),
             prices=np.maximum(np.array([row.dual_value() for row in self._cover]), 0.0),
             nodes=np.array([row.dual_value() for row in self._one]),
-            missing=np.array([variable.solution_value() for variable in self._makeshift]),
+            missing=np.array([variable.solution_value() for variable in self._artificial]),
         )
 
     def raise_limits(self, mix: MasterSolution) -> None:
         """Raise the cost of the artificial variables that the solution uses."""
         for kind in np.flatnonzero(mix.missing > _SMALL).tolist():
             self._limit[kind] *= _RAISE
-            self._objective.SetCoefficient(self._makeshift[kind], float(self._limit[kind]))
+            self._objective.SetCoefficient(self._artificial[kind], float(self._limit[kind]))
 
     def worth(self, prices: Floats) -> Floats:
         """Return the value of each node's best known column at these prices."""
@@ -213,8 +213,8 @@ class ColumnGenerator:
         cost = paid + best - _ERROR * (paid + float(np.abs(tops).sum()))
         for tier, unplaced in enumerate(allowance.unplaced):
             kinds = np.flatnonzero(allowance.tier == tier)
-            dearest = np.sort(np.repeat(prices[kinds], allowance.pending[kinds]))[::-1]
-            cost -= float(dearest[:unplaced].sum())
+            highest = np.sort(np.repeat(prices[kinds], allowance.pending[kinds]))[::-1]
+            cost -= float(highest[:unplaced].sum())
         return cost
 
     def _add(self, found: PricedColumns, mix: MasterSolution) -> bool:
@@ -283,7 +283,7 @@ def _without_surplus(counts: Ints, own: Ints, size: int) -> Ints:
 
 
 def _fewer(counts: Ints, spare: Ints, surplus: int) -> Ints:
-    """Take a surplus off what can be spared, as far as it goes."""
+    """Subtract `surplus` from `counts` in order, taking at most `spare` from each entry."""
     before = np.cumsum(spare) - spare
     return np.asarray(counts - np.clip(surplus - before, 0, spare))
 
@@ -311,11 +311,11 @@ class GapCloser:
 
     @property
     def proven(self) -> bool:
-        """Whether the incumbent meets the bound."""
+        """Whether the incumbent meets the bound, which proves it optimal."""
         return self._search.score.weight <= self.bound
 
     def generate(self, until: float) -> None:
-        """Raise the bound as far as it goes, or until the incumbent is proven."""
+        """Raise the bound until it converges, the incumbent is proven optimal or the time `until` is reached."""
         self._until = until
         for where in (self._frame.cast.tables.origin, self._search.where):
             self._know(where)
@@ -341,7 +341,7 @@ class GapCloser:
         found = price_columns(loads, asked, PricingEffort(_KEPT // loads.nodes), over=self._over)
         complete = bool(found.complete.all())
         if complete and len(np.unique(found.node)) < loads.nodes:
-            return True  # a node has none: no plan is so near to the bound
+            return True  # a node has no column, so no plan is this close to the bound
         if not complete or len(found.node) > _CHOICES:
             self._guess(found, best)
             return False

@@ -24,12 +24,14 @@ _ROUNDING_MARGIN: Final = 1e-7  # allowance for floating-point error
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Knapsacks:
-    """Kinds by node, and the items they make: the first, second, ... pod of a kind on one node.
+    """One knapsack per node. Its items are the first, second, ... pod of each kind on that node.
 
-    By kind: `size` pods of a `weight` each. `own[node, kind]` run there, at most `most[node, kind]` may be there.
-    By item: its `kind`, and on which nodes it is `allowed`; it has `saved[node, item]` where an own pod would stay.
-    `sizes` (by item) and `room` (by node) of the resources that can bind are exact integers; times `scale` they are
-    `share` and `left`, in shares of the largest node.
+    Each kind has `size` pods of the same `weight`. `own[node, kind]` of them run on a node now, and at most `most[node,
+    kind]` fit there. Each item has a `kind` and nodes on which it is `allowed`. `saved[node, item]` is the disruption
+    avoided if the item keeps a running pod in place.
+
+    `sizes` (by item) and `room` (by node) are exact integers for the resources that can bind. `share` and `left` are
+    the same amounts multiplied by `scale`, which makes them fractions of the largest node.
     """
 
     size: Ints
@@ -47,11 +49,11 @@ class Knapsacks:
 
     @property
     def nodes(self) -> int:
-        """How many nodes there are."""
+        """The number of nodes."""
         return len(self.room)
 
     def values(self, prices: Floats) -> Floats:
-        """Return by node and item what it is worth when a pod of each kind has a price."""
+        """Return each item's value on each node, given the price of a pod of each kind."""
         return prices[self.kind][None, :] + self.saved
 
     def disturbed(self, node: int | Ints, counts: Ints) -> Ints:
@@ -145,7 +147,7 @@ def undecided_items(loads: Knapsacks, reduced: Floats, gap: Floats) -> Undecided
     decisive = np.zeros_like(loads.most, dtype=np.float64)
     at, items = np.nonzero(free)
     np.maximum.at(decisive, (at, loads.kind[items]), np.abs(reduced[at, items]))
-    # Items stand kind by kind, so that a stable sort keeps equal pods together and in their order.
+    # Items are ordered by kind, so a stable sort keeps equal pods together and in order.
     rank = np.where(free, -decisive[:, loads.kind] - 1e-9 * loads.kind, np.inf)
     count = free.sum(axis=1)
     item = np.argsort(rank, axis=1, kind="stable")[:, : int(count.max(initial=0))].astype(np.int64)
@@ -251,7 +253,7 @@ class _PartialColumns:
         self._records = 0
 
     def go(self, over: Callable[[], bool]) -> None:
-        """Decide every open item."""
+        """Branch on every undecided item."""
         for step in range(self._items.steps):
             if over():
                 self.cut[:] = 0.0

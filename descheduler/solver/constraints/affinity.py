@@ -70,7 +70,7 @@ class AffinityTracker:
                 self._comers.add(domain, step)
 
     def blocked(self, pod: int) -> Nodes | None:
-        """Return for a carrier the nodes of domains without a match, unless it may be the first."""
+        """Return the nodes forbidden to a carrier: domains without a match, unless it is the exempt first pod."""
         if pod not in self._carriers:
             return None
         if pod in self._matching and not self._own and self._may_open():
@@ -105,7 +105,7 @@ class AffinityTracker:
         return domain in self._bound or domain in self._fixed
 
     def _may_open(self) -> bool:
-        """Whether nothing matches anywhere before the first carrier comes."""
+        """Whether no pod matches anywhere yet, so that the first carrier is exempt."""
         return self._first_exempt and not self._bound and not self._fixed
 
 
@@ -142,7 +142,7 @@ def _require(draft: ModelBuilder, region: DomainSums, matched: Sum) -> None:
 
 
 def _bound(layout: ModelVariables, attraction: PodAffinity, settled: frozenset[int]) -> dict[int, Sum]:
-    """Return by domain how many matches are there before a carrier comes."""
+    """Return, for each domain, the number of matching pods that are bound before any carrier arrives."""
     found: dict[int, Sum] = {}
     late = set(attraction.matching) - settled
     for domain, region in domain_sums(layout, settled.intersection(attraction.matching), attraction.domains).items():
@@ -160,7 +160,7 @@ def _opens(
     carriers: dict[int, DomainSums],
     bound: dict[int, Sum],
 ) -> dict[int, Sum]:
-    """Return by domain the literal that lets an exempt first pod open it; empty if a fixed pod matches."""
+    """Return each domain's literal for "the exempt first pod goes here"; empty if a fixed pod matches."""
     if not attraction.first_exempt or attraction.fixed or any(total.constant for total in bound.values()):
         return {}
     own = domain_sums(layout, set(attraction.carriers).intersection(attraction.matching), attraction.domains)
@@ -175,12 +175,12 @@ def _opens(
     most = len(layout.frame.where)
     for opened in opens.values():
         everywhere = everywhere.plus(opened, most)
-    draft.at_most(everywhere, most)  # one domain at most, and only where nothing is bound before
+    draft.at_most(everywhere, most)  # at most one domain is opened, and only if no match is already bound
     return opens
 
 
 def _gather(draft: ModelBuilder, opens: dict[int, Sum], late: dict[int, DomainSums], *, most: int) -> None:
-    """Let late matches come only to the domain that is opened."""
+    """Allow late matches to arrive only in the opened domain."""
     for domain, opened in opens.items():
         strays = Sum().plus(opened, most)
         for other, region in late.items():

@@ -31,14 +31,14 @@ def roles(separation: PodAntiAffinity) -> dict[int, int]:
 class AntiAffinityTracker:
     """Tracks one anti-affinity term: pods and arrivals by role in each occupied domain."""
 
-    __slots__ = ("_crowds", "_home", "_quarrels", "_regions", "_role")
+    __slots__ = ("_conflicts", "_counts", "_home", "_regions", "_role")
 
     def __init__(self, separation: PodAntiAffinity, tables: ProblemArrays, regions: DomainNodes) -> None:
         self._home = tables.home
         self._role = roles(separation)
         self._regions = regions
-        self._crowds: dict[int, list[int]] = {}
-        self._quarrels = 0
+        self._counts: dict[int, list[int]] = {}
+        self._conflicts = 0
 
     def change(self, pod: int, old: int, new: int) -> None:
         """Record a member's move."""
@@ -50,31 +50,31 @@ class AntiAffinityTracker:
         """Return the nodes of every domain with a conflicting pod."""
         role = self._role[pod]
         if role == BOTH:  # conflicts with every member
-            return self._regions.nodes(self._crowds)
-        return self._regions.nodes([domain for domain, crowd in self._crowds.items() if _others(crowd, role)])
+            return self._regions.nodes(self._counts)
+        return self._regions.nodes([domain for domain, counts in self._counts.items() if _others(counts, role)])
 
     def holds(self) -> bool:
         """Whether no arriving pod is in conflict."""
-        return not self._quarrels
+        return not self._conflicts
 
     def _step(self, domain: int, role: int, step: int, *, new: bool) -> None:
-        crowd = self._crowds.setdefault(domain, [0] * (2 * _COMERS))
-        before = _has_conflict(crowd)
-        crowd[role] += step
-        crowd[_COMERS + role] += step * new
-        self._quarrels += _has_conflict(crowd) - before
-        if not any(crowd):
-            del self._crowds[domain]
+        counts = self._counts.setdefault(domain, [0] * (2 * _COMERS))
+        before = _has_conflict(counts)
+        counts[role] += step
+        counts[_COMERS + role] += step * new
+        self._conflicts += _has_conflict(counts) - before
+        if not any(counts):
+            del self._counts[domain]
 
 
-def _others(crowd: list[int], role: int) -> int:
+def _others(counts: list[int], role: int) -> int:
     """Return the number of the domain's pods in other roles."""
-    return sum(crowd[:_COMERS]) - crowd[role]
+    return sum(counts[:_COMERS]) - counts[role]
 
 
-def _has_conflict(crowd: list[int]) -> bool:
+def _has_conflict(counts: list[int]) -> bool:
     """Whether an arriving pod conflicts with another; a pod in both roles does not conflict with itself."""
-    carriers, others, both, new_carriers, new_others, new_both = crowd
+    carriers, others, both, new_carriers, new_others, new_both = counts
     return bool(
         (new_carriers and others + both)
         or (new_others and carriers + both)
@@ -92,10 +92,10 @@ def add_anti_affinity(draft: ModelBuilder, layout: ModelVariables) -> None:
 def _add(draft: ModelBuilder, layout: ModelVariables, separation: PodAntiAffinity) -> None:
     carriers, others = set(separation.carriers), set(separation.others)
     domains = separation.domains
-    everybody = domain_sums(layout, carriers | others, domains)
+    members = domain_sums(layout, carriers | others, domains)
     sides = [domain_sums(layout, side, domains) for side in (carriers - others, others - carriers)]
-    both = everybody if carriers == others else domain_sums(layout, carriers & others, domains)
-    for domain, region in everybody.items():
+    both = members if carriers == others else domain_sums(layout, carriers & others, domains)
+    for domain, region in members.items():
         if domain < 0 or not (region.coming or region.arrived):
             continue
         total = both[domain].standing if domain in both else Sum()

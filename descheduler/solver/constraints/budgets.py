@@ -34,7 +34,7 @@ class BudgetTracker:
         return EVERYWHERE if self._left < 0 and self._tables.left[pod] > NOWHERE else None
 
     def holds(self) -> bool:
-        """Whether it is not overdrawn."""
+        """Whether the budget is not exceeded."""
         return self._left >= 0
 
 
@@ -53,7 +53,7 @@ def add_budgets(draft: ModelBuilder, layout: ModelVariables) -> None:
 
 
 def disruptions(layout: ModelVariables, members: Ints) -> Sum:
-    """Return how many members leave their node; a victim does so once it has a place."""
+    """Return the number of members that leave their node; a relief victim counts only if it is placed."""
     frame = layout.frame
     tables = frame.cast.tables
     fixed = members[~frame.free[members]]

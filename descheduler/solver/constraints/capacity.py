@@ -64,7 +64,7 @@ class _Row:
 
 
 def _uses(layout: ModelVariables, cells: Ints) -> tuple[Ints, Ints]:
-    """Return how many pods of each cell there are in the plan that the model starts from, and now."""
+    """Return each cell's pod count in the model's starting plan and in the current placement."""
     frame = layout.frame
     return layout.counts(frame.where)[cells], np.minimum(frame.present[cells], frame.most[cells])
 

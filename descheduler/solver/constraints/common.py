@@ -11,12 +11,12 @@ from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum
 from descheduler.solver.problem import Domains
 
 Nodes: TypeAlias = Ints | Bools | slice
-"""Some nodes, as numpy takes them for an index: a few by number, most of them as a mask, or all."""
+"""A set of nodes as a NumPy index: an array of indices, a boolean mask, or a slice for all nodes."""
 
 EVERYWHERE: Final = slice(None)
 
 NO_DOMAIN: Final = -1
-"""The domain of the nodes without the key."""
+"""The domain of nodes that lack the topology key."""
 
 Key = TypeVar("Key", bound=Hashable)
 Made = TypeVar("Made")
@@ -58,7 +58,7 @@ class PodsPerDomain(dict[int, int]):
 
 
 class DomainNodes:
-    """The nodes of each domain of one key; `of` is the domain of each node."""
+    """The nodes in each domain of one topology key; `of[node]` is a node's domain."""
 
     def __init__(self, domains: Domains) -> None:
         self.of = tuple(max(domain, NO_DOMAIN) for domain in domains)

@@ -31,7 +31,7 @@ class MinimumDomains(NamedTuple):
 
 
 class SpreadTracker:
-    """Counts by domain: pods that the selector matches, and carriers that are new."""
+    """Tracks one spread constraint: matching pods and arriving carriers in each domain."""
 
     __slots__ = ("_carriers", "_comers", "_count", "_counted", "_few", "_home", "_over", "_regions", "_skew")
 
@@ -57,7 +57,7 @@ class SpreadTracker:
                 self._comers.add(domain, step)
 
     def blocked(self, pod: int) -> Nodes | None:
-        """Return for a carrier the nodes of domains that would hold too many with it."""
+        """Return the nodes forbidden to a carrier: those in domains where it would exceed the skew."""
         if pod not in self._carriers:
             return None
         # A domain that would overflow is not the emptiest, so placing the pod there leaves the minimum unchanged.

@@ -30,7 +30,7 @@ class Model:
         self._rows: dict[tuple[tuple[int, ...], tuple[int, ...]], int] = {}
 
     def aim(self, limits: Sequence[tuple[Sum, int]], objective: Sum, where: Ints) -> None:
-        """Set upper limits, what is minimised, and the plan to start from."""
+        """Set the upper limits, the objective to minimise and the starting plan."""
         for row in self._rows.values():
             self.draft.limit(row, MOST)
         for total, most in limits:
@@ -51,7 +51,7 @@ class Model:
         return self.layout.plan(values)
 
     def _fates(self) -> None:
-        """Every pod has a node or none."""
+        """Require each pod to be either on exactly one node or unplaced."""
         layout, frame = self.layout, self.layout.frame
         start = np.searchsorted(frame.kind, np.arange(len(frame.kinds) + 1))
         for kind, (count, out) in enumerate(zip(frame.count.tolist(), layout.out, strict=True)):
@@ -73,7 +73,7 @@ class Model:
     def _evicted(self) -> list[Sum]:
         frame = self.layout.frame
         tables = frame.cast.tables
-        # Evicted pods are always free; what is outside is pending.
+        # Evicted pods are always part of the subproblem, so unplaced pods outside it are pending ones.
         totals = [Sum() for _ in range(tables.tiers)]
         for tier, evict in zip(tables.tier[frame.sample].tolist(), self.layout.evict, strict=True):
             if evict >= 0:
@@ -81,7 +81,7 @@ class Model:
         return totals
 
     def _weights(self) -> list[Sum]:
-        """Return the weight of the disturbed pods by tier."""
+        """Return the weight of the disrupted pods by tier."""
         frame = self.layout.frame
         tables = frame.cast.tables
         fixed = tables.running & ~frame.free & (frame.where == tables.origin)
@@ -95,7 +95,7 @@ class Model:
 
 
 def total(sums: Sequence[Sum]) -> Sum:
-    """Return the sum of sums."""
+    """Add up several sums."""
     result = Sum()
     for each in sums:
         result = result.plus(each)

@@ -38,7 +38,7 @@ class ByMember(Generic[Constraint]):
                 self._of.setdefault(pod, []).append(number)
 
     def of(self, pods: Iterable[int]) -> list[Constraint]:
-        """Return those that have one of the pods as a member, in their order."""
+        """Return the constraints that have any of these pods as a member, in their original order."""
         numbers = {number for pod in pods for number in self._of.get(pod, ())}
         return [self._constraints[number] for number in sorted(numbers)]
 
@@ -111,7 +111,7 @@ class ModelBuilder:
         return self.size - 1
 
     def variables(self, most: Iterable[int]) -> range:
-        """Add variables from 0 upwards."""
+        """Add one variable for each upper bound in `most`, with a lower bound of 0."""
         first = self.size
         add = self._variables.add
         for upper in most:
@@ -132,7 +132,7 @@ class ModelBuilder:
         return len(self._constraints) - 1
 
     def any_of(self, literals: Sequence[int]) -> None:
-        """Add that at least one of the booleans is true."""
+        """Require at least one of the booleans to be true."""
         self._constraints.add().bool_or.literals.extend(literals)
 
     def at_least_if(self, literal: int, total: Sum, least: int) -> None:
@@ -144,7 +144,7 @@ class ModelBuilder:
         constraint.linear.domain.extend([min(max(least - total.constant, LEAST), MOST), MOST])
 
     def one_of(self, literals: Sequence[int]) -> None:
-        """Add that exactly one of the booleans is true."""
+        """Require exactly one of the booleans to be true."""
         self._constraints.add().exactly_one.literals.extend(literals)
 
     def limit(self, row: int, most: int) -> None:
@@ -154,7 +154,7 @@ class ModelBuilder:
         domain.extend([LEAST, most])
 
     def minimise(self, total: Sum) -> None:
-        """Set what is minimised."""
+        """Set the objective to minimise."""
         self._proto.clear_objective()
         objective = self._proto.objective
         objective.vars.extend(total.variables)
@@ -163,7 +163,7 @@ class ModelBuilder:
         objective.scaling_factor = 1.0
 
     def hint(self, values: Values) -> None:
-        """Set the complete hint; a partial one is no solution to start from."""
+        """Hint every variable; CP-SAT cannot use a partial hint as a starting solution."""
         self._proto.clear_solution_hint()
         hint = self._proto.solution_hint
         hint.vars.extend(range(len(values)))
@@ -180,7 +180,7 @@ class PreparedProblem:
         self._keys, self._counts = np.unique(classes.keys(tables, tables.origin)[running], return_counts=True)
 
     def present(self, keys: Ints) -> Ints:
-        """Return how many pods of a class run on a node, for keys of class and node."""
+        """Return the number of running pods for each (class, node) key."""
         if not len(self._keys):
             return np.zeros_like(keys)
         at = np.minimum(np.searchsorted(self._keys, keys), len(self._keys) - 1)
@@ -191,9 +191,9 @@ class PreparedProblem:
 class Subproblem:
     """The part of a problem that one model decides, starting from the plan `where`.
 
-    A cell pairs a class (`kind`, an index into `kinds`) with a node (`site`, an index into `sites`). By cell, `most`
-    pods fit and `present` run there now. `pods` lists the free pods, `free` is their mask and `count` their number by
-    kind.
+    A cell pairs a class (`kind`, an index into `kinds`) with a node (`site`, an index into `sites`). For each cell,
+    `most` is the number of pods that fit and `present` the number running there now. `pods` lists the free pods, `free`
+    is their mask and `count` is their number by kind.
     """
 
     cast: PreparedProblem
@@ -215,7 +215,7 @@ class Subproblem:
 
     @property
     def nodes(self) -> Ints:
-        """The node of each cell, as the problem numbers them."""
+        """Each cell's node, as an index into the problem's nodes."""
         return self.sites[self.site]
 
     def concerned(self, constraints: ByMember[Constraint]) -> list[Constraint]:
@@ -223,7 +223,7 @@ class Subproblem:
         return constraints.of(self.pods.tolist())
 
     def variables(self) -> int:
-        """Return about how many variables a model of it has."""
+        """Estimate the number of variables in this subproblem's model."""
         return int(len(self.kind) + ((self.present > 0) & (self.present < self.most)).sum() + 2 * len(self.kinds))
 
 
@@ -238,7 +238,7 @@ def subproblem_around(cast: PreparedProblem, where: Ints, sites: Ints, waiting: 
     """Return the subproblem of some nodes, the pods planned on them and the `waiting` pods."""
     chosen = np.zeros(len(cast.tables.room) + 1, dtype=np.bool_)
     chosen[sites] = True
-    pods = chosen[where]  # the last entry stands for nowhere
+    pods = chosen[where]  # the last entry is for `NOWHERE`
     pods[waiting] = True
     return build_subproblem(cast, where, pods=pods, sites=np.sort(sites))
 
@@ -289,7 +289,7 @@ class ModelVariables:
     spare: list[int]
 
     def arrival(self, cell: int) -> Sum:
-        """Return how many pods are new in a cell."""
+        """Return the number of pods that arrive in a cell."""
         put, stay = self.put[cell], self.stay[cell]
         if stay == put:
             return Sum()
@@ -323,14 +323,14 @@ class ModelVariables:
         counts = np.array([values[variable] for variable in self.put], dtype=np.int64)
         nodes = np.repeat(frame.nodes, counts)
         inside = np.bincount(frame.kind, weights=counts, minlength=len(self.out)).astype(np.int64)
-        # Cells come kind by kind, and so do the free pods: each kind's first pods take its cells in turn.
+        # Cells and free pods are both ordered by kind, so each kind's first pods fill its cells in order.
         first = np.repeat(start[:-1], inside)
         within = np.arange(len(nodes)) - np.repeat(np.cumsum(inside) - inside, inside)
         where[order[first + within]] = nodes
         return where
 
     def counts(self, where: Ints) -> Ints:
-        """Return how many pods of each cell a plan has there."""
+        """Return a plan's pod count for each cell."""
         frame = self.frame
         classes, tables = frame.cast.classes, frame.cast.tables
         placed = frame.pods[where[frame.pods] >= 0]
@@ -357,7 +357,7 @@ def add_variables(draft: ModelBuilder, frame: Subproblem) -> ModelVariables:
     out = list(draft.variables(frame.count.tolist()))
     missing = classes.of[(frame.where < 0) & ~frame.free]
     beyond = np.bincount(missing, minlength=len(classes))[frame.kinds]
-    # Evicted are those without a place beyond the pending ones: max(0, all without a place - pending).
+    # Unplaced pods count as pending first, so evicted = max(0, unplaced - pending).
     spare = (classes.size - classes.run)[frame.kinds] - beyond
     running = classes.run[frame.kinds]
     evict = [-1] * len(out)

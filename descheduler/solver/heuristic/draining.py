@@ -18,10 +18,10 @@ _NODES, _OF_MANY = 16, 8  # nodes tried, smallest shortfall first: in a small cl
 _MANY = 200
 _CACHED_STEPS, _CACHED_PODS = 2048, 500  # at most 10 MB of keys
 _CHEAP = 1  # a cost that cannot be beaten
-_PARTNERS = 128  # nodes whose pods may change places, most free ones first
+_PARTNERS = 128  # nodes considered for a swap, most free room first
 _STEPS = 8  # most steps per node
 _FREE_STEP = 0.25  # nominal cost of a step that adds no disruption
-_CLOSING = 10.0  # a step that makes enough room goes before any other
+_CLOSING = 10.0  # bonus that ranks a step that frees enough room above all others
 _TIDY = 1e-3  # tie-break in favour of the tightest fit on the other node
 
 Floats = npt.NDArray[np.float64]
@@ -83,7 +83,7 @@ def _share(state: WorkingPlan, amounts: Ints) -> Floats:
 
 
 def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most: int) -> int | None:
-    """Make room on a node and place the pod there; return what that costs, None (and nothing changed) if it fails."""
+    """Make room on a node, place the pod there and return the cost. On failure, change nothing and return None."""
     mark, spent = state.mark(), 0
     for _ in range(_STEPS):
         steps = () if state.over() else _cached_best(state, pod, node, candidates)
@@ -117,7 +117,7 @@ def _cached_best(state: WorkingPlan, pod: int, node: int, candidates: Movers) ->
 
 
 def _best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[DrainStep]:
-    """Return the step that makes most room for its cost, then the best of the cheaper ones, and so on."""
+    """Return the step that frees the most room for its cost, followed by the best of each cheaper cost."""
     lacking = (state.tables.requests[pod] - state.free[node])[:, None]
     steps = _possible(state, node, candidates, lacking > 0)
     if steps is None:
@@ -169,7 +169,7 @@ def _may_go(state: WorkingPlan, pods: Ints, nodes: Ints | int) -> Bools:
 
 
 def _partners(state: WorkingPlan, node: int) -> Bools:
-    """Return the nodes, without this one, that have most room left."""
+    """Return a mask of the nodes with the most free room, excluding `node`."""
     chosen = np.ones(len(state.free), dtype=np.bool_)
     if len(chosen) > _PARTNERS:
         free = (state.free * state.tables.scale).sum(axis=1)

@@ -11,13 +11,13 @@ import numpy as np
 from descheduler.solver.arrays import NOWHERE, Bools, Ints, PodClasses, covers
 from descheduler.solver.heuristic.state import WorkingPlan
 
-_SINGLES: Final = 256  # how many single pods are looked at closer, cheapest first
-_TRIES: Final = 24  # how many of them are tried
-_NODES: Final = 64  # nodes that are searched for pairs, most free ones first
+_SINGLES: Final = 256  # single pods examined, cheapest first
+_TRIES: Final = 24  # candidates actually tried
+_NODES: Final = 64  # nodes searched for pairs, smallest shortfall first
 _LINKS: Final = 128  # pods that might make room for the pod in a chain, smallest first
 _ENDS: Final = 384  # pods that might end a chain, smallest first
 _PLENTY: Final = 2**60
-_PODS: Final = 24  # pods of a node that enter pairs, smallest first
+_PODS: Final = 24  # pods per node considered for pairs, smallest first
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,15 +40,15 @@ def movers(state: WorkingPlan, pod: int, *, frozen: bool) -> Movers:
 
 
 def eject_one(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers) -> bool:
-    """Place a pod where one other makes room for it and goes elsewhere; nothing changes where that fails."""
+    """Place a pod by moving one other pod to another node; change nothing on failure."""
     index = _makes_room(state, pod, _cheapest(state, candidates))[:_SINGLES]
     index = index[_fits_elsewhere(state, classes, index)][:_TRIES]
     return any(_swap(state, pod, (int(other),)) for other in index)
 
 
 def eject_two(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers) -> bool:
-    """Place a pod where two others of one node make room for it and go elsewhere."""
-    near = np.zeros(len(state.free) + 1, dtype=np.bool_)  # the last entry stands for nowhere
+    """Place a pod by moving two pods of one node to other nodes."""
+    near = np.zeros(len(state.free) + 1, dtype=np.bool_)  # the last entry is for `NOWHERE`
     near[_roomiest(state, pod)] = True
     index = _cheapest(state, candidates)
     index = index[near[state.where[index]]]
@@ -58,7 +58,7 @@ def eject_two(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Mov
 
 
 def eject_chain(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers) -> bool:
-    """Place a pod where one other makes room for it, which takes the place of a third one that goes elsewhere."""
+    """Place a pod by a chain of two moves: it displaces one pod, which displaces another, which moves elsewhere."""
     tables = state.tables
     index = _cheapest(state, candidates)
     first = _makes_room(state, pod, index)[:_LINKS]
@@ -76,7 +76,7 @@ def eject_chain(state: WorkingPlan, classes: PodClasses, pod: int, candidates: M
 
 
 def _link(state: WorkingPlan, pod: int, first: int, last: int) -> bool:
-    """Move the last one away, the first one to its node, and the pod to the first one's."""
+    """Move `last` elsewhere, `first` to the node of `last`, and `pod` to the node of `first`."""
     mark = state.mark()
     node, next_node = int(state.where[first]), int(state.where[last])
     state.move(first, NOWHERE)
@@ -112,7 +112,7 @@ def _fits_elsewhere(state: WorkingPlan, classes: PodClasses, index: Ints) -> Boo
     of = of.reshape(-1)
     samples = classes.sample[kinds]
     asked = tables.requests[samples]
-    # In a full cluster few nodes have room for even the smallest of them.
+    # In a full cluster, few nodes have room for even the smallest of these pods.
     nodes = np.flatnonzero(covers(state.free, asked.min(axis=0, initial=_PLENTY)))
     fits = tables.masks[tables.mask_of[samples]][:, nodes]
     for resource in range(asked.shape[1]):
@@ -124,7 +124,7 @@ def _fits_elsewhere(state: WorkingPlan, classes: PodClasses, index: Ints) -> Boo
 
 
 def _swap(state: WorkingPlan, pod: int, others: tuple[int, ...]) -> bool:
-    """Let others go, place the pod on their node, and find a place for each of them."""
+    """Remove `others` from their node, place the pod there, and find another node for each of them."""
     mark = state.mark()
     node = int(state.where[others[0]])
     for other in others:
@@ -146,7 +146,7 @@ def _roomiest(state: WorkingPlan, pod: int) -> Ints:
 
 
 def _pairs(state: WorkingPlan, pod: int, index: Ints, candidates: Movers) -> list[tuple[int, int]]:
-    """Return pairs of one node that leave enough room, cheapest first; `index` is in the order of nodes."""
+    """Return pairs of pods on one node whose removal frees enough room, cheapest first; `index` is sorted by node."""
     tables = state.tables
     nodes = state.where[index]
     missing = tables.requests[pod] - state.free[nodes]

@@ -20,11 +20,11 @@ _ENDS: Final = 512  # nodes with room, roomiest first
 
 _DRAW_SAMPLE: Final = 160  # insertions examined per draw: half the cheapest, half random
 
-_PODS: Final = 8_000  # pods that might be moved
+_PODS: Final = 8_000  # most pods considered for a move
 _LINKS: Final = 150  # most chain heads; half of them are the smallest
 _MANY: Final = 300  # most insertions of each kind
-_PLACES: Final = 6  # places that are tried for the only pod that moves
-_NEIGHBOURS: Final = 12  # pods of a node that may go together, in random order
+_PLACES: Final = 6  # destinations tried when only one pod moves
+_NEIGHBOURS: Final = 12  # pods per node considered for pairs, in random order
 
 
 class FittingNodes:
@@ -43,7 +43,7 @@ class FittingNodes:
         self._fits = tables.masks[:, self.nodes][tables.mask_of[classes.sample[kinds]]]
         self._fits &= fit_matrix(asked, state.free[self.nodes])
         self._count = self._fits.sum(axis=1)
-        self._at = np.full(len(state.free) + 1, NOWHERE)  # the last entry stands for nowhere
+        self._at = np.full(len(state.free) + 1, NOWHERE)  # the last entry is for `NOWHERE`
         self._at[self.nodes] = np.arange(len(self.nodes))
 
     def elsewhere(self, pods: Ints) -> Bools:
@@ -56,7 +56,7 @@ class FittingNodes:
         return found
 
     def draw(self, pods: Ints, but: tuple[Ints, ...], random: np.random.Generator) -> Ints:
-        """Return a node for each pod where it fits, other than those given; `NOWHERE` if there is none."""
+        """Return a random node that fits each pod, excluding the nodes in `but`; `NOWHERE` if there is none."""
         if not len(self.nodes) or not len(pods):
             return np.full(len(pods), NOWHERE)
         chance = random.random((len(pods), len(self.nodes))) * self._fits[self._row[self._of[pods]]]
@@ -147,7 +147,7 @@ def price_insertions(tables: ProblemArrays, where: Ints, pod: int, steps: Insert
 
 
 def _asked(own: Ints, requests: Ints, before: Ints, touched: Ints) -> Ints:
-    """Return the room taken on each touched node: by the pod and those that come, less those that go."""
+    """Return the net room needed on each touched node: the pod and other arrivals, minus departures."""
     asked = np.empty((*touched.shape, requests.shape[2]), dtype=np.int64)
     for column in range(touched.shape[1]):
         here = touched[:, column]
@@ -195,7 +195,7 @@ def _widened(ways: Insertions, width: int) -> Insertions:
 def insertion_from_changes(
     tables: ProblemArrays, where: Ints, pod: int, changed: Sequence[tuple[int, int]]
 ) -> Insertions:
-    """Return as an insertion the (pod, node) changes by which a search placed `pod`, starting from `where`."""
+    """Convert the (pod, node) changes by which a search placed `pod` into an insertion relative to `where`."""
     others = [(one, to) for one, to in changed if one != pod and to != where[one]]
     node = np.array([to for one, to in changed if one == pod], dtype=np.int64)
     who = np.array([[one for one, _ in others]], dtype=np.int64)
@@ -204,7 +204,7 @@ def insertion_from_changes(
 
 
 def fit_matrix(left: Ints, right: Ints) -> Bools:
-    """Return which rows on the left are covered by which on the right, resource by resource."""
+    """Return a matrix of which rows of `left` fit into which rows of `right` in every resource."""
     enough: Bools = np.ones((len(left), len(right)), dtype=np.bool_)
     for resource in range(left.shape[1]):
         enough &= left[:, resource][:, None] <= right[:, resource][None, :]
@@ -279,13 +279,13 @@ class _Finder:
         return rows
 
     def _one(self, pods: Ints) -> Ints:
-        """One pod makes room and goes elsewhere."""
+        """Return insertions in which one pod moves to another node."""
         pods = self._sample(np.repeat(pods, min(_PLACES, len(self._ends.nodes))))
         nodes = self._state.where[pods]
         return self._rows(nodes, pods, self._ends.draw(pods, (nodes,), self._random))
 
     def _chains(self, alone: Ints) -> tuple[Ints, ...]:
-        """One pod (the head) makes room by displacing another (the tail), which swaps with it or moves on."""
+        """Return chains: one pod (the head) displaces another (the tail), which swaps with it or moves on."""
         alone = self._some(alone)
         head, spare = self._pods[alone], self._room[alone] - self._asked
         at = self._replaceable(head, spare)
@@ -326,13 +326,13 @@ class _Finder:
         return fits.T
 
     def _exchanges(self, head: Ints, tail: Ints, links: Bools) -> Ints:
-        """Head and tail change places."""
+        """Return chains in which the head and the tail swap nodes."""
         one, other = self._drawn(links)
         head, tail, where = head[one], tail[other], self._state.where
         return self._rows(where[head], head, where[tail], tail, where[head])
 
     def _shifts(self, head: Ints, tail: Ints, links: Bools) -> Ints:
-        """The head takes the place of the tail, which goes to a third node."""
+        """Return chains in which the head replaces the tail, and the tail moves to a third node."""
         one, other = self._drawn(links)
         head, tail, where = head[one], tail[other], self._state.where
         ends = self._ends.draw(tail, (where[tail], where[head]), self._random)
@@ -344,7 +344,7 @@ class _Finder:
         return one[chosen], other[chosen]
 
     def _pairs(self) -> Ints:
-        """Two pods of a node make room together, and each goes elsewhere."""
+        """Return insertions in which two pods of one node move to other nodes."""
         where, requests = self._state.where, self._tables.requests
         pods = self._pods[self._movable & self._ours[where[self._pods]]]
         pods = pods[np.lexsort((self._random.random(len(pods)), where[pods]))]

@@ -15,9 +15,9 @@ from descheduler.solver.solution import Assignment, Options
 
 _PREEMPTION_NODES: Final = 32  # nodes searched for victims, smallest shortfall first
 
-_COST_ROUNDS: Final = (0, 1, 2, 3, 4, 6, 8, 12, 16)  # what a pod may cost, round by round, until the price is reached
+_COST_ROUNDS: Final = (0, 1, 2, 3, 4, 6, 8, 12, 16)  # cost limit per pod in each round, up to the price
 
-_COUNTED: Final = 8  # pods of one class from which counting free room beats placing them one by one
+_COUNTED: Final = 8  # class size from which pods are placed in bulk instead of one by one
 
 _NEWCOMERS = 12  # arrivals on a node tried for a swap, smallest first
 
@@ -107,7 +107,7 @@ class HeuristicContext:
 def make_room(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers, *, price: int) -> bool:
     """Place a pod by trying, in order: one ejection, a chain, two ejections, draining a node."""
     if (state.tables.requests[pod] > np.maximum(state.free, 0).sum(axis=0)).any():
-        return False  # moves only gather free room, and the whole cluster has too little
+        return False  # moves only consolidate free room, and the whole cluster has too little
     if eject_one(state, classes, pod, candidates):
         return True
     return price > 1 and (
@@ -118,7 +118,7 @@ def make_room(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Mov
 
 
 def disrupted_weight(state: WorkingPlan) -> int:
-    """Return the weight of the running pods that are not where they ran."""
+    """Return the total weight of the running pods that are moved or evicted."""
     tables = state.tables
     return int(tables.weight[tables.running & (state.where != tables.origin)].sum())
 
@@ -128,8 +128,8 @@ def fill(
 ) -> None:
     """Place as many pods as possible without evictions, by best fit or else by `make_room`.
 
-    Under a price, each tier is placed in rounds of rising cost, so that expensive pods do not take the room in which
-    others are cheap. `after` is called before each search and returns whether to continue.
+    Under a price, each tier is placed in rounds of rising cost, so that expensive placements do not use up the room
+    that cheap ones need. `after` is called before each search and returns whether to continue.
     """
     filler = _Filler(state, classes, frozen=options.order == "frozen")
     for tier in range(state.tables.tiers):
@@ -140,11 +140,11 @@ def fill(
                 if not filler.place_alike(list(alike), after):
                     return
             if state.affordable(budget + 1) <= budget:
-                break  # the limit allows no dearer round
+                break  # the disruption limit rules out more expensive rounds
 
 
 def _budgets(price: int | None, pods: int) -> Iterator[int]:
-    """Yield what a pod may cost, round by round; without a price there is one round."""
+    """Yield each round's cost limit per pod; without a price there is one round."""
     if price is None:
         yield pods
         return
@@ -179,7 +179,7 @@ class _Filler:
         return True
 
     def place(self, pod: int) -> None:
-        """Place a pod by the cheapest way that works."""
+        """Place a pod by the cheapest method that works."""
         kind = int(self._classes.of[pod])
         if kind in self._failed:
             return
@@ -197,9 +197,9 @@ class _Filler:
 
 
 def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> None:
-    """Take over what still fits of an earlier plan's moves and placements; `state` must be the empty plan.
+    """Reuse the moves and placements of an earlier plan that still fit; `state` must be the empty plan.
 
-    Steps that share nodes are kept or dropped together. Evictions are not taken over: their reason may be gone.
+    Steps that share nodes are kept or dropped together. Evictions are not reused, as they may no longer be needed.
     """
     tables = state.tables
     targets = {pod: node for pod, node in enumerate(start) if node is not None and node != tables.origin[pod]}
@@ -234,7 +234,7 @@ def _linked_steps(origin: Ints, targets: Mapping[int, int]) -> list[list[int]]:
 
 
 def preempt(state: WorkingPlan, options: Options, *, hopeless: Bools, over: Callable[[], bool]) -> None:
-    """Place what can be placed by evicting less important pods."""
+    """Place as many pods as possible by evicting lower-priority pods."""
     price = len(state.where) if options.price is None else options.price
     for pod in waiting(state, hopeless):
         if over():
@@ -244,7 +244,7 @@ def preempt(state: WorkingPlan, options: Options, *, hopeless: Bools, over: Call
 
 
 def waiting(state: WorkingPlan, hopeless: Bools) -> list[int]:
-    """Return the pods without a place: most important tier first, in it those with the largest share of a node."""
+    """Return the unplaced pods, highest tier first and largest first within a tier."""
     tables = state.tables
     index: Ints = np.flatnonzero((state.where < 0) & ~hopeless)
     share = (tables.requests[index] * tables.scale).max(axis=1, initial=0.0)
@@ -268,7 +268,7 @@ def undo_unneeded_moves(state: WorkingPlan, *, over: Callable[[], bool], among: 
 
 
 def _moved_pods(state: WorkingPlan) -> Ints:
-    """Return the moved pods: the dearest first, among equals the smallest."""
+    """Return the moved pods, highest weight first and then smallest first."""
     tables = state.tables
     index: Ints = np.flatnonzero(tables.running & (state.where >= 0) & (state.where != tables.origin))
     size = (tables.requests[index] * tables.scale).sum(axis=1)
@@ -281,7 +281,7 @@ def _return(state: WorkingPlan, pod: int) -> bool:
 
 
 def _in_the_way(state: WorkingPlan, pod: int, home: int) -> list[int]:
-    """Return newcomers on a pod's node, each of which alone would leave enough room for it."""
+    """Return the arrivals on a pod's original node whose removal alone would let the pod return."""
     tables = state.tables
     index = np.flatnonzero((state.where == home) & (tables.origin != home))
     enough = (state.free[home] + tables.requests[index] >= tables.requests[pod]).all(axis=1)

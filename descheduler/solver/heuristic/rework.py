@@ -23,21 +23,21 @@ from descheduler.solver.heuristic.moves import (
 from descheduler.solver.heuristic.placing import HeuristicContext, disrupted_weight, waiting
 from descheduler.solver.heuristic.state import WorkingPlan
 
-_SOME: Final = 5  # pods that are taken back together, at most
+_SOME: Final = 5  # most pods removed in one trial of `PodTrials`
 _MOVED: Final = 2  # most pods moved by an enumerated insertion
 _NEAR: Final = 64  # nodes sampled for a search in a larger cluster
 _INSERTION_TRIES: Final = 4  # insertions tried per pod, as constraints may forbid some
 
-_FEW: Final = 4  # pods that are chosen together, at most
-_LINKED: Final = 8  # pods taken back together, at most
+_FEW: Final = 4  # most pods whose components are undone in one trial
+_LINKED: Final = 8  # most newly placed pods removed in one trial of `ComponentTrials`
 _LONGEST: Final = 4  # most pods moved by a cached insertion
 _AIMED: Final = 0.5  # probability that a trial targets a cheaper insertion that other pods block
 _SEARCHED: Final = 0.1  # probability of a new search if no cached insertion applies
 
 _LARGE: Final = 200  # nodes above which the moves for different pods are seldom connected
 _PARTS: Final = 0.05  # share of `PodTrials` in a large cluster, for variety
-_PAUSE: Final = 16  # trials before the first attempt to place one more
-_IDLE: Final = 3_000  # trials in a row that gain nothing, after which no more are made
+_PAUSE: Final = 16  # trials before the first attempt to place another pod
+_IDLE: Final = 3_000  # consecutive trials without a gain before stopping
 
 
 class PodTrials:
@@ -66,7 +66,7 @@ class PodTrials:
         )
 
     def _chosen(self, guests: Ints) -> list[int]:
-        """Return a few pods: one, others of the node it came to or went from, then any."""
+        """Choose a few pods: a random one, then others that share its source or destination node, then any."""
         where, origin = self._state.where, self._state.tables.origin
         first = int(self._random.choice(guests))
         node = where[first] if origin[first] < 0 or self._random.random() < 0.5 else origin[first]  # noqa: PLR2004  # even odds
@@ -77,7 +77,7 @@ class PodTrials:
         return [first, *ranked[ranked != first][: count - 1].tolist()]
 
     def _go_home(self, pods: Ints) -> None:
-        """Let moved pods return in random order as long as there is room for one."""
+        """Return moved pods to their original nodes in random order, until no more fit."""
         state, tables = self._state, self._state.tables
         home, returned = tables.origin[pods], True
         while returned:
@@ -85,7 +85,7 @@ class PodTrials:
             returned = any([state.send_home(pod) for pod in self._random.permutation(pods[fits]).tolist()])  # noqa: C419  # all of them
 
     def _place(self, pod: int, budget: int) -> bool:
-        """Place a pod by a random one of its cheapest insertions within the budget."""
+        """Place a pod by one of its cheapest insertions within the budget, chosen at random."""
         if budget < 0:
             return False
         state = self._state
@@ -176,7 +176,7 @@ class ComponentTrials:
         return pod, row, used[used >= 0]
 
     def _piece(self, plan: _Component, nodes: Ints) -> _Component:
-        """Return the part of the plan that moves connect to these nodes."""
+        """Return the part of the plan that is connected to these nodes by moves."""
         state, moved, guests = self._state, plan.moved, plan.guests
         here, home = state.where[moved], state.tables.origin[moved]
         reached = np.zeros(len(state.free), dtype=np.bool_)
@@ -233,7 +233,7 @@ class ComponentTrials:
         return int(ways.cost[row]) if ways.go(self._state, pod, row) else None
 
     def _search(self, pod: int, budget: int, among: Bools) -> bool:
-        """Make room for a pod on some nodes, and remember how."""
+        """Search the nodes in `among` for a way to place a pod, and cache the insertion found."""
         state, mark, where = self._state, self._state.mark(), self._state.where.copy()
         if budget < 0 or not self._rules.place(state, pod, budget, among):
             return False
@@ -248,7 +248,7 @@ class ComponentTrials:
         tables = self._state.tables
         chance = (self._state.free * tables.scale).sum(axis=1).clip(min=0.0) + 1e-3
         count = min(_NEAR, len(chance))
-        near = np.append(piece.nodes, False)  # an entry of the array, no switch
+        near = np.append(piece.nodes, False)  # the extra entry is for `NOWHERE`
         near[self._random.choice(len(chance), count, replace=False, p=chance / chance.sum())] = True
         return near
 
@@ -274,7 +274,7 @@ class ComponentTrials:
 def rework(
     state: WorkingPlan, rules: HeuristicContext, *, over: Callable[[], bool], better: Callable[[], object]
 ) -> None:
-    """Improve a plan until `over`, which is asked before each trial; `better` is called after each that gained."""
+    """Improve a plan until `over`, checked before each trial, returns True. Call `better` after each improvement."""
     reworker = _Reworker(state, rules)
     idle = 0
     while idle < _IDLE and reworker.useful() and not over():
@@ -285,7 +285,7 @@ def rework(
 
 
 class _Reworker:
-    """Makes trials, and undoes those that end worse."""
+    """Runs trials and undoes those that make the plan worse."""
 
     def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
         self._state, self._rules = state, rules
@@ -296,11 +296,11 @@ class _Reworker:
         self._pause = self._until = _PAUSE
 
     def useful(self) -> bool:
-        """Whether anything could be better."""
+        """Whether the plan could still improve."""
         return disrupted_weight(self._state) > 0 or bool(len(self._waiting()))
 
     def attempt(self) -> bool:
-        """Make one trial, or try to place one more; return whether the plan is better."""
+        """Run one trial, or try to place another pod; return whether the plan improved."""
         state = self._state
         mark = state.mark()
         done = self._one_more() if self._due() else self._again()

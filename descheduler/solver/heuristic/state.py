@@ -19,7 +19,7 @@ class DrainStep(NamedTuple):
 
 
 class WorkingPlan:
-    """Each pod's node and each node's free room. An unplaced relief victim stays on its node; its room stays taken."""
+    """Each pod's node and each node's free room. A relief victim's capacity is never freed, even if it moves."""
 
     def __init__(
         self,
@@ -56,28 +56,28 @@ class WorkingPlan:
         return bool(self._ties)
 
     def affordable(self, price: int) -> int:
-        """Return `price`, or the most weight that the plan's limit still allows to disrupt if that is less."""
+        """Return `price`, capped at the weight that the plan's disruption limit still allows."""
         if self._limit is None:
             return price
         return min(price, max(0, self._limit - self._disruptions) * int(self.tables.weight.max()))
 
     def mark(self) -> int:
-        """Return a point that `undo` can go back to."""
+        """Return a checkpoint for `undo`."""
         return len(self._journal)
 
     def changed(self, mark: int) -> list[tuple[int, int]]:
-        """Return the pods that were given other places since the mark, each with its place now."""
+        """Return each pod moved since the mark, with its current node."""
         pods = dict.fromkeys(pod for pod, _ in self._journal[mark:])
         return [(pod, int(self.where[pod])) for pod in pods]
 
     def undo(self, mark: int) -> None:
-        """Take back every change since the mark."""
+        """Undo every change since the mark."""
         while len(self._journal) > mark:
             pod, place = self._journal.pop()
             self._put(pod, place)
 
     def move(self, pod: int, place: int) -> None:
-        """Give a pod another place, or none."""
+        """Move a pod to a node, or to `NOWHERE`."""
         self._journal.append((pod, int(self.where[pod])))
         self._put(pod, place)
 
@@ -97,7 +97,7 @@ class WorkingPlan:
         self._journal.clear()
 
     def open_to(self, pod: int) -> Bools:
-        """Return the nodes with room for a pod that has no place, where nothing known forbids it."""
+        """Return a mask of the nodes where an unplaced pod fits and that no constraint forbids."""
         tables = self.tables
         home = int(tables.origin[pod])
         mask = tables.masks[tables.mask_of[pod]]
@@ -144,9 +144,9 @@ class WorkingPlan:
         return False
 
     def settle_alike(self, pods: Sequence[int]) -> int:
-        """Place the first of some pods of one class as `settle` would, by counting what fits; return how many.
+        """Place pods of one class in bulk, in order, where `settle` would put them; return how many were placed.
 
-        Pods that have a node or a tracker need a check each, so none is placed if there is such a pod.
+        Pods that have a node or a tracker need individual checks, so nothing is placed if any such pod is included.
         """
         if any(self._home[pod] >= 0 or pod in self._ties for pod in pods):
             return 0
@@ -160,7 +160,7 @@ class WorkingPlan:
         return len(places)
 
     def send_home(self, pod: int) -> bool:
-        """Let a moved pod return to where it runs; without the room for it nothing changes."""
+        """Return a moved pod to its original node; change nothing if it does not fit there."""
         mark, home = self.mark(), int(self.tables.origin[pod])
         self.move(pod, NOWHERE)
         if self.open_to(pod)[home]:

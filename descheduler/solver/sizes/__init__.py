@@ -1,4 +1,4 @@
-"""The model by sizes: as many pods as possible within the disruption limits.
+"""The size-based model, which places as many pods as possible within the disruption limits.
 
 See docs/design/optimiser.md, section 5.
 """

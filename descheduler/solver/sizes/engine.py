@@ -1,7 +1,7 @@
-"""The search on the model by sizes: generate patterns, choose whole ones, and turn them into a plan.
+"""The search on the size-based model: generate patterns, choose an integer mix of them, and turn it into a plan.
 
-Only the last step knows inter-pod constraints. It places pod by pod through the heuristic's trackers, so a choice that
-breaks a constraint yields a plan with fewer pods, never an invalid one. No pod is evicted.
+Only the last step considers inter-pod constraints. It places one pod at a time through the heuristic's trackers, so a
+choice that breaks a constraint yields a plan with fewer pods, never an invalid one. No pod is evicted.
 """
 
 import math
@@ -22,8 +22,8 @@ from descheduler.solver.sizes.program import MOVE_COST, PatternProgram
 
 _GENERATING: Final = 0.5  # share of the remaining time that one run of pattern generation may take
 _CHOOSING: Final = 0.4  # seconds for one integer choice
-_FREE_GROUPS: Final = 12  # groups decided anew in the first choice, and more in each further one
-_PATIENCE: Final = 12  # choices in a row without a gain before the other stages get the time
+_FREE_GROUPS: Final = 12  # extra groups reconsidered in the first choice, and added after each failure
+_PATIENCE: Final = 12  # consecutive choices without a gain before moving on to other stages
 _HIGHER_TIER: Final = 16  # how many pods of the current tier one pod of a higher tier is worth
 _MAX_WORTH: Final = 10**6  # keeps the LP well scaled under absurd weights
 _TOLERANCE: Final = 1e-4
@@ -40,7 +40,7 @@ class SizeSearch:
         self._random = np.random.default_rng(search.options.seed)
 
     def improve(self, until: float) -> None:
-        """Search each tier that has unplaced pods, and the last one in any case, for fewer moves."""
+        """Optimise each tier that has unplaced pods. The last tier is always optimised, to reduce moves."""
         tables, clock = self._tables, self._clock
         pending = ~tables.running & ~self._rules.hopeless
         tiers = np.unique(tables.tier[pending]).tolist()
@@ -59,7 +59,7 @@ class SizeSearch:
             self._tier(cluster, tier, until if last else until - (until - clock.used()) / 3)
 
     def _tier(self, cluster: SizedCluster, tier: int, until: float) -> None:
-        """Place more pods of a tier, or as many with fewer moves, while higher tiers keep their number."""
+        """Place more pods of a tier, or the same number with fewer moves, without reducing higher tiers."""
         search, tables = self._search, self._tables
         placed = self._placed(cluster, tier)
         each = min(self._limits.total * int(tables.weight.max()) + 1, _MAX_WORTH)
@@ -71,7 +71,7 @@ class SizeSearch:
         pricer = PatternPricer(cluster, self._clock, self._random)
         if not self._generate(program, pricer, until):
             return
-        # A fraction of a pod is worth many moves. Without it the LP is within a move or two of a whole solution.
+        # A fraction of a pod is worth many moves. Rounding it off brings the LP close to an integer solution.
         wanted = math.floor(program.placed + _TOLERANCE)
         program.want(wanted)
         failures = 0
@@ -105,7 +105,7 @@ class SizeSearch:
         return False
 
     def _offer(self, tier: int) -> bool:
-        """Offer the scratch plan if it is within the price, with the further pods that cost at most one move."""
+        """Offer the scratch plan if it is within the price, after adding any pods that cost at most one move."""
         search, state, rules = self._search, self._state, self._rules
         undo_unneeded_moves(state, over=self._clock.over)
         found, held, price = score(self._tables, state.where), search.score, search.options.price
@@ -120,7 +120,7 @@ class SizeSearch:
 def apply_patterns(state: WorkingPlan, cluster: SizedCluster, patterns: Sequence[Pattern]) -> bool:
     """Make `state` a valid plan that follows the patterns as far as the constraints allow, or return False.
 
-    Moved pods take their slots before pending ones. If one finds no node, the plan is made again with that pod staying.
+    Moved pods take their slots before pending ones. If a moved pod fits nowhere, it stays and the plan is rebuilt.
     """
     leaving, slots = _on_nodes(cluster, patterns)
     leaving.sort(key=lambda pod: -state.size[pod])
@@ -157,7 +157,7 @@ def _on_nodes(cluster: SizedCluster, patterns: Sequence[Pattern]) -> tuple[list[
 
 
 def _take_slot(state: WorkingPlan, pod: int, slots: Ints) -> bool:
-    """Place a pod on the permitted node with most slots left, which keeps a choice for pods that repel each other."""
+    """Place a pod on the allowed node with the most slots left, which keeps options open for anti-affine pods."""
     usable = slots * state.open_to(pod)
     node, mark = int(usable.argmax()), state.mark()
     if usable[node]:

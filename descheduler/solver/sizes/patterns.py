@@ -1,4 +1,4 @@
-"""Patterns of the model by sizes, and the search for those that are worth most at given prices.
+"""Patterns of the size-based model, and the search for the most valuable ones at given prices.
 
 A size is a request vector with a set of eligible nodes. A pattern says which pods leave a node and how many slots of
 each size it offers then. Patterns respect capacity, eligibility and budgets, but no inter-pod constraint.
@@ -18,9 +18,9 @@ from descheduler.solver.search import IncumbentSearch, SolveClock
 
 Reals: TypeAlias = npt.NDArray[np.float64]
 
-_MAX_SIZES: Final = 128  # pods of rarer sizes stay as they are
-_MIN_PODS_PER_SIZE: Final = 4  # where sizes repeat less, slots of one size are of little use to other nodes
-_MAX_DEPARTURES: Final = 8  # from one node
+_MAX_SIZES: Final = 128  # pods of rarer sizes are left unchanged
+_MIN_PODS_PER_SIZE: Final = 4  # with fewer pods per size, slots are rarely useful to pods from other nodes
+_MAX_DEPARTURES: Final = 8  # most pods that leave one node
 _SETS: Final = 12_000  # departure sets kept of each length
 _EXTENSIONS: Final = 40_000  # departure sets examined of each length, which bounds the delay of a cancellation
 _TARGETS: Final = 8  # pending sizes by which departure sets are ranked
@@ -31,7 +31,7 @@ _SECONDS_PER_ROW: Final = 3e-8  # deterministic time charged for an array operat
 
 
 class Pattern(NamedTuple):
-    """On a node of `group`, one pod of each class in `leaving` goes, and `slots` (size, count) fit."""
+    """A change to a node of `group`: one pod of each class in `leaving` departs, freeing `slots` (size, count)."""
 
     group: int
     leaving: tuple[int, ...]
@@ -40,7 +40,7 @@ class Pattern(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SlotPrices:
-    """Duals of the LP: the worth of a slot by size, the cost of a departure by class, the worth of a node by group."""
+    """The LP's duals: a slot's value by size, a departure's cost by class, and a node's value by group."""
 
     slot: Reals
     departure: Reals
@@ -48,7 +48,7 @@ class SlotPrices:
 
 
 def distinct_rows(rows: Ints) -> tuple[Ints, Ints]:
-    """Return the index of each distinct row and which of them each row is; several times faster than `np.unique`."""
+    """Return an index of each distinct row, and each row's group number; several times faster than `np.unique`."""
     order = np.lexsort(rows.T)
     first = np.ones(len(rows), dtype=np.bool_)
     first[1:] = (rows[order[1:]] != rows[order[:-1]]).any(axis=1)
@@ -58,7 +58,7 @@ def distinct_rows(rows: Ints) -> tuple[Ints, Ints]:
 
 
 class SizedCluster:
-    """The cluster by sizes, for placing the `pending` pods.
+    """The cluster grouped by pod size, for placing the `pending` pods.
 
     `size_of` is each pod's size, -1 if the model leaves it out. `requests`, `eligible` and `supply` (the most slots
     that can be used) are by size. `groups` lists interchangeable nodes, and `residents` each node's movable pods.
@@ -126,7 +126,7 @@ class SizedCluster:
 
 
 class _DepartureSets(NamedTuple):
-    """Sets of equal length, one per row: the node's group, positions in the list of residents, the room left."""
+    """Equally large sets of departing pods, one per row: the node's group, the pods' positions, the free room."""
 
     group: Ints
     members: Ints
@@ -137,7 +137,7 @@ class _DepartureSets(NamedTuple):
 
 
 class PatternPricer:
-    """Lists departure sets once, and at each round's prices fills the room that they leave greedily.
+    """Enumerates departure sets once, then greedily fills the room that each one frees at every round's prices.
 
     Many sets leave the same room, which is filled only once. Neither step is exhaustive, so the LP proves no bound.
     """
@@ -184,7 +184,7 @@ class PatternPricer:
         return sets.take(within)
 
     def _best(self, sets: _DepartureSets) -> _DepartureSets:
-        """Keep each group's sets that come closest to the room for a pending pod while freeing least, best first."""
+        """Keep each group's best sets: those that come closest to fitting a pending pod while freeing the least."""
         cluster, scale = self._cluster, self._cluster.tables.scale
         sizes, pods = np.unique(cluster.size_of[cluster.pending], return_counts=True)
         targets = cluster.requests[sizes[np.argsort(-pods, kind="stable")[:_TARGETS]]]
@@ -193,7 +193,7 @@ class PatternPricer:
         return sets.take(np.argsort(rank_within(sets.group, key), kind="stable")[:_SETS])
 
     def patterns(self, prices: SlotPrices, *, slack: float = 0.0) -> Iterator[Pattern]:
-        """Yield at most one pattern a group that improves the LP; with `slack`, a random one that loses less."""
+        """Yield at most one improving pattern per group; with `slack`, a random one that loses less than `slack`."""
         worth, slots = self._fill(prices.slot)
         cost = np.concatenate([prices.departure[leaving].sum(axis=1) for leaving in self._leaving])
         gain = worth[self._room_of] - cost - prices.node[self._group] + slack
@@ -209,11 +209,11 @@ class PatternPricer:
             yield Pattern(int(self._group[row]), tuple(sorted(leaving)), offered)
 
     def _fill(self, price: Reals) -> tuple[Reals, npt.NDArray[np.int32]]:
-        """Return for each room the worth and the slots of the best of several greedy fillings."""
+        """For each free capacity, return the value and the slots of the best of several greedy packings."""
         volume = shares(self._cluster.requests, self._cluster.tables.scale) + _EPSILON
         best, slots = np.full(len(self._rooms), -1.0), np.zeros((len(self._rooms), len(price)), dtype=np.int32)
         for turn in range(_ORDERS):
-            # The noise falls from turn to turn, so that ties go to varied fillings: the integer choice needs those.
+            # Noise breaks ties, which gives the integer program varied packings. It shrinks in later turns.
             noise = np.exp(self._random.normal(0, 0.5 ** (2 * (turn // 2) + 1), len(price)))
             key = (price + _EPSILON) * noise / (volume if turn % 2 else 1)
             steps = list(self._greedy(np.argsort(-key, kind="stable")))
@@ -230,7 +230,7 @@ class PatternPricer:
         return best, slots
 
     def _greedy(self, order: Ints) -> Iterator[tuple[int, Ints, Ints]]:
-        """Yield each size in turn with the rooms that still take it, and how many slots."""
+        """Yield each size in order, with the free capacities that it still fits and the number of slots in each."""
         cluster, free = self._cluster, self._rooms.T.copy()
         for size in order.tolist():
             if self._clock.over():

@@ -1,8 +1,8 @@
-"""The program over patterns: its linear relaxation (GLOP) and its integer form (CP-SAT).
+"""The optimisation problem over patterns: its linear relaxation (GLOP) and its integer form (CP-SAT).
 
-It maximises the worth of the placed pods minus the weight of the moved ones. Every row is an upper limit: pods of a
-size by its slots, patterns by the nodes of their group, disruptions by each budget and the plan's limit, and
-placed pods by tier.
+It maximises the value of the placed pods minus the weight of the moved ones. Every row is an upper limit: the pods of a
+size are limited by its slots, patterns by the number of nodes in their group, disruptions by each budget and by the
+plan's limit, and placed pods by tier.
 """
 
 from collections import Counter
@@ -18,16 +18,16 @@ from descheduler.solver.search import SolveClock
 from descheduler.solver.sizes.patterns import Pattern, Reals, SizedCluster, SlotPrices
 
 MOVE_COST: Final = 2
-"""The cost of a unit of weight. It is even, so that an odd worth breaks ties in favour of placing a pod."""
+"""The cost of one unit of weight. It is even, so that an odd pod value breaks ties in favour of placing the pod."""
 
 _RowKey = tuple[Literal["size", "group", "budget", "plan", "tier"], int]
-_PIVOTS: Final = 300  # between checks for cancellation
+_PIVOTS: Final = 300  # simplex pivots between checks for cancellation
 _SECONDS_PER_COLUMN: Final = 4e-6  # deterministic time charged for an LP solve
 _USED: Final = 1e-6
 
 
 class _ProgramColumn(NamedTuple):
-    """A variable: the nodes that follow `pattern` or, without one, the placed pods of a class."""
+    """An LP variable: the number of nodes that use `pattern` or, if that is None, of placed pods of a class."""
 
     pattern: Pattern | None
     gain: int
@@ -36,7 +36,7 @@ class _ProgramColumn(NamedTuple):
 
 
 class PatternProgram:
-    """The restricted master problem. By tier, a placed pod is `worth` so much, and at most `wanted` are placed.
+    """The restricted master problem. `worth` is a placed pod's value and `wanted` the most to place, by tier.
 
     After `relax`, `value` is the LP's optimum and `placed` its number of pods of the last tier.
     """
@@ -100,7 +100,7 @@ class PatternProgram:
         self._columns.append(column)
 
     def want(self, pods: int) -> None:
-        """Place at most so many pods of the last tier."""
+        """Limit the number of placed pods in the last tier."""
         self._limits["tier"][self._tier] = pods
         if ("tier", self._tier) in self._rows:
             self._rows["tier", self._tier].SetUb(pods)
@@ -132,7 +132,7 @@ class PatternProgram:
     def integer(self, random: np.random.Generator, *, free: int, least: int) -> tuple[ModelBuilder, Ints]:
         """Return a CP-SAT model for a gain of at least `least`, and the column of each of its variables.
 
-        Only groups with fractional patterns and `free` random others are decided anew; the rest follow the LP.
+        Only groups with fractional patterns, and `free` other random groups, stay open; the rest keep their LP values.
         """
         group = np.array([-1 if one.pattern is None else one.pattern.group for one in self._columns])
         group = group[: len(self._amounts)]

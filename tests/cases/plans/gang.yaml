@@ -10,4 +10,4 @@
 - name: one of three
   items: [{to: 0}, {to: null}, {to: null}]
   gangs: [{name: train, members: [0, 1, 2], least: 2}]
-  refused: "train: seen 1 placed; allowed is none, or at least 2"
+  refused: "train: expected 0 or at least 2 placed pods, got 1"

@@ -7,36 +7,36 @@
 - name: a disruption without a step
   items: [{node: 0, to: 1}, {to: 0}]
   steps: []
-  refused: "pod-0: seen a disruption without a step; allowed is one step"
+  refused: "pod-0: expected a step for its disruption, got none"
 - name: a step twice
   items: [{node: 0, to: 1}, {to: 0}]
   steps: [0, 0]
-  refused: "step 1: seen pod-0; allowed is a pod that the plan moves or evicts, and only once"
+  refused: "step 1: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
 - name: a step for a pod that stays
   items: [{node: 0}, {to: 0}]
   steps: [0]
-  refused: "step 0: seen pod-0; allowed is a pod that the plan moves or evicts"
+  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
 - name: a step for a placement
   items: [{to: 0}]
   steps: [0]
-  refused: "step 0: seen pod-0"
+  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
 - name: a step for nobody
   items: [{to: 0}]
   steps: [7]
-  refused: "step 0: seen pod number 7"
+  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod number 7"
 - name: a victim that stays has no step
   items: [{node: 0, must_leave: true}]
   steps: [0]
-  refused: "step 0: seen pod-0"
+  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
 - name: a budget that is used up on the way
   items: [{node: 0, to: 1}, {node: 0, to: 1}, {to: 0}]
   budgets: [{name: web, members: [0, 1], allowed: 1}]
   steps: [1, 0]
-  refused: "step 1: seen pod-0, number 2 of web; allowed is at most 1"
+  refused: "step 1: expected at most 1 disruption for web, got 2 with pod-0"
   also: [budget]
 - name: the plan's limit is used up on the way
   items: [{node: 0, to: 1}, {node: 0, to: 1}, {to: 0}]
   max_disruptions: 1
   steps: [0, 1]
-  refused: "step 1: seen pod-1, number 2 of the plan; allowed is at most 1"
+  refused: "step 1: expected at most 1 disruption for the plan, got 2 with pod-1"
   also: [budget]

@@ -129,13 +129,13 @@ def test_senseless_problem_is_refused_in_words(item: Any) -> None:
 @pytest.mark.parametrize(
     ("changes", "told"),
     [
-        ({"seed": -1}, "options.seed: seen -1; allowed is 0 to 2147483647"),
-        ({"seed": 2**31}, "options.seed: seen 2147483648; allowed is 0 to 2147483647"),
-        ({"price": -1}, "options.price: seen -1; allowed is 0 to 2147483647"),
-        ({"price": 10**30}, f"options.price: seen {10**30}; allowed is 0 to 2147483647"),
-        ({"workers": 0}, "options.workers: seen 0; allowed is 1 or more"),
-        ({"time_limit": float("nan")}, "options.time_limit: seen nan; allowed is a finite number of 0 or more"),
-        ({"deterministic": -1.0}, "options.deterministic: seen -1.0; allowed is a finite number of 0 or more"),
+        ({"seed": -1}, "options.seed: expected 0 to 2147483647, got -1"),
+        ({"seed": 2**31}, "options.seed: expected 0 to 2147483647, got 2147483648"),
+        ({"price": -1}, "options.price: expected 0 to 2147483647, got -1"),
+        ({"price": 10**30}, f"options.price: expected 0 to 2147483647, got {10**30}"),
+        ({"workers": 0}, "options.workers: expected 1 or more, got 0"),
+        ({"time_limit": float("nan")}, "options.time_limit: expected a finite number of 0 or more, got nan"),
+        ({"deterministic": -1.0}, "options.deterministic: expected a finite number of 0 or more, got -1.0"),
     ],
 )
 def test_senseless_options_are_refused_in_words(changes: dict[str, Any], told: str) -> None:

@@ -52,26 +52,26 @@ def test_every_fault_of_a_malformed_answer_is_told(tmp_path: Path) -> None:
     failed = ask(write_program(tmp_path, 'answer(assignment=[0.5, "n1"], proved=True)'))
 
     assert failed.kind == "malformed"
-    assert "answer.assignment[0]: seen 0.5; allowed is a valid integer" in str(failed)
-    assert "answer.assignment[1]: seen 'n1'; allowed is a valid integer" in str(failed)
-    assert "answer.proved: seen an unknown field" in str(failed)
+    assert "answer.assignment[0]: expected a valid integer, got 0.5" in str(failed)
+    assert "answer.assignment[1]: expected a valid integer, got 'n1'" in str(failed)
+    assert "answer.proved: unknown field" in str(failed)
 
 
 def test_node_that_does_not_exist_is_told(tmp_path: Path) -> None:
     failed = ask(write_program(tmp_path, "answer(assignment=[0, 7])"))
 
-    assert "answer.assignment[1]: seen 7; allowed is null, or a node from 0 to 1" in str(failed)
+    assert "answer.assignment[1]: expected null or a node index from 0 to 1, got 7" in str(failed)
 
 
 def test_text_that_is_no_json_is_told(tmp_path: Path) -> None:
-    assert "allowed is one JSON object" in str(ask(write_program(tmp_path, 'print("done")')))
+    assert "expected a JSON object" in str(ask(write_program(tmp_path, 'print("done")')))
 
 
 def test_program_that_fails_is_quoted(tmp_path: Path) -> None:
     failed = ask(write_program(tmp_path, 'sys.exit("no licence")'))
 
     assert failed.kind == "failed"
-    assert "seen exit code 1; allowed is 0. It said: no licence" in str(failed)
+    assert "exited with status 1. Standard error: no licence" in str(failed)
 
 
 def test_program_that_does_not_exist_is_named() -> None:
@@ -89,7 +89,7 @@ def test_late_program_becomes_doing_nothing(tmp_path: Path) -> None:
     assert solution.assignment == doing_nothing(PROBLEM)
     assert solution.proof is Proof.NOTHING_FOUND
     assert solution.counts == {"late": 1}
-    assert solution.troubles == (f"{command[0]}: seen no end after 0.3 s; allowed are 0.3 s",)
+    assert solution.troubles == (f"{command[0]}: timed out after 0.3 s",)
 
 
 @pytest.mark.parametrize(
@@ -162,7 +162,7 @@ def test_endless_output_is_cut_off(tmp_path: Path, descriptor: int) -> None:
     failed = ask(command)
 
     assert failed.kind == "malformed"
-    assert "bytes of output" in str(failed)
+    assert "output exceeds the limit of 8 MiB" in str(failed)
 
 
 @pytest.mark.skipif(not hasattr(os, "memfd_create"), reason="this Python has only temporary files")

@@ -50,12 +50,12 @@ def test_commands_answer_is_checked(tmp_path: Path) -> None:
 
     assert solution.assignment == doing_nothing(PAPER)
     assert solution.counts == {"answered": 1, "rejected": 1}
-    assert "capacity: cpu of n1: seen 2000; allowed is at most 1000" in solution.troubles
+    assert "capacity: cpu of n1: expected at most 1000, got 2000" in solution.troubles
     assert len(list((tmp_path / "saved").iterdir())) == 1
 
 
 def test_unknown_name_is_told() -> None:
-    with pytest.raises(ValueError, match="seen solver 'cplex'; allowed are bayplan, released and repaired"):
+    with pytest.raises(ValueError, match="unknown solver 'cplex': expected bayplan, released or repaired"):
         in_process("cplex")
 
 

@@ -39,7 +39,7 @@ def test_invalid_answer_becomes_doing_nothing() -> None:
     assert solution.assignment == doing_nothing(PROBLEM)
     assert solution.proof is Proof.NOTHING_FOUND
     assert solution.counts == {"OPTIMAL": 2, "rejected": 1}
-    assert solution.troubles == ("capacity: cpu of n1: seen 1050; allowed is at most 1000",)
+    assert solution.troubles == ("capacity: cpu of n1: expected at most 1000, got 1050",)
 
 
 def test_rejected_answer_can_be_judged_again(tmp_path: Path) -> None:
@@ -56,7 +56,7 @@ def test_rejected_answer_that_is_no_number_is_saved_too(tmp_path: Path) -> None:
 
     (saved,) = tmp_path.iterdir()
     assert protocol.decode_rejected(saved.read_bytes()).assignment == (0, "1.5")
-    assert solution.troubles == ("fate: large: seen node 1.5; allowed is none, or one of 0 to 1",)
+    assert solution.troubles == ("fate: large: expected null or a node index from 0 to 1, got 1.5",)
 
 
 def test_only_so_many_rejected_answers_are_kept(tmp_path: Path) -> None:
@@ -120,7 +120,7 @@ def test_problem_that_is_none_reaches_no_solver() -> None:
 
     assert solver.asked == []
     assert solution.counts == {"unsound": 1}
-    assert solution.troubles == ("problem.items[0].eligible: seen 4; allowed is 0 to 0",)
+    assert solution.troubles == ("problem.items[0].eligible: expected 0 to 0, got 4",)
 
 
 def test_closing_closes_the_solver() -> None:

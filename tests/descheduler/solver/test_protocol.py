@@ -38,16 +38,16 @@ def test_faults_of_a_problem_are_told_by_path() -> None:
         protocol.decode_request(json.dumps(document).encode())
 
     assert raised.value.faults == (
-        "request.problem.sites[1].room[0]: seen '4'; allowed is a valid integer",
-        "request.problem.items[0].colour: seen an unknown field; allowed are the documented ones",
-        "request.problem.tiers: seen nothing; allowed is a value",
+        "request.problem.sites[1].room[0]: expected a valid integer, got '4'",
+        "request.problem.items[0].colour: unknown field",
+        "request.problem.tiers: required field is missing",
     )
 
 
 def test_problem_that_is_none_is_told_by_path() -> None:
     problem = make_problem([make_item(node=9)])
 
-    with pytest.raises(protocol.MalformedError, match=r"problem\.items\[0\]\.node: seen 9; allowed is 0 to 1, or null"):
+    with pytest.raises(protocol.MalformedError, match=r"problem\.items\[0\]\.node: expected null or 0 to 1, got 9"):
         protocol.decode_request(protocol.encode(protocol.Request(problem=problem, options=Options())))
 
 
@@ -73,7 +73,8 @@ def test_an_answer_that_is_wrong_everywhere_is_told_by_its_first_faults(place: A
     with pytest.raises(protocol.MalformedError) as raised:
         protocol.decode_answer(json.dumps({"assignment": [place] * 1000}).encode(), problem)
 
-    assert raised.value.faults[0].startswith(f"answer.assignment[0]: seen {place!r}; allowed is ")
+    assert raised.value.faults[0].startswith("answer.assignment[0]: expected ")
+    assert raised.value.faults[0].endswith(f", got {place!r}")
     assert raised.value.faults[20:] == ("and more",)
 
 
@@ -83,11 +84,11 @@ def test_unknown_fields_are_told_by_the_first_ones() -> None:
             json.dumps({"assignment": [], **dict.fromkeys("abcdefghijklmnopqrstuv", 1)}).encode(), make_problem()
         )
 
-    assert raised.value.faults[0] == "answer.a: seen an unknown field; allowed are the documented ones"
+    assert raised.value.faults[0] == "answer.a: unknown field"
     assert len(raised.value.faults) == 21
 
 
-@pytest.mark.parametrize(("assignment", "told"), [([], "seen 0 places"), ([-1], "seen -1"), ([True], "seen True")])
+@pytest.mark.parametrize(("assignment", "told"), [([], "per pod .*, got 0"), ([-1], "got -1"), ([True], "got True")])
 def test_answer_that_fits_no_problem_is_malformed(assignment: list[Any], told: str) -> None:
     with pytest.raises(protocol.MalformedError, match=told):
         protocol.decode_answer(json.dumps({"assignment": assignment}).encode(), make_problem([make_item()]))

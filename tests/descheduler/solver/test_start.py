@@ -63,8 +63,8 @@ def test_any_start_gives_a_valid_plan(problem, data):
 def test_a_malformed_start_is_reported():
     length, node = all_faults(three_nodes((1, 0), (1, 1)), Options(start=(3,)))
 
-    assert length == "options.start: seen 1 places; allowed is one for each of 2 pods"
-    assert node.startswith("options.start[0]: seen 3; allowed is")
+    assert length == "options.start: expected one entry per pod (2), got 1"
+    assert node.startswith("options.start[0]: expected 0 to 2, got 3")
 
 
 def test_a_saved_problem_keeps_its_start():

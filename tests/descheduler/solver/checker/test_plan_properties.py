@@ -35,7 +35,7 @@ def test_any_answer_is_judged_without_an_error(data: st.DataObject) -> None:
 
     for violation in check(problem, answer, data.draw(options(0.1)), steps=steps):
         assert isinstance(violation.rule, ViolationKind)
-        assert "allowed is" in str(violation)
+        assert f"expected {violation.allowed}, got {violation.seen}" in str(violation)
 
 
 @given(st.data())
