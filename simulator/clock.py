@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Final
 
 START = 1_800_000_000.0
-"""Where the wall clock begins: an arbitrary whole second in 2027."""
+"""The wall clock's initial time: an arbitrary whole second in 2027."""
 _JOIN_TIMEOUT: Final = 60.0  # real seconds to wait for a thread to exit
 
 
@@ -31,31 +31,31 @@ class ManualClock:
             return self._wall
 
     def monotonic(self) -> float:
-        """Return seconds since the clock was made."""
+        """Return the seconds since the clock was created."""
         with self._lock:
             return self._elapsed
 
     def call_after(self, seconds: float, action: Callable[[], None]) -> None:
-        """Run `action` once the clock has moved on by `seconds`; with 0 at its next movement."""
+        """Run `action` once the clock has advanced by `seconds`; with 0, on the next advance."""
         with self._lock:
             heapq.heappush(self._timers, (self._elapsed + seconds, next(self._numbers), action))
 
     def on_move(self, listener: Callable[[], None]) -> None:
-        """Call `listener` after each movement."""
+        """Call `listener` after each advance or jump."""
         with self._lock:
             self._listeners.append(listener)
 
     def advance(self, seconds: float) -> None:
         """Advance by `seconds`, running each timer at its due time."""
         if seconds < 0:
-            raise ValueError(f"cannot advance by {seconds} s; allowed is 0 or more (`jump` sets the wall clock back)")
+            raise ValueError(f"cannot advance by {seconds} s: expected 0 or more (use `jump` to set the clock back)")
         end = self.monotonic() + seconds
         while (action := self._step(end)) is not None:
             action()
         self._notify()
 
     def jump(self, seconds: float) -> None:
-        """Set the wall clock forward or back without the monotonic one, as a time server's correction does."""
+        """Step the wall clock forward or back without changing the monotonic clock, like an NTP correction."""
         with self._lock:
             self._wall += seconds
         self._notify()
@@ -87,7 +87,7 @@ class SteppingEvent(threading.Event):
         self._stop_at = stop_at
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Move the clock instead of sleeping; without a timeout, up to `stop_at`."""
+        """Advance the clock instead of sleeping; without a timeout, advance to `stop_at`."""
         left = max(self._stop_at - self._clock.monotonic(), 0.0)
         if not self.is_set():
             self._clock.advance(left if timeout is None else min(timeout, left))
@@ -153,7 +153,7 @@ class CooperativeEvent(threading.Event):
     def wait(self, timeout: float | None = None) -> bool:
         """Yield for `timeout` seconds, unless the event is already set."""
         if timeout is None:
-            raise ValueError("seen wait() without a timeout; allowed is one, as nobody else could end it")
+            raise ValueError("wait() needs a timeout: on virtual time it would block forever")
         if not self.is_set():
             self._turns.give_way(timeout)
         return self.is_set()
@@ -178,7 +178,7 @@ class _CooperativeThread:
         self._wake()
 
     def alarm(self) -> Callable[[], None]:
-        """Return a callback that ends the sleep starting now, but no later one."""
+        """Return a callback that wakes the thread from its next sleep and does nothing afterwards."""
         self._naps += 1
         nap = self._naps
 
@@ -208,7 +208,7 @@ class _CooperativeThread:
         self._go.acquire()
         try:
             self._run()
-        except BaseException as error:  # noqa: BLE001  # raised again where the clock is moved
+        except BaseException as error:  # noqa: BLE001  # re-raised in the thread that advances the clock
             self._error = error
         self._over = True
         self._back.release()

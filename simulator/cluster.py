@@ -21,7 +21,7 @@ from simulator.services import SimulatedDescheduler, SimulatedExtender, SolvePac
 
 _HOST: Final = "kubernetes.io/hostname"
 _TICK: Final = 0.25
-_EXTENDER_WEIGHT: Final = 4  # the extender's weight and timeout are those of deploy/base
+_EXTENDER_WEIGHT: Final = 4  # the extender's weight and timeout, as in deploy/base
 _EXTENDER_TIMEOUT: Final = 0.5
 
 
@@ -80,7 +80,7 @@ def spread_over_nodes(name: str, *, strictly: bool = True) -> Raw:
 
 @dataclass
 class SimulatedCluster:
-    """A cluster with a stock kube-scheduler; `install` brings in Bayplan.
+    """A cluster with a stock kube-scheduler; `install` adds Bayplan.
 
     Faults: `throttle`, `slow_extender`, `kill_extender`, `lose_scrapes`, `lose_node`; `server.faults` for single calls.
     """
@@ -119,7 +119,7 @@ class SimulatedCluster:
         ends = self.clock.monotonic() + seconds
         while (left := ends - self.clock.monotonic()) > 0:
             self.step()
-            # The scheduler waits for an extender's answer only as long as that takes, not until the next tick.
+            # Advance only until the extender answers, so that the scheduler does not wait for the next tick.
             self.clock.advance(min(_TICK, left, self.kube_scheduler.busy_for() or _TICK))
 
     def step(self) -> None:
@@ -131,7 +131,7 @@ class SimulatedCluster:
             self.descheduler.step()
 
     def throttle(self, seconds: float, *, user: str = "*", path: str = "*") -> None:
-        """Answer matching API calls with 429 for a while; the services are users `descheduler` and `extender-0`."""
+        """Reject matching API calls with 429 for `seconds`. The services call as `descheduler` and `extender-0`."""
         fault = Fail(too_many_requests())
         self.server.faults.add(fault, user=user, path=path, times=math.inf)
         self.clock.call_after(seconds, lambda: self.server.faults.remove(fault))
@@ -141,25 +141,25 @@ class SimulatedCluster:
         self._installed().latency = latency
 
     def kill_extender(self) -> None:
-        """End the extender as SIGKILL does: connections are refused and its Lease stays behind."""
+        """Kill the extender as SIGKILL would: connections are refused and its Lease is left behind."""
         self._installed().down = True
         if self.extender is not None:
             self.extender.close()
         self.extender = None
 
     def restart_extender(self) -> None:
-        """Replace the extender, dead or alive, by a new process."""
+        """Replace the extender with a new process, whether or not it is still running."""
         self.kill_extender()
         self.extender = SimulatedExtender(self.server, self.scraper, self._policy)
         webhooks = self._installed()
         webhooks.app, webhooks.down = self.extender.service.app, False
 
     def lose_scrapes(self, node: str, seconds: float) -> None:
-        """Take no samples of a node and its pods for a while."""
+        """Drop the samples of a node and its pods for `seconds`."""
         self.scraper.silence(node, seconds)
 
     def lose_node(self, node: str) -> None:
-        """Switch a node off for good: samples end now, it is tainted after 50 s, its pods are deleted 300 s later."""
+        """Power off a node for good: samples stop, it is tainted after 50 s, and its pods are deleted 300 s later."""
         with self.server.writing() as writer:
             stop_kubelet(node, writer)
         self.lose_scrapes(node, math.inf)

@@ -19,7 +19,7 @@ _TAIL: Final = 1.5
 _BUSIEST: Final = 0.97
 # Tasks begin to wait for a CPU before all are busy.
 _WAITING_FROM, _WAITING_SLOPE = 0.85, 2.0
-# Misses of programs that have the cache to themselves, and what crowding adds to them.
+# The miss ratio of a program with the cache to itself, and the increase that a full cache causes.
 _MISSES, _CROWDED = 0.1, 0.5
 _SWAY: Final = 0.04
 
@@ -84,7 +84,7 @@ class DemandModel:
     idle: Profile = Profile(cores=0.0, cache=0.0, bandwidth=0.0)
 
     def of(self, pod: str, app: str, moment: float) -> Profile:
-        """Return what a pod demands at a moment (Unix seconds)."""
+        """Return a pod's demand at `moment` (Unix seconds)."""
         usual, more = self.profiles.get(app, self.idle), self.surges.get(pod, self.idle)
         factor = demand_oscillation(pod, moment, share=usual.sways)
         return Profile(
@@ -95,7 +95,7 @@ class DemandModel:
         )
 
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
-        """Return the demand of each (pod, app) of one node, with the latency that it has beside the others."""
+        """Return the demand of each (pod, app) on one node, with its latency under the node's contention."""
         demands = [self.of(pod, app, moment) for pod, app in pods]
         node = contention(demands, machine)
         return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]

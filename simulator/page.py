@@ -22,13 +22,14 @@ from sources.signals.reader import Inventory
 
 MAX_FRAMES: Final = 500
 MAX_NODE_ROWS: Final = 200_000  # in all frames of a run: about 20 MB
-_OUTCOME_KEYS: Final = ("id", "kind", "answer", "outcome")  # an eviction's id, and what changes after it is recorded
+# an eviction's id, and the fields that change after it is recorded
+_OUTCOME_KEYS: Final = ("id", "kind", "answer", "outcome")
 
 
 class PageRecorder:
-    """Collects the frames of one run, named `name`; its clock starts now. It writes nothing to the cluster.
+    """Collects the frames of one run, starting at the current time. It writes nothing to the cluster.
 
-    Headroom and slack are measured by the installed policy or, without Bayplan, by the YAML text `policy`.
+    Headroom and slack are computed with the installed policy or, without Bayplan, with the YAML text `policy`.
 
     Raises:
         ValueError: there is neither an extender nor a policy.
@@ -41,14 +42,14 @@ class PageRecorder:
         self._installed = cluster.extender is not None
         self._replica = _PassiveReplica(cluster, _measuring_policy(cluster, policy))
         self._reader = FrameReader(self._replica.memory)
-        self._frames: dict[int, Json] = {}  # by the number of their capture
+        self._frames: dict[int, Json] = {}  # keyed by capture number
         self._stride = 1
         self._summaries: list[Json] = []
         self._decisions: dict[str, Json] = {}
         self._pods, self._plans, self._outcomes = _VersionedRows(), _VersionedRows(), _VersionedRows()
 
     def capture(self, events: Iterable[str] = ()) -> None:
-        """Add a frame of the present state, with the `events` of the step since the last one."""
+        """Add a frame of the current state, with the `events` that occurred since the last frame."""
         now = self._cluster.clock.now()
         # Events are dated at the start of their step, so that they precede what they caused.
         began = self._summaries[-1]["at"] if self._summaries else self._start
@@ -62,13 +63,13 @@ class PageRecorder:
         self._outcomes.update({one["id"]: {key: one[key] for key in _OUTCOME_KEYS} for one in evictions}, now)
         self._plans.update({plan["id"]: plan for plan in frame.pop("plans")}, now)
         self._pods.update({pod.uid: describe_pod(pod) for pod in self._reader.pods()}, now)
-        # Records expire, whereas a run's totals must not fall.
+        # Count from all decisions seen so far, because eviction records expire and a run's totals must not decrease.
         kinds = Counter(decision["kind"] for decision in self._decisions.values())
         frame["summary"] |= {kind: kinds[kind] for kind in ("evicted", "observed")}
         self._keep(frame)
 
     def recording(self) -> Json:
-        """Return the run as the page reads it."""
+        """Return the run in the format that the page reads."""
         return {
             "name": _encodable(self._name),
             "start": self._start,
@@ -110,7 +111,7 @@ def _measuring_policy(cluster: SimulatedCluster, text: str | None) -> CompiledPo
     if cluster.extender is not None:
         return cluster.extender.service.memory.rulings.current
     if text is None:
-        raise ValueError("the cluster has no extender; call install() first, or give a policy to measure it by")
+        raise ValueError("the cluster has no extender; call install() first, or pass a policy")
     loaded = policy_file(text).current
     return CompiledPolicy.of(loaded.policy, digest=loaded.hash, own_namespace=OWN)
 
@@ -121,7 +122,7 @@ def _encodable(text: str) -> str:
 
 
 class _VersionedRows:
-    """Rows that seldom change, each version stored once with the times `from` and `until` which it held."""
+    """Rows that rarely change. Each version is stored once, with the times `from` and `until` of its validity."""
 
     def __init__(self) -> None:
         self.versions: list[Json] = []
@@ -140,14 +141,14 @@ class _VersionedRows:
 class _PassiveReplica:
     """An extender's caches, filled by watches and polls, without webhooks, Lease or pod.
 
-    Unlike the cluster's extender it can be updated for a frame without changing the run, and exists in every run.
+    Unlike the cluster's own extender, it exists in every run and can be updated for a frame without affecting the run.
     """
 
     def __init__(self, cluster: SimulatedCluster, compiled: CompiledPolicy) -> None:
         self._clock = clock = cluster.clock
         self.memory = ReplicaState.under(compiled)
         census = self.memory.census
-        # Without the slot it obeys no plan. It looks too seldom to see renewals, and would warn that they stopped.
+        # Do not watch the plan slot: this replica polls too rarely to see renewals and would warn that they stopped.
         kinds = tuple(kind for kind in watched_kinds(OWN) if kind.name != SLOTS)
         self._watch = ClusterWatch(
             NonBlockingApi(cluster.server, "page"),
@@ -174,7 +175,7 @@ class _PassiveReplica:
         }
 
     def _poll(self) -> None:
-        """Read the signals at every step of the policy, however rare frames are: an average needs all its samples."""
+        """Read the signals at every policy step, however rare the frames are, because averages need all samples."""
         self.sync()
         self._poller.poll()
         self._clock.call_after(self.memory.rulings.current.policy.signals.step, self._poll)

@@ -1,8 +1,8 @@
 """A simulated Prometheus: periodic scrapes with lag, noise and gaps, served to the services' own readers.
 
-No PromQL is evaluated. A query is recognized by its text in the policy and answered with the metric of its name, such
-as `cpu.node`. So any policy's queries work, and the shipped code judges ages, gaps and staleness. Every SLO is answered
-with per-pod latency.
+No PromQL is evaluated. A query is recognized by its text in the policy and answered with the simulated metric of the
+same name, such as `cpu.node`. This way any policy's queries work, and the real code handles ages, gaps and staleness.
+Every SLO query returns per-pod latency.
 """
 
 import re
@@ -32,11 +32,11 @@ from sources.signals.slack import Key, Place, SlackPoller, placement_messages
 from sources.signals.slack_worker import SlackAggregator
 
 LATENCY: Final = "latency"
-_RETENTION: Final = 1800.0  # seconds: longer than any span that a policy asks for here
+_RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here
 
 Row = dict[str, float]
 _BAD_REQUEST: Final = 400
-_MOST_SERIES: Final = 50_000  # whose labels are cached
+_MOST_SERIES: Final = 50_000  # most series whose labels are cached
 _LOOKBACK_DELTA: Final = 300.0  # Prometheus' default lookback delta
 # The auxiliary queries of `sources.signals.queries`: recent pod locations, and the check for mixed clusters.
 _LATELY: Final = re.compile(r"^count by \(.*\(count_over_time\(.*\[(\d+)s\]\)\)")
@@ -62,7 +62,7 @@ class SimulatedScrape:
 
 @dataclass(frozen=True, slots=True)
 class RunningPod:
-    """A running pod: its name with namespace, its workload, its node."""
+    """A running pod: its `namespace/name`, workload and node."""
 
     name: str
     app: str
@@ -90,8 +90,8 @@ class ReplaySource(Protocol):
 class Scraper:
     """Scrapes every `interval` seconds; a sample becomes visible `lag` seconds after it was taken.
 
-    `noise` is the relative standard deviation of samples. `silent` maps a node to the Unix time until which it has
-    none. Once `replayed` is set, scraping ends and queries are answered from there.
+    `noise` is the relative standard deviation of samples. `silent` maps a node to the Unix time until which its samples
+    are dropped. Once `replayed` is set, scraping stops and queries are answered from that source.
     """
 
     server: ApiServer
@@ -104,11 +104,11 @@ class Scraper:
     silent: dict[str, float] = field(default_factory=dict)
     scrapes: list[SimulatedScrape] = field(default_factory=list)
     replayed: ReplaySource | None = None
-    _chance: np.random.Generator = field(init=False)
+    _random: np.random.Generator = field(init=False)
 
     def __post_init__(self) -> None:
-        """Begin to scrape."""
-        self._chance = np.random.default_rng(self.seed)
+        """Start scraping."""
+        self._random = np.random.default_rng(self.seed)
         self._scrape()
 
     def seen(self) -> list[SimulatedScrape]:
@@ -132,7 +132,7 @@ class Scraper:
         return np.array([one.at for one in scrapes]), [*columns], values
 
     def silence(self, node: str, seconds: float) -> None:
-        """Lose the scrapes of a node for a while."""
+        """Drop a node's samples for `seconds`."""
         self.silent[node] = max(self.silent.get(node, 0.0), self.server.clock.now() + seconds)
 
     def _scrape(self) -> None:
@@ -146,18 +146,18 @@ class Scraper:
 
     def measure(self, now: float) -> SimulatedScrape:
         """Sample every node and pod at `now`."""
-        speaks = [
+        scraped = [
             raw["metadata"]["name"]
             for raw in self.server.peek("nodes")
             if self.silent.get(raw["metadata"]["name"], 0.0) <= now
         ]
-        measured = frozenset(speaks)
+        measured = frozenset(scraped)
         pods = [pod for pod in running(self.server.peek("pods")) if pod.node in measured]
         demands = self.demands(pods, now)
         nodes = contentions(pods, demands, self.machine)
-        here = [nodes.get(name, NodeDemand()) for name in speaks]
+        here = [nodes.get(name, NodeDemand()) for name in scraped]
         values = {
-            **{name: self._noisy(speaks, [of(one) for one in here]) for name, of in self._of_nodes().items()},
+            **{name: self._noisy(scraped, [of(one) for one in here]) for name, of in self._of_nodes().items()},
             **self._of_pods(pods, demands),
         }
         return SimulatedScrape(at=now, values=values, places={pod.name: pod.node for pod in pods})
@@ -193,7 +193,7 @@ class Scraper:
 
     def _noisy(self, names: list[str], values: list[float]) -> Row:
         exact: Floats = np.array(values, np.float64)
-        measured = np.maximum(exact * (1.0 + self.noise * self._chance.standard_normal(len(exact))), 0.0)
+        measured = np.maximum(exact * (1.0 + self.noise * self._random.standard_normal(len(exact))), 0.0)
         return dict(zip(names, measured.tolist(), strict=True))
 
 
@@ -209,7 +209,7 @@ def running(pods: Iterable[Raw]) -> list[RunningPod]:
 
 
 def contentions(pods: list[RunningPod], demands: list[Profile], machine: Machine) -> dict[str, NodeDemand]:
-    """Return how contended each node with pods is."""
+    """Return the contention of each node that has pods."""
     by_node: dict[str, list[Profile]] = {}
     for pod, demand in zip(pods, demands, strict=True):
         by_node.setdefault(pod.node, []).append(demand)
@@ -227,7 +227,7 @@ def _by_workload(pods: list[RunningPod], cores: Row) -> Row:
 
 @dataclass(slots=True)
 class SimulatedPrometheus:
-    """A `QuerySource` for one policy. While it is `down` no query is answered."""
+    """A `QuerySource` for one policy. While `down` is set, every query fails."""
 
     policy: Policy
     scraper: Scraper
@@ -235,7 +235,7 @@ class SimulatedPrometheus:
     _names: dict[str, str] = field(init=False)
 
     def __post_init__(self) -> None:
-        """Map each query's text to its name; of two with the same text the first wins."""
+        """Map each query's text to its name; if two queries have the same text, the first wins."""
         asked = reversed(all_queries(self.policy).items())
         self._names = {age_as_timestamp(name, text): name for name, text in asked}
 
@@ -245,7 +245,7 @@ class SimulatedPrometheus:
         return None
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Evaluate at one moment."""
+        """Evaluate an instant query."""
         lately = _LATELY.search(query)
         if lately is not None:
             return self._places(at, float(lately[1]))
@@ -254,7 +254,7 @@ class SimulatedPrometheus:
         return self._evaluate(query, np.array([at]))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Evaluate at every step."""
+        """Evaluate a range query."""
         count = round((span.end - span.start) / span.step) + 1
         return self._evaluate(query, span.start + span.step * np.arange(count, dtype=np.float64))
 
@@ -266,7 +266,7 @@ class SimulatedPrometheus:
             raise SourceUnreachable("the simulated Prometheus is down")
         name = self._names.get(query)
         if name is None:
-            raise QueryRefused(_BAD_REQUEST, f"the simulated Prometheus knows the policy's own queries only: {query}")
+            raise QueryRefused(_BAD_REQUEST, f"the simulated Prometheus only supports the policy's queries: {query}")
         if self.scraper.replayed is not None:
             return self.scraper.replayed.evaluate(name, times)
         what = _QuerySpec.of(name, self.policy)
@@ -292,9 +292,9 @@ class SimulatedPrometheus:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _QuerySpec:
-    """What a query's name stands for: a metric, averaged over a window (0: the newest sample) or asked for its age.
+    """How to answer a named query: a metric's mean over `window` (0 for the newest sample), or its sample age.
 
-    `labels` names the object of a series as the policy reads it.
+    `labels` returns the labels by which the policy identifies a series' node, pod or workload.
     """
 
     metric: str
@@ -322,11 +322,12 @@ def _labelled(*labels: str) -> Callable[[str], dict[str, str]]:
 
 
 def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
-    """Return what a rate over the window gives: the mean of its samples, nothing where there are none."""
+    """Simulate a rate: return the mean of the samples in each window, or NaN if there are none."""
     sums, counts = np.zeros((2, len(times), values.shape[1]))
     known = np.isfinite(values)
     samples = np.where(known, values, 0.0)
-    for at, inside in _spans(moments, times, window):  # one by one: sums of a matrix product differ between machines
+    # a loop, because matrix products round differently across machines
+    for at, inside in _spans(moments, times, window):
         sums[inside] += samples[at]
         counts[inside] += known[at]
     found: Floats = np.divide(sums, counts, out=np.full(sums.shape, np.nan), where=counts > 0)
@@ -346,7 +347,7 @@ def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> F
 
 
 def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int, slice]]:
-    """Return the index of each scrape with the evaluation times whose window holds it."""
+    """Return each scrape's index with the slice of evaluation times whose window contains it."""
     first, last = np.searchsorted(times, moments), np.searchsorted(times - window, moments)
     return enumerate(map(slice, first.tolist(), last.tolist()))
 
@@ -363,7 +364,7 @@ class SequentialQueries:
     """Runs queries sequentially in the calling thread, as simulated queries take no time."""
 
     def ask(self, queries: Mapping[str, str], ask: RunQuery, /) -> dict[str, Sequence[Series] | QueryFailure]:
-        """Return every answer by name."""
+        """Return each query's result by name."""
         return {name: self._one(text, ask) for name, text in queries.items()}
 
     def close(self) -> None:
@@ -377,7 +378,7 @@ class SequentialQueries:
 
 
 def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider, clock: Clock) -> PrometheusReader:
-    """Return the services' own reader, asking the simulated Prometheus."""
+    """Return the services' real signal reader, connected to the simulated Prometheus."""
     source = SimulatedPrometheus(policy, scraper)
     return PrometheusReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
 
@@ -387,30 +388,30 @@ class InProcessSlacks:
 
     def __init__(self, policy: Policy, scraper: Scraper, pods: Callable[[], Iterable[Pod]], clock: Clock) -> None:
         source = SimulatedPrometheus(policy, scraper)
-        self._folder = SlackPoller(
+        self._poller = SlackPoller(
             policy, pods, clock=clock, open_child=lambda: _InProcessWorker(policy, source), by_workload=True
         )
 
-    def newest(self) -> Any:  # noqa: ANN401  # what the folder gives
+    def newest(self) -> Any:  # noqa: ANN401  # the poller's result type
         """Aggregate the slacks synchronously and return them."""
-        self._folder.fold()
-        return self._folder.newest()
+        self._poller.fold()
+        return self._poller.newest()
 
     def failures(self) -> Mapping[str, str]:
         """Return the current error messages."""
-        return self._folder.failures()
+        return self._poller.failures()
 
 
 class _InProcessWorker:
     def __init__(self, policy: Policy, source: SimulatedPrometheus) -> None:
-        self._folder = SlackAggregator(policy, source, by_workload=True)
-        self._told: dict[Key, Place] = {}
+        self._aggregator = SlackAggregator(policy, source, by_workload=True)
+        self._sent: dict[Key, Place] = {}
 
     def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the answer's own shape
-        for message in placement_messages(self._told, places):
-            self._folder.take(message)
-        self._told = dict(places)
-        return self._folder.fold(at)
+        for message in placement_messages(self._sent, places):
+            self._aggregator.take(message)
+        self._sent = dict(places)
+        return self._aggregator.fold(at)
 
     def end(self) -> None:
         """Do nothing: there is no child process to stop."""

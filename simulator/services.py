@@ -1,4 +1,4 @@
-"""The shipped extender and descheduler on virtual time: put together as their commands do, driven step by step."""
+"""The real extender and descheduler on virtual time, assembled as their commands do and driven step by step."""
 
 import tempfile
 from collections.abc import Callable
@@ -27,10 +27,10 @@ _RENEW_INTERVAL: Final = 2.0
 _PREPARE_INTERVAL: Final = 1.0
 _TRIGGER_INTERVAL: Final = 0.25
 _PLAN_INTERVAL: Final = 0.5
-_IDLE_PLAN_INTERVAL: Final = 10.0  # without a request the loop only looks for plans left open
+_IDLE_PLAN_INTERVAL: Final = 10.0  # without a request, the loop only checks for unfinished plans
 _IDLE_POLL_INTERVAL: Final = 1.0
 _URGENT: Final = tuple(kind for kind in KINDS if kind.plural not in {"leases", "events", "deschedulerreports"})
-_EFFORT: Final = 0.5  # of a solve, in CP-SAT's own deterministic seconds
+_EFFORT: Final = 0.5  # search effort of a solve, in CP-SAT's deterministic seconds
 _SOLVE_TIME_LIMIT: Final = 120.0  # real-time limit of a solve in seconds, enough for a slow machine
 
 
@@ -44,7 +44,7 @@ class SolvePace:
 
 
 def policy_file(text: str) -> PolicyFile:
-    """Return a policy that is given as text, as the services read it; it never changes."""
+    """Load a policy from YAML text as a `PolicyFile` that never changes."""
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
         file.write(text)
         file.flush()
@@ -80,7 +80,7 @@ class SimulatedExtender:
     """One replica of the extender; `service.app` is what kube-scheduler calls."""
 
     def __init__(self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, name: str = "extender-0") -> None:
-        self._scraper, self._news = scraper, WatchPollTrigger(server)
+        self._scraper, self._trigger = scraper, WatchPollTrigger(server)
         server.put(own_pod(name))
         self.service = ExtenderService(
             ExtenderDependencies(
@@ -97,7 +97,7 @@ class SimulatedExtender:
 
     def step(self) -> None:
         """Step the service if a poll is due."""
-        if self._news.any():
+        if self._trigger.any():
             self.service.step()
 
     def close(self) -> None:
@@ -118,7 +118,7 @@ class SimulatedDescheduler:
         self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, seed: int = 1, pace: SolvePace | None = None
     ) -> None:
         self._pace = pace or SolvePace()
-        self._clock, self._scraper, self._news = server.clock, scraper, WatchPollTrigger(server)
+        self._clock, self._scraper, self._trigger = server.clock, scraper, WatchPollTrigger(server)
         self._turns = CooperativeThreads(server.clock)
         self.process = Process(
             DeschedulerConfig(
@@ -141,7 +141,7 @@ class SimulatedDescheduler:
     def step(self) -> None:
         """Poll watches and run the periodic tasks that are due; the first call starts both loops."""
         plans = self._parts.plans
-        if self._news.any():
+        if self._trigger.any():
             self._parts.watch.step(self._turns.stop)
         self._every(_RENEW_INTERVAL, "lease", self.process.elector.step)
         self._every(_RENEW_INTERVAL, "slot", plans.slot.renew)

@@ -1,6 +1,7 @@
 """The controller that makes a simulated cluster follow a recording, in place of the workload controllers.
 
-Each recorded pod has one simulated counterpart: itself at first, and a replacement once the replay has evicted it.
+Each recorded pod has one simulated counterpart: at first a copy of the pod, and a replacement once the replay has
+evicted that copy.
 """
 
 from collections import Counter
@@ -24,7 +25,7 @@ _Manifests = dict[tuple[ServedKind, Key], Raw]
 
 @dataclass(frozen=True, slots=True)
 class DisplacedPod:
-    """A recorded pod whose counterpart has another name or node. `node` is None while it runs nowhere."""
+    """A recorded pod whose counterpart has a different name or node. `node` is None while it is not running."""
 
     recorded: Pod
     name: str
@@ -47,7 +48,7 @@ class ReplayController:
         self._supporting: _Manifests = {}
         self._pdbs: _Manifests = {}
         self._counterparts: dict[str, Raw] = {}  # by recorded UID
-        self._origins: dict[str, str] = {}  # the recorded UID, by that of the current counterpart
+        self._origins: dict[str, str] = {}  # maps the current counterpart's UID to the recorded UID
         self._replacements: Counter[str] = Counter()
 
     def follow(self, state: Cluster) -> None:
@@ -70,7 +71,7 @@ class ReplayController:
         self._pdbs = self._sync(map(pdb_object, state.pdbs), self._pdbs)
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Track a counterpart, and replace it if it ends while the recorded pod goes on."""
+        """Track a counterpart, and replace it if it is deleted while the recorded pod still runs."""
         meta = change.now["metadata"]
         if change.kind is not PODS or (uid := self._origins.get(meta["uid"])) is None:
             return
@@ -92,12 +93,12 @@ class ReplayController:
             self._put(uid, replace(_pending(made, now), name=name, uid=uid + suffix, created_at=now), writer)
 
     def gets_ready(self, raw: Raw) -> bool:
-        """Return whether a started pod becomes Ready: not while the recorded one is bound and not Ready."""
+        """Return whether a started pod becomes Ready. It does not while the recorded pod is bound but not Ready."""
         pod = self.state.pods.get(self._origins.get(raw["metadata"]["uid"], ""))
         return pod is None or pod.node is None or pod.ready
 
     def displaced(self) -> Iterator[DisplacedPod]:
-        """Yield the pods that are not where the recording has them. An evicted pod stops running at once."""
+        """Yield the pods whose name or node differs from the recording. An evicted pod stops running at once."""
         for uid, pod in self.state.pods.items():
             raw = self._counterparts.get(uid)
             if raw is None or "deletionTimestamp" in raw["metadata"]:
@@ -120,7 +121,7 @@ class ReplayController:
         return wanted
 
     def _remove_pods_on(self, node: str, writer: Writer) -> None:
-        """Delete the pods that the replay put on a node which the recording then removed."""
+        """Delete the pods that the replay placed on a node that the recording has since removed."""
         for uid, raw in self._counterparts.items():
             if raw["spec"].get("nodeName") == node and uid in self.state.pods and self.state.pods[uid].node != node:
                 writer.store.remove(PODS, key_of(raw))
@@ -128,7 +129,8 @@ class ReplayController:
     def _put(self, uid: str, pod: Pod, writer: Writer) -> None:
         raw = encode_pod(replace(pod, terminating=False), now=writer.clock.now())
         if pod.node is None and pod.uid in self._recorded_nodes:
-            # Soft constraints and ties are not recorded; their result is. Filters and the extender can overrule it.
+            # Soft constraints and tie-breaks are not recorded, so prefer the recorded node. Filters and the extender
+            # can still overrule it.
             term = {"key": "metadata.name", "operator": "In", "values": [self._recorded_nodes[pod.uid]]}
             preferred = [{"weight": 100, "preference": {"matchFields": [term]}}]
             affinity = raw["spec"]["affinity"].setdefault("nodeAffinity", {})

@@ -1,4 +1,4 @@
-"""The recorded cluster at each moment of a replay, and its objects other than pods as manifests."""
+"""The recorded cluster at each step of a replay, and manifests for its objects other than pods."""
 
 from collections import defaultdict, deque
 from collections.abc import Iterator, Sequence
@@ -29,7 +29,7 @@ _HASH_LABEL: Final = "pod-template-hash"
 
 
 def recorded_states(recording: Recording) -> Iterator[Cluster]:
-    """Yield the cluster at each step of a replay; while nothing changes, the same object."""
+    """Yield the cluster at each step of a replay; the same object is yielded again while nothing changes."""
     snapshot, changes, step = recording.snapshot, deque(recording.changes), recording.header.step
     state = present = _with_replica_set_names(snapshot.cluster)
     for at in recording.times[recording.times >= recording.start].tolist():
@@ -55,7 +55,7 @@ def _with_replica_set_names(cluster: Cluster) -> Cluster:
 
 
 def _rewound(cluster: Cluster, at: float) -> Cluster:
-    """Return the cluster at an earlier time, as far as the timestamps of its nodes and pods tell."""
+    """Reconstruct the cluster at an earlier time from the timestamps of its nodes and pods."""
     nodes = {
         name: replace(node, ready=False, ready_since=None) if (node.ready_since or 0.0) > at else node
         for name, node in cluster.nodes.items()
@@ -73,7 +73,7 @@ def _rewound(cluster: Cluster, at: float) -> Cluster:
 
 
 def _placeholder(pod: Pod) -> Pod:
-    """Return an immovable pod that holds a later pod's room: what ran there before is unknown, not nothing."""
+    """Return an immovable pod that reserves a later pod's capacity, because an unknown pod may have used it."""
     return Pod(
         namespace="kube-system",
         name=f"placeholder-{pod.uid}",
@@ -87,7 +87,7 @@ def _placeholder(pod: Pod) -> Pod:
 
 
 def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
-    """Yield everything but pods and PDBs."""
+    """Yield manifests for all objects except pods and PDBs."""
     for name, labels in cluster.namespace_labels.items():
         yield manifest("namespaces", name=name, labels=dict(labels))
     yield from (encode_node(node, now=node.created_at) for node in cluster.nodes.values())
@@ -121,7 +121,7 @@ def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:
 
 
 def _workload(workload: Workload) -> Raw:
-    """Return a workload. A rollout of any sort is written as a status that lags behind."""
+    """Encode a workload. Any rollout is represented by a status that lags behind the spec."""
     ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
     plural = f"{ref.kind.lower()}s" if ref.kind in _LISTED_KINDS else SCALABLE_KIND.plural
     meta = {"uid": workload.uid, "generation": 1 + rolling, "annotations": dict(workload.annotations)}

@@ -56,7 +56,7 @@ class _CorrectedSeries:
 
 
 class ReplayedSignals:
-    """The signals of one replay. `series` are by query name; `advance` reveals them one column at a time."""
+    """The signals of one replay. `series` is keyed by query name; `advance` reveals one time step at a time."""
 
     def __init__(
         self, policy: Policy, series: dict[str, RecordedSeries], *, times: Floats, step: float, pods: ReplayController
@@ -74,7 +74,7 @@ class ReplayedSignals:
         self._unmoved: dict[WorkloadRef | None, list[str]] = {}
 
     def advance(self, column: int) -> None:
-        """Correct a column for the present placement, and make it the newest one."""
+        """Adjust a time step's values for the current placement, and make it the newest step."""
         self._column, displaced, state = column, [*self._pods.displaced()], self._pods.state
         moved = {one.recorded.uid for one in displaced}
         self._unmoved = defaultdict(list)
@@ -91,7 +91,7 @@ class ReplayedSignals:
         return self._unmoved[self._pods.state.workload_of.get(pod.uid)]
 
     def _move_pod_series(self, name: str, displaced: Iterable[DisplacedPod]) -> None:
-        """A pod's usage goes with it. Its SLO indicator on another node is the median of its unmoved replicas."""
+        """Move displaced pods' samples. On a new node, a pod's SLO indicator is its unmoved replicas' median."""
         series, column = self._series[name], self._column
         for one in displaced:
             series.correct(str(one.recorded), column, math.nan)
@@ -101,7 +101,7 @@ class ReplayedSignals:
                 series.correct(one.name, column, series.median(like, column))
 
     def _move_load(self, resource: str, displaced: Iterable[DisplacedPod]) -> None:
-        """Shift usage between nodes; as in a rate, a shift shows in full only after the rate window."""
+        """Shift usage between nodes. As with a rate, the full shift only shows after the rate window."""
         shift: dict[str, float] = defaultdict(float)
         for one in displaced:
             for node, sign in ((one.recorded.node, -1), (one.node, 1)):
@@ -115,7 +115,7 @@ class ReplayedSignals:
             series.correct(node, self._column, float(np.maximum(value, 0.0)))
 
     def _load(self, resource: str, pod: Pod, node: str) -> float:
-        """Return what a pod adds to a node's raw value: by its sample, its replicas' or its request; else NaN."""
+        """Return a pod's contribution to a node's raw value: from its own sample, its replicas' or its request."""
         known = self._pods.state.nodes.get(node)
         allocatable = (known.allocatable[resource] if known else 0) or math.nan
         if (series := self._series.get(f"{resource}.pod")) is not None:
@@ -127,7 +127,7 @@ class ReplayedSignals:
         return (pod.requests[resource] or math.nan) / allocatable
 
     def evaluate(self, name: str, times: Floats) -> Sequence[Series]:
-        """Return a query's series, with the newest recorded step at each of the times."""
+        """Return a query's series, using the newest recorded step at each of the given times."""
         if name not in self._series:
             raise QueryRefused(HTTPStatus.BAD_REQUEST, "this query was not recorded")
         columns = np.minimum(np.searchsorted(self._times, times + 1e-3) - 1, self._column)

@@ -1,4 +1,4 @@
-"""One policy on a recording: the set-up of the simulated cluster, and what the user must know about the result."""
+"""A trial of one policy on a recording: sets up the simulated cluster and reports the result's caveats."""
 
 import math
 from collections.abc import Iterator, Sequence
@@ -24,7 +24,7 @@ from sources.kube.listing import DESCHEDULER_KINDS
 from sources.recordings.format import query_digests, with_queries
 from sources.recordings.reading import Recording
 
-_AFTER_SAMPLE = 0.125  # seconds by which cycles follow the samples, so that rounding cannot put them before
+_AFTER_SAMPLE = 0.125  # seconds between a sample and its cycle, so that rounding cannot swap their order
 
 
 class ReplayTrial:
@@ -47,7 +47,7 @@ class ReplayTrial:
         self._install()
 
     def steps(self) -> Iterator[Sequence[str]]:
-        """Run the recording, one step of its samples at a time."""
+        """Replay the recording, one sample step at a time."""
         recording = self._recording
         first = int(np.searchsorted(recording.times, recording.start))
         self.cluster.clock.advance(_AFTER_SAMPLE)
@@ -60,17 +60,17 @@ class ReplayTrial:
             yield ()
 
     def warnings(self) -> Iterator[str]:
-        """Yield what the policy needs and the recording lacks."""
+        """Yield a warning for each input that the policy needs but the recording lacks."""
         recording = self._recording
         if self.missing_queries:
             yield (
-                f"not recorded: {', '.join(self.missing_queries)}. These signals count as missing, so nothing is "
-                "evicted for them; run `bayplan record` with this policy"
+                f"not recorded: {', '.join(self.missing_queries)}. These signals count as missing, so they trigger "
+                "no evictions; run `bayplan record` with this policy"
             )
         if empty := [name for name, one in self._series.items() if not one.row]:
-            yield f"recorded without any sample: {', '.join(empty)}"
+            yield f"recorded, but with no samples: {', '.join(empty)}"
         if failed := [name for name, one in self._series.items() if one.row and one.failed_steps]:
-            yield f"failed at times while recording, and missing then: {', '.join(failed)}"
+            yield f"queries failed intermittently while recording, leaving gaps: {', '.join(failed)}"
         if self._series and self.policy.signals.step < recording.header.step:
             yield f"signals.step is shorter than the recording's {recording.header.step:g}s, so samples repeat"
         yield from selection_warnings(self.policy, _all_pods(recording))
@@ -110,26 +110,26 @@ def _adapted(policy: Policy, recording: Recording) -> Policy:
 
 
 def recording_notes(recording: Recording) -> Iterator[str]:
-    """Yield what a replay of this recording models or cannot know."""
+    """Yield notes on what a replay of this recording simulates or cannot know."""
     yield (
-        "kube-scheduler, kubelets and controllers are simulated. An evicted pod takes its whole grace period; its "
+        "kube-scheduler, kubelets and controllers are simulated. An evicted pod uses its whole grace period; its "
         "replacement is Ready 2 s after binding."
     )
     if recording.from_snapshot:
         yield "A snapshot has no signals and no changes: only scheduling and plans are replayed."
     else:
         yield (
-            "A moved pod takes its recorded usage along, and its SLO indicator becomes the median of its unmoved "
+            "A moved pod keeps its recorded usage, and its SLO indicator becomes the median of its unmoved "
             "replicas. Pressure, non-additive resources and its neighbours' indicators stay as recorded."
         )
     if recording.start + recording.header.step <= recording.snapshot.cluster.now:
         yield (
             "Pods that ended before recording began are unknown, though their load is in the nodes' signals. A "
-            "younger pod appears when and where it was bound; until then its room counts as taken."
+            "newer pod appears at the time and on the node it was bound; until then its capacity counts as used."
         )
     snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
     if real := {record.name for one in snapshots for record in one.records if record.at >= recording.start}:
-        yield f"Bayplan really evicted pods during this time ({len(real)}). These moves happen under every policy."
+        yield f"Real evictions by Bayplan during the recording: {len(real)}. They are replayed under every policy."
     if unreadable := sorted(set(chain.from_iterable(one.cluster.unreadable for one in snapshots))):
         yield f"Unreadable for all or part of the recording: {', '.join(unreadable)}."
     if recording.header.masked:

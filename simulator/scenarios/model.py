@@ -43,7 +43,7 @@ class NodePool(Section):
 
 
 class PodRequests(Section):
-    """What each pod requests."""
+    """The resource requests of each pod."""
 
     cpu: Quantity = "1"
     memory: Quantity = "1Gi"
@@ -94,7 +94,7 @@ class SurgeAction(PodUsage):
 
 
 class ScenarioEvent(Section):
-    """One action at a time of the scenario. Without `for` it lasts to the end."""
+    """One action at a given time in the scenario. Without `for`, it lasts until the end."""
 
     at: Seconds = Field(examples=["0s"])
     lasts: Seconds | None = Field(default=None, alias="for")
@@ -106,13 +106,13 @@ class ScenarioEvent(Section):
     throttle_api: Literal[True] | None = None
 
     def conflicts(self) -> Iterator[Remark]:
-        """Require exactly one action, and `for` only where the action can end."""
+        """Require exactly one action, and allow `for` only with actions that can end."""
         given = [key for key in self.model_dump(by_alias=True, exclude_none=True) if key in _ACTIONS]
         if len(given) != 1:
-            message = f"seen {' and '.join(given) or 'no action'}; allowed is exactly one of {', '.join(_ACTIONS)}"
+            message = f"expected exactly one of {', '.join(_ACTIONS)}, got {' and '.join(given) or 'no action'}"
             yield Remark(at=(), message=message, about=tuple((key,) for key in _ACTIONS))
         elif self.lasts is not None and (self.scale or self.lose_node):
-            yield Remark(at=("for",), message=f"seen with {given[0]}, which is permanent; allowed with other actions")
+            yield Remark(at=("for",), message=f"cannot be used with {given[0]}, which is permanent")
 
 
 class ScenarioSpec(Section):
@@ -127,32 +127,32 @@ class ScenarioSpec(Section):
     events: tuple[ScenarioEvent, ...] = ()
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse duplicate names, too many pods, and events that refer to nothing or come too late."""
+        """Reject duplicate names, too many pods, unknown workloads or nodes, and events after the end."""
         most: dict[str, int] = {}
         for index, workload in enumerate(self.workloads):
             if workload.name in most:
-                yield Remark(at=("workloads", index, "name"), message=f"seen {workload.name!r} again; allowed is once")
+                yield Remark(at=("workloads", index, "name"), message=f"duplicate name {workload.name!r}")
             most[workload.name] = workload.replicas
         for index, event in enumerate(self.events):
             yield from self._event_conflicts(event, index)
             if event.scale is not None:
                 most[event.scale.workload] = max(most.get(event.scale.workload, 0), event.scale.replicas)
         if sum(most.values()) > MAX_PODS:
-            yield Remark(at=("workloads",), message=f"seen {sum(most.values()):,} pods; allowed are {MAX_PODS:,}")
+            yield Remark(at=("workloads",), message=f"expected at most {MAX_PODS:,} pods, got {sum(most.values()):,}")
 
     def _event_conflicts(self, event: ScenarioEvent, index: int) -> Iterator[Remark]:
         here, names = ("events", index), [one.name for one in self.workloads]
         if event.at >= self.duration:
-            message = f"seen {duration_text(event.at)}; allowed is less than duration ({duration_text(self.duration)})"
+            message = f"expected less than duration ({duration_text(self.duration)}), got {duration_text(event.at)}"
             yield Remark(at=(*here, "at"), message=message, about=((*here, "at"), ("duration",)))
         for key, action in (("scale", event.scale), ("surge", event.surge)):
             if action is not None and action.workload not in names:
                 at = (*here, key, "workload")
                 about = (at, *(("workloads", number, "name") for number in range(len(names))))
-                yield Remark(at=at, message=f"seen {action.workload!r}; allowed is {', '.join(names)}", about=about)
+                yield Remark(at=at, message=f"expected {' or '.join(names)}, got {action.workload!r}", about=about)
         for key, node in (("loseNode", event.lose_node), ("loseScrapes", event.lose_scrapes)):
             if node is not None and node not in self.nodes.names:
-                message = f"seen {node!r}; allowed is node-1 to node-{self.nodes.count}"
+                message = f"expected node-1 to node-{self.nodes.count}, got {node!r}"
                 yield Remark(at=(*here, key), message=message, about=((*here, key), ("nodes", "count")))
 
 

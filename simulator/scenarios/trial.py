@@ -26,7 +26,7 @@ from simulator.trials.outcome import selection_warnings
 from sources.recordings.format import with_queries
 
 SCENARIO_NOTES: Final = (
-    "Cluster and load are simulated; extender, descheduler and solver are the shipped ones.",
+    "The cluster and its load are simulated; the extender, descheduler and solver are real.",
     "No PromQL is evaluated: cpu, llc and memory-bandwidth come from the load model, and every SLO measures latency.",
 )
 _SIMULATED: Final = (loads.CPU, loads.CACHE, loads.BANDWIDTH)
@@ -60,7 +60,7 @@ class ScenarioTrial:
         self._scenario, self._given = scenario, policy
         self._workloads = {one.name: one for one in scenario.workloads}
         self._surges: list[_ActiveSurge] = []
-        self._events: dict[int, list[str]] = {}  # by step; one between two steps belongs to the later
+        self._events: dict[int, list[str]] = {}  # by step; an event on a step boundary belongs to the later step
         self._lost: set[str] = set()
         self._extender_outages = 0
         self.policy, self.duration = _adapted(policy, scenario), scenario.duration
@@ -92,7 +92,7 @@ class ScenarioTrial:
             yield self._events.pop(index, [])
 
     def warnings(self) -> Iterator[str]:
-        """Yield the parts of the policy that the scenario has nothing for."""
+        """Yield a warning for each part of the policy that the scenario does not exercise."""
         left_out = [f"resource {name}" for name in self._given.signals.resources if name not in _SIMULATED]
         left_out += [f"SLO {slo.name}" for slo in self._given.slos if slo not in self.policy.slos]
         if left_out:
@@ -139,7 +139,7 @@ class ScenarioTrial:
             self.cluster.restart_extender()
 
     def _assign_surges(self) -> None:
-        """Keep each surge on its pods. It passes to a replacement, as evicting a busy pod does not end its work."""
+        """Keep each surge on its pods. A replacement inherits it, as evicting a busy pod does not end its work."""
         self._surges = [one for one in self._surges if one.until > self.cluster.clock.monotonic()]
         pods = running(active(self.cluster.server.peek("pods"))) if self._surges else []
         extra: dict[str, list[PodUsage]] = {}
@@ -153,7 +153,7 @@ class ScenarioTrial:
         self.cluster.loads.surges = {name: _total(usages) for name, usages in extra.items()}
 
     def _measure(self, seconds: float) -> None:
-        """Add a step to the measures, from the load model and so without the noise of scrapes."""
+        """Add one step to the measures. They come from the load model, so they are free of scrape noise."""
         pods = [pod for pod in running(self.cluster.server.peek("pods")) if pod.app and pod.node not in self._lost]
         now = self.cluster.clock.now()
         nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)

@@ -1,6 +1,6 @@
 """The scheduler's cache: decoded nodes and pods, including pods that it has just bound.
 
-It takes in API changes and yields the cluster events that may requeue unschedulable pods.
+It applies API changes and yields the cluster events that may requeue unschedulable pods.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -89,7 +89,7 @@ class SchedulerOccupancy(Occupancy):
         self._counted: dict[str, Amounts] = {}
         self._carried: dict[tuple[PodTerm, int], Amounts] | None = None
 
-    # ------------------------------------------------------------------ pods come and go
+    # ------------------------------------------------------------------ pod changes
 
     def enter(self, info: PodInfo) -> None:
         """Add a pod to its node."""
@@ -121,7 +121,7 @@ class SchedulerOccupancy(Occupancy):
         self.view = ClusterIndex(self.cluster, ())
         self.__dict__.pop("attached", None)
 
-    # ------------------------------------------------------------------ nodes come, go and change
+    # ------------------------------------------------------------------ node changes
 
     def renew(self) -> None:
         """Rebuild the node index and drop cached aggregates, after nodes have changed."""
@@ -141,7 +141,7 @@ class SchedulerOccupancy(Occupancy):
         return (info.pod for info in self._residents.get(node, {}).values())
 
     def stays(self, pod: Pod) -> bool:
-        """Return whether a pod counts for others' constraints."""
+        """Return whether a pod counts for other pods' constraints."""
         return self.leaving_count or not pod.terminating
 
     def residents(self, node: str) -> list[PodInfo]:
@@ -149,7 +149,7 @@ class SchedulerOccupancy(Occupancy):
         return [*self._residents.get(node, {}).values()]
 
     def free(self, resource: str) -> Amounts:
-        """Return what each node has left of a resource by requests."""
+        """Return each node's allocatable amount of a resource minus its pods' requests."""
         if resource not in self._free:
             self._free[resource] = self.room(resource) - self._sum(lambda info: info.pod.requests[resource])
         return self._free[resource]
@@ -161,7 +161,7 @@ class SchedulerOccupancy(Occupancy):
     # ------------------------------------------------------------------ queries for scores
 
     def room(self, resource: str) -> Amounts:
-        """Return what each node can allocate."""
+        """Return each node's allocatable amount of a resource."""
         if resource not in self._room:
             self._room[resource] = np.array([node.allocatable[resource] for node in self.rows.nodes], np.int64)
         return self._room[resource]
@@ -200,7 +200,7 @@ def _namespace_labels(raw: Raw) -> dict[str, str]:
 
 @dataclass(slots=True)
 class Cache:
-    """Nodes, pods and what they refer to. `raw_nodes` are the nodes' objects, for extenders that want them whole."""
+    """Nodes, pods and related objects. `raw_nodes` holds full Node objects for extenders that need them."""
 
     _standing: SchedulerOccupancy
     raw_nodes: dict[str, Raw] = field(default_factory=dict)
@@ -297,7 +297,7 @@ class Cache:
         key = (kind, *key_of(raw))
         if gone:
             self._owners.pop(key, None)
-        elif key not in self._owners:  # selectors never change, and counts in the status often do
+        elif key not in self._owners:  # selectors are immutable, so the frequent status updates are skipped
             selector = selector_of(raw["spec"].get("selector"))
             self._owners[key] = () if selector is None else selector.requirements
 

@@ -31,7 +31,7 @@ _HEAD: Final = frozenset({"apiVersion", "kind"})  # objects from an informer's c
 
 
 class ExtenderError(Exception):
-    """A call that failed. `seconds` is how long kube-scheduler waited for it."""
+    """A failed extender call. `seconds` is how long kube-scheduler waited for it."""
 
     def __init__(self, text: str, *, seconds: float = 0.0) -> None:
         super().__init__(text)
@@ -72,7 +72,7 @@ class Extender(Protocol):
 class WsgiExtender:
     """An extender that is a WSGI application in this process; the defaults are those of `deploy/`.
 
-    A call whose `latency` is more than `timeout` fails, and while it is `down` every call fails at once.
+    A call times out if `latency` exceeds `timeout`. While `down` is set, every call fails at once.
     """
 
     app: "WSGIApplication"
@@ -140,7 +140,7 @@ def _environ(path: str, body: bytes) -> dict[str, Any]:
 
 
 class ExtenderChain:
-    """All extenders of a scheduler, in their order. `waited` adds up how long their answers have taken."""
+    """A scheduler's extenders, in order. `waited` is the total time spent waiting for their responses."""
 
     def __init__(self, extenders: Sequence[Extender], cache: Cache) -> None:
         self._extenders = tuple(extenders)
@@ -151,7 +151,7 @@ class ExtenderChain:
         """Remove the nodes that the extenders reject, calling them in order (`findNodesThatPassExtenders`).
 
         Raises:
-            ExtenderError: one that is not `ignorable` gave no answer that can be used.
+            ExtenderError: an extender that is not `ignorable` returned no usable response.
         """
         rows = self._cache.standing.rows
         for extender in self._asked("filter", info):
@@ -189,7 +189,7 @@ class ExtenderChain:
         """Return the candidates and victims as revised by the extenders (`callExtenders`).
 
         Raises:
-            ExtenderError: as `filter`.
+            ExtenderError: an extender that is not `ignorable` returned no usable response.
         """
         for extender in self._asked("preempt", info):
             reply = self._try(extender, partial(self._ask_preempt, info, candidates))
@@ -215,7 +215,7 @@ class ExtenderChain:
     def _ask_filter(
         self, info: PodInfo, names: Sequence[str], extender: Extender
     ) -> tuple[Sequence[str], Mapping[str, str], Mapping[str, str]]:
-        """Follow `HTTPExtender.Filter`."""
+        """Call an extender's filter verb (`HTTPExtender.Filter`)."""
         reply = self._read(extender, "filter", extender.filter(self._args(extender, info, names)))
         if reply.get("Error"):
             raise ExtenderError(reply["Error"])
@@ -234,7 +234,7 @@ class ExtenderChain:
     def _ask_preempt(
         self, info: PodInfo, candidates: Sequence[DryRunCandidate], extender: Extender
     ) -> list[DryRunCandidate]:
-        """Follow `HTTPExtender.ProcessPreemption`."""
+        """Call an extender's preempt verb (`HTTPExtender.ProcessPreemption`)."""
         capable = extender.node_cache_capable
         given = {each.node: _victims(each, whole=not capable) for each in candidates}
         args = {
@@ -263,7 +263,7 @@ class ExtenderChain:
         return tuple(there[each["UID"]] for each in victims.get("Pods") or ())
 
     def _args(self, extender: Extender, info: PodInfo, names: Sequence[str]) -> bytes:
-        """Write ExtenderArgs."""
+        """Encode ExtenderArgs."""
         if extender.node_cache_capable:
             return orjson.dumps({"Pod": _plain(info.raw), "Nodes": None, "NodeNames": names})
         items = [_plain(self._cache.raw_nodes[name]) for name in names]
@@ -282,7 +282,7 @@ class ExtenderChain:
 
 
 def _interested(extender: Extender, info: PodInfo) -> bool:
-    """Return whether an extender is asked about a pod (`HTTPExtender.IsInterested`)."""
+    """Return whether an extender is called for a pod (`HTTPExtender.IsInterested`)."""
     spec = info.raw["spec"]
     return not extender.managed_resources or any(
         not extender.managed_resources.isdisjoint((container.get("resources") or {}).get(kind) or ())

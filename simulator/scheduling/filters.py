@@ -178,7 +178,7 @@ def diagnose(pod: Pod, standing: SchedulerOccupancy, *, among: Mask) -> Diagnosi
 
 
 def _lacking(pod: Pod, standing: SchedulerOccupancy, found: Diagnosis) -> None:
-    """Follow `fitsRequest`: report every insufficient resource; a request above allocatable is unresolvable."""
+    """Report every insufficient resource; a request above allocatable is unresolvable (`fitsRequest`)."""
     left = found.open.copy()
     for closure in RESOURCES.closures(pod, standing):
         closed = left & closure.rows
@@ -192,7 +192,7 @@ def _lacking(pod: Pod, standing: SchedulerOccupancy, found: Diagnosis) -> None:
 
 @dataclass(frozen=True, slots=True)
 class FilterRejection:
-    """Why a node cannot take a pod, and which plugins said so; `lasting` where no preemption helps."""
+    """The reasons and plugins that reject a pod on a node; `lasting` means that preemption cannot help."""
 
     reasons: tuple[str, ...]
     plugins: frozenset[str]
@@ -211,12 +211,12 @@ class NodeTrial(Protocol):
         ...
 
     def refusal(self) -> FilterRejection | None:
-        """Return why the node cannot take the pod as it is now (`RunFilterPluginsWithNominatedPods`)."""
+        """Return why the pod does not fit the node's current state, or None (`RunFilterPluginsWithNominatedPods`)."""
         ...
 
 
 def node_trial(info: PodInfo, node: str, standing: SchedulerOccupancy, nominated: Sequence[PodInfo]) -> NodeTrial:
-    """Return a trial of a pod on a node for which others are nominated."""
+    """Return a trial of a pod on a node, counting the `nominated` pods as already there."""
     if _needs_only_room(info, standing) and not any(each.pod.constraints.anti_affinity for each in nominated):
         return ResourcesTrial(info, node, standing, nominated)
     return AllFiltersTrial(info, node, standing, nominated)

@@ -13,7 +13,8 @@ from sources.kube.decode_pods import decode_pod, pod_constraints, pod_requests
 
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
-# schedutil.DefaultMilliCPURequest and DefaultMemoryRequest: what a container without a request counts for in scores.
+# The request assumed in scoring for a container without one (schedutil.DefaultMilliCPURequest and
+# DefaultMemoryRequest).
 _LEAST_COUNTED: Final = {CPU: "100m", MEMORY: str(200 * 2**20)}
 
 
@@ -42,12 +43,12 @@ class PodInfo:
 
     @property
     def spreads_explicitly(self) -> bool:
-        """Whether it has any spread constraints of its own, soft ones included."""
+        """Whether the pod has spread constraints of its own, including soft ones."""
         return bool(self.raw["spec"].get("topologySpreadConstraints"))
 
 
 def read_pod(raw: Raw) -> PodInfo:
-    """Read a pod, its preferences included."""
+    """Decode a pod, including its soft constraints."""
     pod, spec = decode_pod(raw), raw["spec"]
     wishes = _NO_SOFT_CONSTRAINTS
     if spec.get("affinity") or spec.get("topologySpreadConstraints"):
@@ -58,7 +59,7 @@ def read_pod(raw: Raw) -> PodInfo:
 
 
 def _counted(spec: Raw, status: Raw, requests: Resources) -> Resources:
-    """Follow `resourceAllocationScorer.calculatePodResourceRequest` with `NonMissingContainerRequests`."""
+    """Return requests for scoring, with defaults for missing ones (`calculatePodResourceRequest`)."""
     every = [*spec["containers"], *(spec.get("initContainers") or ())]
     if all(_LEAST_COUNTED.keys() <= ((each.get("resources") or {}).get("requests") or {}).keys() for each in every):
         return requests
@@ -125,7 +126,7 @@ class PreemptionPdb:
 
 
 def read_budget(raw: Raw) -> PreemptionPdb:
-    """Read a PodDisruptionBudget."""
+    """Decode a PodDisruptionBudget."""
     status = raw.get("status") or {}
     return PreemptionPdb(
         namespace=raw["metadata"]["namespace"],
@@ -165,7 +166,7 @@ class Nominations:
     _node_of: dict[str, str] = field(default_factory=dict)
 
     def node_of(self, uid: str) -> str | None:
-        """Return where a pod is nominated."""
+        """Return a pod's nominated node, if any."""
         return self._node_of.get(uid)
 
     def put(self, info: PodInfo, node: str | None) -> None:
@@ -176,7 +177,7 @@ class Nominations:
             self._on.setdefault(node, {})[info.uid] = replace(info, pod=replace(info.pod, node=node))
 
     def remove(self, uid: str) -> None:
-        """Forget a pod."""
+        """Remove a pod's nomination."""
         node = self._node_of.pop(uid, None)
         if node is not None:
             del self._on[node][uid]

@@ -1,4 +1,4 @@
-"""DefaultPreemption: which pods have to go, and from which node, so that one of higher priority has room.
+"""DefaultPreemption: chooses a node and the victims on it to make room for a higher-priority pod.
 
 It only chooses; the scheduler deletes the victims and nominates the pod.
 """
@@ -28,7 +28,7 @@ _NO_VICTIMS: Final = "No preemption victims found for incoming pod"
 
 @dataclass(frozen=True, slots=True)
 class DryRunCandidate:
-    """A node with the pods that would have to go, the most important first."""
+    """A node and the victims that preemption would delete there, the most important first."""
 
     node: str
     victims: tuple[PodInfo, ...]
@@ -58,7 +58,7 @@ class Preemption:
     random: random.Random
 
     def evaluate(self, info: PodInfo, refused: Mask, unresolvable: Mask) -> PostFilterResult:
-        """Return what to do for a pod that every node refused (`Evaluator.Preempt`)."""
+        """Try to find victims for a pod that no node accepts (`Evaluator.Preempt`)."""
         why = self._ineligible(info, unresolvable)
         if why is not None:
             return PostFilterResult(f"preemption: {why}")
@@ -74,7 +74,7 @@ class Preemption:
         return PostFilterResult(says, best.node, best.victims)
 
     def _ineligible(self, info: PodInfo, unresolvable: Mask) -> str | None:
-        """Follow `PodEligibleToPreemptOthers`: a pod may not preempt again while its victims are terminating."""
+        """Return why a pod may not preempt, such as its earlier victims terminating (`PodEligibleToPreemptOthers`)."""
         if not info.pod.preempts:
             return "not eligible due to preemptionPolicy=Never."
         node = info.pod.nominated_node or ""
@@ -87,7 +87,7 @@ class Preemption:
         return None
 
     def _dry_run(self, info: PodInfo, rows: Sequence[int]) -> tuple[list[DryRunCandidate], Mapping[str, int]]:
-        """Follow `DryRunPreemption`: from a random node on, until there are enough candidates."""
+        """Examine nodes from a random offset until there are enough candidates (`DryRunPreemption`)."""
         good: list[DryRunCandidate] = []
         bad: list[DryRunCandidate] = []
         reasons: Counter[str] = Counter()
@@ -105,7 +105,7 @@ class Preemption:
         return [*good, *bad], reasons + Counter({_NOT_HELPFUL: silent})
 
     def _victims(self, info: PodInfo, node: str) -> DryRunCandidate | tuple[str, ...]:
-        """Follow `SelectVictimsOnNode`: remove all pods of lower priority, then reprieve those that still fit."""
+        """Remove all lower-priority pods, then reprieve those that still fit (`SelectVictimsOnNode`)."""
         lower = [each for each in self.standing.residents(node) if each.pod.priority < info.pod.priority]
         if not lower:
             return (_NO_VICTIMS,)
@@ -132,7 +132,7 @@ class Preemption:
         return DryRunCandidate(node, tuple(sorted(victims, key=_importance)), violations)
 
     def _best(self, candidates: Sequence[DryRunCandidate]) -> DryRunCandidate:
-        """Follow `pickOneNodeForPreemption`, breaking ties at random."""
+        """Pick the best candidate, breaking ties at random (`pickOneNodeForPreemption`)."""
         for criterion in _CRITERIA:
             best = max(map(criterion, candidates))
             candidates = [each for each in candidates if criterion(each) == best]
@@ -162,12 +162,12 @@ def _started(info: PodInfo) -> str:
 
 
 def _importance(info: PodInfo) -> tuple[int, str]:
-    """Follow `MoreImportantVictim`: higher priority first, then earlier start."""
+    """Return a sort key: higher priority first, then earlier start (`MoreImportantVictim`)."""
     return -info.pod.priority, _started(info)
 
 
 def _is_preempted(raw: Raw) -> bool:
-    """Follow `PodTerminatingByPreemption`."""
+    """Return whether a pod is terminating because it was preempted (`PodTerminatingByPreemption`)."""
     conditions = (raw.get("status") or {}).get("conditions") or ()
     return "deletionTimestamp" in raw["metadata"] and any(
         (each["type"], each["status"], each.get("reason")) == ("DisruptionTarget", "True", PREEMPTED)

@@ -63,7 +63,7 @@ def _wanted(pod: Pod, node: Node) -> bool:
 
 
 def _roomier(pod: Pod, event: Event) -> bool:
-    """Follow NodeResourcesFit's `isSchedulableAfterNodeChange`: a new or grown node could hold the pod if empty."""
+    """Return whether a new or grown node could hold the pod if empty (`isSchedulableAfterNodeChange`)."""
     now, before = event.node, event.old_node
     if now is None or pod.requests.lacking(now.allocatable):
         return False
@@ -85,7 +85,7 @@ def _relabelled(_pod: Pod, event: Event) -> bool:
 
 
 def _counted(pod: Pod, event: Event) -> bool:
-    """Follow PodTopologySpread's `isSchedulableAfterAssignedPodChange`: a constraint selects the event's pod."""
+    """Return whether a spread constraint selects the event's pod (`isSchedulableAfterAssignedPodChange`)."""
     others = [other for other in (event.pod, event.old_pod) if other is not None and other.namespace == pod.namespace]
     selectors = [each.counting for each in pod.constraints.spread]
     return any(selector is not None and selector.matches(other.labels) for selector in selectors for other in others)
@@ -175,7 +175,7 @@ def worth_requeuing(event: Event, pod: Pod, refused_by: frozenset[str]) -> bool:
 
 
 class Pool(Enum):
-    """Where a pod waits; ERRORS is for those whose attempt failed by an error, and is never emptied early."""
+    """The sub-queue that holds a pod. ERRORS is the back-off after an error, which is never cut short."""
 
     ACTIVE = auto()
     BACKOFF = auto()
@@ -199,7 +199,7 @@ class QueuedPodInfo:
 
     @property
     def backoff_ends(self) -> float:
-        """Follow `getBackoffTime`: 1 s, doubled with each failure up to 10 s, cut to whole seconds."""
+        """Return when the back-off ends: 1 s, doubling with each failure up to 10 s (`getBackoffTime`)."""
         count = self.errors or self.refusals
         if not count:
             return -math.inf
@@ -208,7 +208,7 @@ class QueuedPodInfo:
 
     @property
     def sleep_ends(self) -> float:
-        """Return the first flush, one every 30 s, that finds it asleep for more than 5 min."""
+        """Return the time of the first 30 s flush at which the pod has been unschedulable for over 5 min."""
         return (math.floor((self.since + LONGEST_SLEEP) / _FLUSH_EVERY) + 1) * _FLUSH_EVERY
 
 
@@ -217,7 +217,7 @@ _Place = tuple[float, float, float, int, QueuedPodInfo]
 
 @dataclass(slots=True)
 class Queue:
-    """The pools of one scheduler (`PriorityQueue`)."""
+    """A scheduler's active, back-off and unschedulable queues (`PriorityQueue`)."""
 
     _all: dict[str, QueuedPodInfo] = field(default_factory=dict)
     _heaps: dict[Pool, list[_Place]] = field(default_factory=lambda: {pool: [] for pool in Pool})
@@ -228,7 +228,7 @@ class Queue:
         return len(self._all)
 
     def get(self, uid: str) -> QueuedPodInfo | None:
-        """Return a pod that waits."""
+        """Return a queued pod, or None."""
         return self._all.get(uid)
 
     def add(self, info: PodInfo, now: float) -> None:
@@ -237,7 +237,7 @@ class Queue:
         self._activate(waiting)
 
     def remove(self, uid: str) -> None:
-        """Forget a pod: it is gone, or it has a node."""
+        """Remove a pod that was deleted or bound."""
         waiting = self._all.pop(uid, None)
         if waiting is not None:
             self._leave(waiting)
@@ -259,7 +259,7 @@ class Queue:
         self._all[info.uid].info = info
 
     def happened(self, event: Event, now: float) -> None:
-        """Wake the pods that an event may help (`MoveAllToActiveOrBackoffQueue`)."""
+        """Requeue the pods that an event may help (`MoveAllToActiveOrBackoffQueue`)."""
         found: dict[str, QueuedPodInfo] = {}
         for plugin in sorted(PLUGINS_BY_EVENT[event.what]):
             found |= self._asleep.get(plugin, {})
@@ -305,7 +305,7 @@ class Queue:
         return self._first(Pool.ACTIVE) is not None or self._first(Pool.BACKOFF) is not None
 
     def next_at(self) -> float | None:
-        """Return when `pass_time` will have something to do."""
+        """Return the next time at which `pass_time` has work to do."""
         backing_off = [self._first(pool) for pool in (Pool.BACKOFF, Pool.ERRORS)]
         times = [each.backoff_ends + _WINDOW for each in backing_off if each is not None]
         sleeper = self._first(Pool.ASLEEP)
@@ -355,5 +355,5 @@ class Queue:
 
 
 def _backoff_expired(backoff_ends: float, now: float) -> bool:
-    """Follow `isEntityBackingoff`: a back-off lasts until the end of the second in which it ends."""
+    """Return whether a back-off is over; it lasts until the end of its last second (`isEntityBackingoff`)."""
     return backoff_ends < math.floor(now / _WINDOW) * _WINDOW

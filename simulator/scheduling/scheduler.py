@@ -46,7 +46,7 @@ class KubeScheduler:
         self._preemption = preemption
         self._random = random.Random(seed)  # noqa: S311  # it breaks ties
         self._cache = Cache.empty()
-        self._panel = ExtenderChain(extenders, self._cache)
+        self._extenders = ExtenderChain(extenders, self._cache)
         self._queue = Queue()
         self._nominations = Nominations()
         self._free_at = 0.0
@@ -58,7 +58,7 @@ class KubeScheduler:
     # ------------------------------------------------------------------ event handlers
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the Controller protocol
-        """Take in a change (`addAllEventHandlers`)."""
+        """Handle an API change (`addAllEventHandlers`)."""
         if change.kind is not PODS:
             self._emit(*self._cache.take(change))
         elif change.type == "DELETED" or has_ended(change.now):
@@ -136,17 +136,17 @@ class KubeScheduler:
         return self._queue.next_at()
 
     def busy_for(self) -> float:
-        """Return how many seconds it still waits for extenders before it tries the next pod."""
+        """Return the seconds that the scheduler still waits for extenders before it tries the next pod."""
         return max(self._free_at - self._now, 0.0)
 
     def step(self) -> int:
-        """Schedule every pod whose turn it is at the clock's time; return how many were bound."""
+        """Try to schedule every pod that is due; return how many were bound."""
         bound, now = 0, self._now
         self._queue.pass_time(now)
         while self._free_at <= now and (waiting := self._queue.pop(now)) is not None:
             bound += self._schedule(waiting)
-            if self._panel.waited:
-                self._free_at, self._panel.waited = now + self._panel.waited, 0.0
+            if self._extenders.waited:
+                self._free_at, self._extenders.waited = now + self._extenders.waited, 0.0
         return bound
 
     def _schedule(self, waiting: QueuedPodInfo) -> bool:
@@ -179,7 +179,7 @@ class KubeScheduler:
         raw = self._server.find("pods", pod, namespace)
         waiting = None if raw is None else self._queue.get(raw["metadata"]["uid"])
         if waiting is None:
-            raise ValueError(f"no pod {namespace}/{pod} waits for {self.name}")
+            raise ValueError(f"pod {namespace}/{pod} is not in the queue of {self.name}")
         nodes = self._cache.standing.rows.nodes
         return [nodes[row].name for row in self._find(waiting.info)[0].tolist()]
 
@@ -194,7 +194,7 @@ class KubeScheduler:
         chosen = np.flatnonzero(found.open)
         if len(chosen) > 1:
             scores = score(info, self._cache.standing, chosen, self._cache.siblings(info))
-            scores += self._panel.scores(info, chosen)
+            scores += self._extenders.scores(info, chosen)
             chosen = chosen[scores == scores.max()]
         return chosen, found
 
@@ -210,7 +210,7 @@ class KubeScheduler:
             refused = node_trial(info, node, standing, before).refusal() if before else None
             if refused is not None:
                 found.refuse(row, refused.reasons, refused.plugins, lasting=refused.lasting)
-        self._panel.filter(info, found)
+        self._extenders.filter(info, found)
         return found
 
     # ------------------------------------------------------------------ outcomes
@@ -234,7 +234,7 @@ class KubeScheduler:
             standing=self._cache.standing,
             nominations=self._nominations,
             budgets=self._cache.budgets(),
-            consult=self._panel.preempt,
+            consult=self._extenders.preempt,
             random=self._random,
         )
         try:
@@ -243,7 +243,7 @@ class KubeScheduler:
             return PostFilterResult(f"preemption: {problem}")
 
     def _fail(self, waiting: QueuedPodInfo, refused_by: frozenset[str], reason: str, outcome: PostFilterResult) -> None:
-        """Put a pod back, say why in its status, and make room for it (`handleSchedulingFailure`)."""
+        """Requeue a pod, record the reason in its status, and delete any victims (`handleSchedulingFailure`)."""
         info = waiting.info
         self._queue.put_back(waiting, refused_by, self._now)
         with self._server.writing() as writer:
@@ -258,7 +258,7 @@ class KubeScheduler:
             self._make_room(info, outcome, writer)
 
     def _make_room(self, info: PodInfo, outcome: PostFilterResult, writer: Writer) -> None:
-        """Follow `prepareCandidateAsync`: clear lower-priority nominations on the node and delete the victims."""
+        """Clear lower-priority nominations on the node and delete the victims (`prepareCandidateAsync`)."""
         for lower in self._nominations.after(info, outcome.nominate or "") if outcome.victims else ():
             raw = writer.require(PODS, key_of(lower.raw))
             writer.store.replace(PODS, raw | {"status": _nominated(raw.get("status") or {}, "")})
@@ -274,7 +274,7 @@ class KubeScheduler:
 
 
 def _nominated(status: Raw, node: str | None) -> Raw:
-    """Return a status with another nominated node; None leaves it as it was."""
+    """Return a status with `node` as the nominated node; "" clears it and None leaves it unchanged."""
     if node is None:
         return status
     rest = {name: value for name, value in status.items() if name != "nominatedNodeName"}
@@ -282,7 +282,7 @@ def _nominated(status: Raw, node: str | None) -> Raw:
 
 
 def _present(writer: Writer) -> Iterator[StoreChange]:
-    """Yield what is there already as if it had just been added, nodes and pods last."""
+    """Yield an ADDED change for each existing object, nodes and pods last."""
     kinds = sorted(KINDS, key=lambda kind: (kind is PODS, kind.plural == "nodes"))
     for kind in kinds:
         for raw in writer.store.all(kind):

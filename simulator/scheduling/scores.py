@@ -32,7 +32,7 @@ _SOFT: Final = "PreferNoSchedule"
 def spread_scores(
     info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows, siblings: LabelSelector | None
 ) -> Scores:
-    """Follow PodTopologySpread's PreScore, Score and NormalizeScore.
+    """Score by topology spread, like PodTopologySpread's PreScore, Score and NormalizeScore.
 
     A pod without constraints is spread from its `siblings` over hosts and zones.
     """
@@ -59,7 +59,7 @@ def _defaults(siblings: LabelSelector | None) -> tuple[SpreadConstraint, ...]:
 
 
 def _near(pod: Pod, constraint: SpreadConstraint, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Return how many matching pods stay in the domain of each chosen node; on the node itself for hosts."""
+    """Count the matching pods that are not terminating in each chosen node's domain."""
     term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
     staying = [standing.row_of(other) for other in standing.crowd.matching(term) if not other.terminating]
     rows, codes = np.array(staying, np.intp), standing.rows.codes(constraint.topology_key)
@@ -80,7 +80,7 @@ def _least_first(raw: Scores, counts: NDArray[np.bool_]) -> Scores:
 
 
 def affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Follow InterPodAffinity: the pod's preferred terms, plus the terms of existing pods that match it."""
+    """Score by the pod's preferred terms and the terms of existing pods that match it (InterPodAffinity)."""
     sums = np.zeros(len(chosen), np.int64)
     for weight, term in info.wishes.pods:
         rows = np.array([standing.row_of(other) for other in standing.crowd.matching(term)], np.intp)
@@ -95,10 +95,10 @@ def affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: Feasibl
 
 
 def _shared(pods: Scores, term: PodTerm, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Return how many of the pods on each node share the domain of each chosen node."""
+    """Sum the per-node counts in `pods` over each chosen node's domain."""
     codes = standing.rows.codes(term.topology_key)
     sums = np.bincount(codes + 1, weights=pods, minlength=2).astype(np.int64)
-    sums[0] = 0  # nodes without the topology share nothing
+    sums[0] = 0  # nodes without the topology key are in no domain
     return sums[codes[chosen] + 1]
 
 
@@ -116,7 +116,7 @@ def score(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows, sib
 
 
 def least_allocated(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Follow `leastResourceScorer`: the mean free share of cpu and memory with the pod, each cut to an integer."""
+    """Score by the mean share of CPU and memory left free after placing the pod (`leastResourceScorer`)."""
     total, weights = np.zeros(len(chosen), np.int64), np.zeros(len(chosen), np.int64)
     for name in _RESOURCES:
         room = standing.room(name)[chosen]
@@ -127,7 +127,7 @@ def least_allocated(info: PodInfo, standing: SchedulerOccupancy, chosen: Feasibl
 
 
 def balanced_allocation(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Follow `balancedResourceScorer`: by how much the pod brings cpu and memory in line with each other."""
+    """Score by how much the pod improves the balance of CPU and memory usage (`balancedResourceScorer`)."""
     if not any(info.pod.requests[name] for name in _RESOURCES):
         return np.zeros(len(chosen), np.int64)
     room = [standing.room(name)[chosen] for name in _RESOURCES]
@@ -144,7 +144,7 @@ def _balance(used: list[Scores], room: list[Scores]) -> Scores:
 
 
 def taint_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Follow TaintToleration: the fewer PreferNoSchedule taints that the pod does not tolerate, the better."""
+    """Score nodes higher the fewer untolerated PreferNoSchedule taints they have (TaintToleration)."""
     counts = np.zeros(len(chosen), np.int64)
     for taint, rows in standing.rows.tainted.items():
         if taint.effect == _SOFT and not _tolerates(info.pod.constraints.tolerations, taint):
@@ -160,7 +160,7 @@ def _tolerates(tolerations: tuple[Toleration, ...], taint: Taint) -> bool:
 
 
 def node_affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Follow NodeAffinity: the weights of the preferred terms that a node matches."""
+    """Score by the total weight of the preferred terms that a node matches (NodeAffinity)."""
     counts = np.zeros(len(chosen), np.int64)
     for weight, term in info.wishes.nodes:
         matching = standing.mask(("preferred", term), partial(standing.rows.where, partial(_matches, term)))
@@ -173,6 +173,6 @@ def _matches(term: NodeSelectorTerm, node: Node) -> bool:
 
 
 def _normalized(counts: Scores) -> Scores:
-    """Follow `DefaultNormalizeScore`: in shares of the highest."""
+    """Scale scores so that the highest is 100 (`DefaultNormalizeScore`)."""
     highest = int(counts.max(initial=0))
     return counts if highest == 0 else BEST * counts // highest

@@ -48,7 +48,7 @@ class WorkloadTrace(BaseModel):
     workloads: tuple[TraceWorkload, ...]
 
     def share(self, milli_cpu: int, memory_bytes: int) -> float:
-        """Return the larger of two amounts as a share of the cluster's capacity."""
+        """Return the larger of the CPU and memory amounts, as a share of the cluster's capacity."""
         return max(milli_cpu / self.node_milli_cpu, memory_bytes / self.node_memory_bytes) / self.nodes
 
 
@@ -87,7 +87,7 @@ def read_trace(path: Path) -> WorkloadTrace:
     """Read and validate a trace file.
 
     Raises:
-        TraceFileError: with the place and cause of each error.
+        TraceFileError: with the path and cause of each error.
     """
     try:
         with path.open("rb") as file:
@@ -108,8 +108,9 @@ def read_trace(path: Path) -> WorkloadTrace:
 def _field_errors(error: ValidationError) -> Iterator[str]:
     for one in error.errors():
         place = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in one["loc"]).lstrip(".")
-        seen = f"seen {one['input']!r:.60}; " if isinstance(one["input"], int | float | str) else ""
-        yield f"{place}: {seen}{one['msg']}" if place else one["msg"]
+        got = f", got {one['input']!r:.60}" if isinstance(one["input"], int | float | str) else ""
+        message = one["msg"].replace("Input should be", "expected").replace("greater than or equal to", "at least")
+        yield f"{place}: {message.replace('less than or equal to', 'at most')}{got}" if place else one["msg"]
 
 
 def _conflicts(content: WorkloadTrace) -> Iterator[str]:
@@ -118,6 +119,6 @@ def _conflicts(content: WorkloadTrace) -> Iterator[str]:
         if first.setdefault(one.name, at) != at:
             yield f"workloads[{at}].name: {one.name!r} is already the name of workloads[{first[one.name]}]"
         if one.departure < one.arrival:
-            yield f"workloads[{at}].departure: seen {one.departure:g}; allowed is {one.arrival:g} or later"
+            yield f"workloads[{at}].departure: expected {one.arrival:g} or later, got {one.departure:g}"
     if (pods := sum(one.replicas for one in content.workloads)) > MAX_PODS:
-        yield f"workloads: seen {pods:,} replicas in all; allowed are {MAX_PODS:,}"
+        yield f"workloads: expected at most {MAX_PODS:,} replicas in total, got {pods:,}"

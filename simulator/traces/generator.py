@@ -43,15 +43,15 @@ class Pareto:
 
     def __post_init__(self) -> None:
         if not 0 < self.low < self.high:
-            raise ValueError(f"bounds {self.low:g} and {self.high:g}; allowed is 0 < low < high")
+            raise ValueError(f"expected bounds with 0 < low < high, got {self.low:g} and {self.high:g}")
 
     def at(self, share: NDArray[np.float64] | float) -> NDArray[np.float64]:
-        """Return the value below which this share of all draws lies."""
+        """Return the quantile for a probability `share`."""
         a, width = self.exponent, math.log(self.high / self.low)
         shares = np.asarray(share, np.float64)
         if math.isclose(a, 0.0, abs_tol=1e-12):
             return np.asarray(self.low * np.exp(width * shares))
-        # The inverse of the distribution in a form that stays exact near an exponent of 0.
+        # The inverse CDF, in a form that is numerically stable near an exponent of 0.
         with np.errstate(divide="ignore"):  # the quantile at 1 may be infinite before clipping
             drawn = self.low * np.exp(-np.log1p(shares * np.expm1(-a * width)) / a)
         return np.asarray(np.clip(drawn, self.low, self.high))
@@ -75,7 +75,7 @@ class Pareto:
         return Pareto(self.low, self.high, self.exponent - 1)
 
     def _moment(self, power: float) -> float:
-        """Return the integral of `x^power · x^(-exponent-1)`, in units of `low` against overflow."""
+        """Return the integral of `x^power · x^(-exponent-1)`, computed in units of `low` to avoid overflow."""
         at, ratio = power - self.exponent, self.high / self.low
         integral = math.log(ratio) if math.isclose(at, 0.0, abs_tol=1e-12) else (ratio**at - 1) / at
         return float(self.low**power * integral)
@@ -85,19 +85,19 @@ def pareto_with_mean(low: float, high: float, mean: float) -> Pareto:
     """Return the distribution on these bounds that has this mean.
 
     Raises:
-        ValueError: no exponent in reach gives it.
+        ValueError: no supported exponent gives this mean.
     """
     most = _WIDEST / math.log(high / low)
-    least = -most  # the mean falls with the exponent
+    least = -most  # the mean decreases as the exponent grows
     if not Pareto(low, high, most).mean <= mean <= Pareto(low, high, least).mean:
-        raise ValueError(f"a mean of {mean:g} on {low:g} to {high:g}; allowed is well within the bounds")
+        raise ValueError(f"expected a mean well between {low:g} and {high:g}, got {mean:g}")
     for _ in range(_EXPONENT_BISECTIONS):
         middle = (least + most) / 2
         least, most = (middle, most) if Pareto(low, high, middle).mean > mean else (least, middle)
     return Pareto(low, high, (least + most) / 2)
 
 
-REQUEST: Final = Pareto(0.05, 0.5, 1.057142)  # of a node; mean 0.125
+REQUEST: Final = Pareto(0.05, 0.5, 1.057142)  # as a share of a node; the mean is 0.125
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -151,7 +151,7 @@ class Shape:
 
     @property
     def mean_life(self) -> float:
-        """Return the mean lifetime that Little's law asks for."""
+        """Return the mean lifetime that gives the target usage, by Little's law."""
         replicas = sum(count * share for count, share in zip(REPLICAS, geometric(len(REPLICAS)), strict=True))
         return _USAGE * self.nodes / REQUEST.mean / replicas * self.gap
 
@@ -167,7 +167,7 @@ class WorkloadLifetime:
 
 @dataclass(frozen=True, slots=True)
 class _Draws:
-    """Everything random of a trace as uniform numbers, so that another mean lifetime stretches the same trace."""
+    """A trace's random draws as uniform numbers, so that changing the mean lifetime rescales the same trace."""
 
     gaps: Sequence[float]
     lives: Sequence[float]
@@ -188,11 +188,11 @@ def trace(shape: Shape, seed: int) -> tuple[WorkloadLifetime, ...]:
         if abs(demand - _USAGE) <= _WITHIN * _USAGE:
             return stays
         least, most = (mean, most) if demand < _USAGE else (least, mean)
-    raise RuntimeError(f"{shape}, seed {seed}: no mean lifetime gives an average demand within 1 % of {_USAGE}")
+    raise RuntimeError(f"{shape}, seed {seed}: no mean lifetime gives an average demand within 1% of {_USAGE:.0%}")
 
 
 def average_demand(stays: Sequence[WorkloadLifetime], shape: Shape) -> float:
-    """Return the time average of the larger of CPU and memory that all pods ask for, over the capacity."""
+    """Return the time average of the requested share of the cluster's CPU or memory, whichever is larger."""
     moments = sorted({0.0, shape.lasts, *(at for stay in stays for at in (stay.comes, stay.goes) if at < shape.lasts)})
     at = {moment: index for index, moment in enumerate(moments)}
     changes = np.zeros((len(moments), 2))

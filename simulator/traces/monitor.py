@@ -26,13 +26,13 @@ class PodHistory:
 
     @property
     def sampled(self) -> bool:
-        """Whether a monitor that looks at each whole second sees it running."""
+        """Whether a monitor that samples once per second would see the pod running."""
         return self.node is not None and math.ceil(self.started) < self.deleted
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TraceMetrics:
-    """The figures of a run, as defined in docs/reference/traces.md. A mean over no pods is None."""
+    """The metrics of a run, as defined in docs/reference/traces.md. A mean over no pods is None."""
 
     usage: float
     usage_bound: float
@@ -80,7 +80,7 @@ class TraceMonitor:
             pod.disruption = next((one["reason"] for one in conditions if one["type"] == "DisruptionTarget"), None)
 
     def metrics(self, *, solves: int = 0) -> TraceMetrics:
-        """Return the figures of the whole trace."""
+        """Return the metrics of the whole trace."""
         pods, end = [*self.pods.values()], self.trace.seconds
         waited = math.fsum(min(pod.started, pod.deleted, end) - pod.created for pod in pods)
         replicas = sum(one.replicas for one in self.trace.workloads if one.arrival <= end)
@@ -112,7 +112,7 @@ class TraceMonitor:
         return self._mean_share([(min(pod.started, pod.created + seconds), pod.deleted, pod.workload) for pod in pods])
 
     def _mean_share(self, spans: list[tuple[float, float, TraceWorkload]]) -> float:
-        """Return the time average of min(1, max(CPU, memory) / capacity) for pods that count during their spans."""
+        """Return the time average of min(1, max(CPU, memory) / capacity), counting each pod during its span."""
         end = self.trace.seconds
         changes = sorted(
             (min(at, end), sign * one.milli_cpu, sign * one.memory_bytes)

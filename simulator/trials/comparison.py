@@ -17,7 +17,7 @@ _SAME_TIME = 5.0  # seconds within which two events count as the same
 
 @dataclass(frozen=True, slots=True)
 class PodDifference:
-    """A pod that fared differently; `kind` is `eviction` or `waiting`, and `sides` has a sentence for each trial."""
+    """A pod that two trials treated differently. `kind` is `eviction` or `waiting`; `sides` describes each trial."""
 
     at: float
     pod: str
@@ -31,7 +31,7 @@ def format_elapsed(seconds: float) -> str:
 
 
 def changed_settings(first: Policy, second: Policy) -> dict[str, tuple[object, object]]:
-    """Return both values of each setting that differs, by YAML path; None where a policy does not have it."""
+    """Return both values of each setting that differs, by YAML path; a missing setting is None."""
     return dict(_changed(policy_to_dict(first), policy_to_dict(second), ()))
 
 
@@ -91,7 +91,7 @@ def _side(outcome: TrialOutcome, records: Sequence[EvictionRecord], earliest: Ev
 def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
     """Explain why a trial did not make an eviction that the other one made."""
     if outcome.policy is None:
-        return "no descheduler runs"
+        return "no descheduler is running"
     if record.rule in {RULE, RELIEF, KEEP_ROOM}:
         return _why_no_plan(outcome, outcome.policy)
     at, step = outcome.elapsed(record.at), outcome.policy.signals.step
@@ -116,7 +116,7 @@ def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
         return "plans are off (plan.trigger)"
     if not policy.carries_out_plans:
         return "plans are only observed (eviction.mode, plan.mode)"
-    return "its plans did not move it then" if outcome.plans else f"no plan: {outcome.no_plan or 'none was triggered'}"
+    return "no plan moved it at that time" if outcome.plans else f"no plan: {outcome.no_plan or 'none was triggered'}"
 
 
 def wait_text(wait: PodWait | None) -> str:

@@ -40,7 +40,7 @@ class Trial(Protocol):
 
 @dataclass(slots=True, kw_only=True)
 class RefusalSpan:
-    """One rail's refusals of one pod, or of a node or workload as a whole; `message` is the first."""
+    """One rail's refusals of one pod, node or workload over time; `message` is that of the first refusal."""
 
     subject: str
     rail: str
@@ -52,7 +52,7 @@ class RefusalSpan:
 
 @dataclass(slots=True, kw_only=True)
 class PodWait:
-    """The time for which kube-scheduler found no node for a pod; `node` is where it was bound in the end."""
+    """A period in which a pod was unschedulable; `node` is where it was eventually bound."""
 
     pod: str
     since: float
@@ -66,7 +66,8 @@ class PodWait:
 class TrialOutcome:
     """What happened in a trial. `policy` is None for kube-scheduler alone; `start` is in Unix seconds.
 
-    `troubles` counts the cycles in which an input was unusable. `no_plan` is the planner's last reason for making none.
+    `troubles` counts the cycles in which an input was unusable. `no_plan` is the planner's last reason for not making a
+    plan.
     """
 
     name: str
@@ -107,7 +108,7 @@ class OutcomeCollector:
             cluster.descheduler.on_cycle(self._on_cycle)
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
-        """Note a change of a pod, an eviction record or a plan."""
+        """Record a change to a pod, an eviction record or a plan."""
         outcome, uid = self._outcome, change.now["metadata"]["uid"]
         if change.kind is PODS:
             self._on_pod(change.now, deleted=change.type == "DELETED")
@@ -160,7 +161,7 @@ class OutcomeCollector:
 
 
 def selection_warnings(policy: Policy, pods: Sequence[Pod]) -> Iterator[str]:
-    """Warn where a policy's scope or an SLO misses the pods of a trial, which would look like a quiet cluster."""
+    """Warn if the policy's scope or an SLO misses the trial's pods, which would look like a healthy cluster."""
     scope = PodScope.of(policy.scope, OWN)
     others = [pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod)]
     if others:

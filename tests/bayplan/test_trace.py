@@ -69,9 +69,18 @@ def test_a_file_saved_on_windows_reads_the_same(file, encoding):
     ("text", "errors"),
     [
         (EXAMPLE[:50], ["Invalid JSON"]),
-        (EXAMPLE.replace(": 2,", ": 0,"), ["nodes: seen 0", "workloads[0].replicas: seen 0"]),
-        (EXAMPLE.replace("batch", "web").replace("50", "5"), ["workloads[1].name", "workloads[1].departure: seen 5"]),
-        (EXAMPLE.replace('"replicas": 2', '"replicas": 200000'), ["workloads: seen 200,001 replicas"]),
+        (
+            EXAMPLE.replace(": 2,", ": 0,"),
+            ["nodes: expected at least 1, got 0", "workloads[0].replicas: expected at least 1, got 0"],
+        ),
+        (
+            EXAMPLE.replace("batch", "web").replace("50", "5"),
+            ["workloads[1].name", "workloads[1].departure: expected 10 or later, got 5"],
+        ),
+        (
+            EXAMPLE.replace('"replicas": 2', '"replicas": 200000'),
+            ["workloads: expected at most 200,000 replicas in total, got 200,001"],
+        ),
     ],
     ids=["cut off", "ranges", "conflicts", "too large"],
 )

@@ -46,7 +46,7 @@ def test_a_comparison_names_the_setting_the_pod_and_the_rail():
     assert "eviction.minReadyReplicas new.yaml: 2 [old].yaml: 3" in text
     assert "default/web-0 new.yaml: evicted at 0:00 from n1 to n2 (buoyancy)" in text
     assert "[old].yaml: stays: refused by ready-floor" in text
-    assert "A moved pod takes its recorded usage along" in text
+    assert "A moved pod keeps its recorded usage" in text
     assert "<html" in Path("page.html").read_text()
 
 

@@ -22,7 +22,7 @@ def test_a_jump_moves_the_wall_clock_only(clock: ManualClock) -> None:
 
 
 def test_moving_back_is_refused(clock: ManualClock) -> None:
-    with pytest.raises(ValueError, match=r"cannot advance by -1 s; allowed is 0 or more"):
+    with pytest.raises(ValueError, match=r"cannot advance by -1 s: expected 0 or more"):
         clock.advance(-1)
 
 
