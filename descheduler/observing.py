@@ -14,6 +14,7 @@ from descheduler import verifying
 from descheduler.ledger import Ledger, LedgerUnreadable
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import NO_DESTINATION
+from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.rules.objectives import LiveBoundPods
@@ -27,6 +28,7 @@ from policies.values.cluster import RECORDS, Cluster
 from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
 from policies.values.pods import Pod, live_pods
+from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 
@@ -54,6 +56,7 @@ class CycleState:
     coverage: float | None = None
     troubles: Mapping[str, str] = field(default_factory=dict)
     mixed: str | None = None
+    idle: frozenset[str] = frozenset()
     controls: Controls = field(default_factory=Controls)
 
     @property
@@ -86,6 +89,7 @@ class CycleState:
             own_namespace=own_namespace,
             measured=() if self.world is None else self.world.saturation.row,
             controls=self.controls,
+            idle=self.idle,
         )
 
     @property
@@ -131,7 +135,8 @@ class CycleState:
         resources = {
             name: replace(readings, workload=workloads.get(name)) for name, readings in self.history.resources.items()
         }
-        return replace(self, standings=_standings(self.world, replace(self.history, resources=resources)))
+        standings = _standings(self.world, replace(self.history, resources=resources))
+        return replace(self, standings=standings, idle=idle_workloads(workloads.get(CPU)))
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
         """Return the state with these ledger records updated."""

@@ -21,6 +21,7 @@ from extender.packed_names import IndexedNames, NodeTable, Scores
 from extender.plans import PlanTracker
 from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
+from policies.placement.placeholders import expected_preemption
 from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.verdicts import ask_filter, describe_placement
@@ -28,6 +29,7 @@ from policies.plans.pod_view import PodPlanView, plan_may_come
 from policies.scope import owners, steered_nodes
 from policies.scoring.node_scores import Ratings
 from policies.values.cluster import Node
+from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 from sources.runtime import Clock
@@ -36,6 +38,8 @@ _LOG = logging.getLogger("extender.judging")
 
 # Times of conditions are cut to whole seconds, and a hold must not end early: a preemption cannot be taken back.
 _TIMESTAMP_RESOLUTION: Final = 1.0
+# Seconds; kube-scheduler does not retry a pod whose preemption found no victim until something changes.
+_RETRY_AFTER_PREEMPTION: Final = 5.0
 
 
 class NodeScoreSource(Protocol):
@@ -100,6 +104,10 @@ class ExtenderHandler:
         if decision.emptied:
             self._hold(pod, view, asleep=True)
             self._recheck(decision)
+        elif not decision.passed and Reason.PLACEHOLDERS in decision.refused:
+            now = self._state.clock.monotonic()
+            again = now + _RETRY_AFTER_PREEMPTION
+            self._state.holding.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
         elif decision.exempt is None:
             self._state.holding.awaken(_key(pod))
         if _LOG.isEnabledFor(logging.DEBUG):
@@ -137,7 +145,7 @@ class ExtenderHandler:
             passing = self._state.plans.passes(view.plan, pod, candidates, now=self._state.clock.monotonic())
             # No plan makes room on a node that is left out.
             plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
-            view = replace(view, plan_first=plan_first, passing=passing)
+            view = replace(view, plan_first=plan_first and view.preemption is None, passing=passing)
             decision = decide_preempt(pod, options, view)
             self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
         if decision.held:
@@ -160,16 +168,17 @@ class ExtenderHandler:
     def _view(self, pod: Pod, *, plan: PodPlanView | None = None, kept_room: Sequence[str] = ()) -> PlacementView:
         """Build a view; scoring needs neither the plan nor kept room."""
         state, ruling = self._state, self._state.rulings.current
-        hold = state.holding.of(_key(pod))
+        hold, records = state.holding.of(_key(pod)), state.ledger.of(owners(pod))
         return PlacementView(
             reach=ruling.reach,
             buoyancy=ruling.policy.buoyancy,
             ratings=state.nodes.ratings,
-            steered=self._steered(pod, ruling),
+            steered=self._steered(records, ruling),
             hold_over=self._hold_left(pod, ruling) <= 0,
-            emptied=hold is not None and hold.asleep,
+            emptied=hold is not None and hold.asleep and hold.congested,
             plan=plan,
             kept_room=kept_room,
+            preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
         )
 
     def _plan_first(self, pod: Pod) -> bool:
@@ -179,11 +188,12 @@ class ExtenderHandler:
             policy, leader_silent_for=plans.leader_silent_for(now)
         ):
             return False
+        if not policy.plan.serves(pod.priority):
+            return False
         asked_for = plans.preempting_for(pod, now=now)
         return self._left(policy.plan.before_preemption, asked_for, pod) > 0
 
-    def _steered(self, pod: Pod, ruling: CompiledPolicy) -> Mapping[str, float]:
-        records = self._state.ledger.of(owners(pod))
+    def _steered(self, records: Sequence[EvictionRecord], ruling: CompiledPolicy) -> Mapping[str, float]:
         if not records:
             return {}
         avoid = ruling.policy.steering.avoid_source

@@ -28,13 +28,15 @@ _MOST_NODES: Final = 16
 class Hold:
     """One pod's hold: when it was first refused every node, when the hold ends, and whether it is still refused.
 
-    `wakes` is the next time its answer changes by time alone, when the hold or a steering ends.
+    `wakes` is the next time its answer changes by time alone, when the hold or a steering ends. `congested` is False
+    for a pod that was refused so that it preempts.
     """
 
     since: float
     until: float
     asleep: bool = False
     wakes: float = 0.0
+    congested: bool = True
 
 
 class BuoyancyHolds:
@@ -48,12 +50,12 @@ class BuoyancyHolds:
         """Return the hold of a pod."""
         return self._holds.get(uid)
 
-    def refuse(self, uid: str, *, now: float, until: float, asleep: bool, wakes: float) -> None:
+    def refuse(self, uid: str, *, now: float, until: float, asleep: bool, wakes: float, congested: bool = True) -> None:
         """Note that a pod was refused every node now; the first time counts, later ones only renew the rest."""
         with self._lock:
             known = self._holds.get(uid)
             since = known.since if known is not None else now
-            self._holds[uid] = Hold(since=since, until=until, asleep=asleep, wakes=wakes)
+            self._holds[uid] = Hold(since=since, until=until, asleep=asleep, wakes=wakes, congested=congested)
 
     def awaken(self, uid: str) -> None:
         """Note that the filter left a pod at least one node."""

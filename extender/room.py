@@ -38,7 +38,8 @@ class RoomTracker:
 
     def step(self, *, synced: bool) -> None:
         """Bring `kept` up to date. Nothing is kept while pods or nodes are unknown."""
-        entries, census = self._rulings.current.policy.plan.keep_room, self._census
+        policy, census = self._rulings.current.policy, self._census
+        entries, placeholder_room = policy.plan.keep_room, policy.eviction.placeholder_room
         self._tracking = synced and bool(entries)  # set before the cache is read, so that no event is missed
         if not self._tracking:
             self._index, self.kept = None, _NO_ROOM
@@ -46,9 +47,9 @@ class RoomTracker:
         if (left_out := self._left_out()) is not self._without:
             self._nodes.extend(left_out.keys() ^ self._without.keys())
             self._without = left_out
-        if self._index is None or self._index.entries != entries:
+        if self._index is None or (self._index.entries, self._index.placeholder_room) != (entries, placeholder_room):
             nodes = (node for name, node in census.nodes.copy().items() if name not in left_out)
-            self._index = RoomIndex(entries, nodes, census.pods() + census.pending())
+            self._index = RoomIndex(entries, nodes, census.pods() + census.pending(), placeholder_room=placeholder_room)
         elif not self._pods and not self._nodes:
             return
         for _ in range(len(self._pods)):

@@ -275,7 +275,12 @@ def _plan(built: BuiltProblem, assignment: Assignment, template: Plan) -> Plan:
     kinds = {reservations.kind(entry.controller, entry.requests) for entry in entries if entry.controller is not None}
     quotas, headcounts = quotas_and_headcounts(built, assignment, kinds)
     return replace(
-        template, entries=entries, quotas=quotas, headcounts=headcounts, ignored_resources=built.ignored_resources
+        template,
+        entries=entries,
+        quotas=quotas,
+        headcounts=headcounts,
+        ignored_resources=built.ignored_resources,
+        preempts_up_to=built.preempts_up_to,
     )
 
 

@@ -125,7 +125,15 @@ class PlanGuard:
 
 def _decided(plan: Plan) -> tuple[object, ...]:
     """Return what replicas of the extender read in a plan."""
-    return plan.revision, plan.hold, plan.entries, plan.quotas, plan.headcounts, plan.ignored_resources
+    return (
+        plan.revision,
+        plan.hold,
+        plan.entries,
+        plan.quotas,
+        plan.headcounts,
+        plan.ignored_resources,
+        plan.preempts_up_to,
+    )
 
 
 @dataclass(slots=True)

@@ -121,6 +121,8 @@ def _unplaceable(pod: Pod, situation: EvictionContext, reach: PodScope) -> Refus
     why = _state(pod, situation.now) or reach.explained(pod)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
+    if not situation.policy.plan.serves(pod.priority):
+        return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is meant to wait (plan.forNegativePriority)")
     if pod.devices:
         return Refusal(
             NOT_PLACED, f"{pod}: claims devices, and where such are free is not read: {', '.join(pod.devices)}"

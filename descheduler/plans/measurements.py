@@ -5,12 +5,13 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from descheduler.observing import CycleState
+from policies.eviction.placeholders import IDLE_CORES, idle_workloads
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.scope import workload_of
 from policies.scoring.assumed_load import PodTransition, Ratios, full_capacity, use_ratios
 from policies.scoring.resource_scores import Anchors, amount
 from policies.values.pods import Pod
-from policies.values.resources import Resources, total
+from policies.values.resources import CPU, Resources, total
 from policies.values.signals import Grid, NodeStanding
 
 
@@ -19,12 +20,18 @@ class LoadMeasurements:
     """Node scores, pod usage by resource and UID, and each workload's ratio of usage to requests.
 
     Usage is in cores or base units. A pod without a measurement or ratio is assumed to use its requests. The load of a
-    node missing from `standings` is unknown.
+    node missing from `standings` is unknown. `idle` names the workloads that use next to no CPU.
     """
 
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     ratios: Ratios = field(default_factory=dict)
+    idle: frozenset[str] = frozenset()
+
+    def is_idle(self, pod: Pod) -> bool:
+        """Tell whether a pod, or else its workload, was measured to use next to no CPU."""
+        cores = self.use.get(CPU, {}).get(pod.uid)
+        return workload_of(pod) in self.idle if cores is None else cores <= IDLE_CORES
 
     def use_of(self, pod: Pod, resource: str) -> float:
         """Return what a pod uses, or is expected to."""
@@ -47,6 +54,7 @@ def collect_measurements(
         standings=scene.standings,
         use={name: _use(scene.world, name, grid) for name, grid in pods.items()},
         ratios=_ratios(scene, workloads),
+        idle=idle_workloads(workloads.get(CPU)),
     )
 
 

@@ -21,6 +21,7 @@ from descheduler.plans.constraints import (
 from descheduler.plans.layout import (
     NOT_PLACED,
     Amounts,
+    PodPartition,
     ProblemLayout,
     ResourceDemand,
     gangs,
@@ -31,6 +32,7 @@ from descheduler.plans.layout import (
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.solver.problem import Item, Problem, Site
 from policies.eviction.context import EvictionContext
+from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
 from policies.plans.reservations import kind_of
@@ -40,7 +42,7 @@ from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod
-from policies.values.resources import Resources
+from policies.values.resources import NOTHING, Resources
 
 TOO_LARGE: Final = "too-large"
 _NOT_READY: Final = -1e12  # seconds; below every age: what is not Ready leaves first
@@ -128,7 +130,7 @@ class BuiltProblem:
 
     `fixed` says of each bound pod that is no item why it stays, `left_out` of each pending one why no plan places it,
     both by UID. `ignored_resources` are requested by pods and are no part of the problem. `arriving` is as in
-    `ProblemLayout`.
+    `ProblemLayout`, `preempts_up_to` as in `Plan`.
     """
 
     situation: EvictionContext
@@ -140,6 +142,7 @@ class BuiltProblem:
     left_out: Mapping[str, Refusal] = field(default_factory=dict)
     ignored_resources: frozenset[str] = frozenset()
     arriving: Mapping[str, Resources] = field(default_factory=dict)
+    preempts_up_to: int | None = None
 
 
 def build(
@@ -163,6 +166,14 @@ def build(
             standing=(*fates.standing, *(pod for pod in placeholders if pod.node is not None)),
             left_out={},
         )
+    spare = find_placeholders(situation, is_idle=measured.is_idle)
+    # The pods that stand for kept room are assumed to preempt.
+    incoming = fates.leaving if placeholders else (*fates.leaving, *fates.pending)
+    highest = max((pod.priority for pod in spare), default=None)
+    if highest is not None and all(pod.preempts and pod.priority > highest for pod in incoming):
+        fates = _without_requests_of(spare, fates)
+    else:
+        highest = None
     layout = ProblemLayout.of(situation, fates)
     demand = ResourceDemand.of(layout)
     eligible = eligibility(layout, demand)
@@ -185,6 +196,26 @@ def build(
         left_out={**fates.left_out, **unplaceable},
         ignored_resources=layout.everybody.ignored,
         arriving=layout.arriving,
+        preempts_up_to=highest,
+    )
+
+
+def _without_requests_of(placeholders: Collection[Pod], partition: PodPartition) -> PodPartition:
+    """Return the partition in which placeholders stay and take no room, and pods that cannot preempt them stay too."""
+    spare = {pod.uid: Refusal(PLACEHOLDER, f"{pod} only holds room, and may be preempted") for pod in placeholders}
+    fixed = spare | {
+        pod.uid: Refusal(
+            PLACEHOLDER, f"{pod} has preemptionPolicy Never, and the plan counts on preempting placeholders"
+        )
+        for pod in partition.movable
+        if not pod.preempts and pod.uid not in spare
+    }
+    standing = (*partition.standing, *(pod for pod in partition.movable if pod.uid in fixed))
+    return replace(
+        partition,
+        movable=tuple(pod for pod in partition.movable if pod.uid not in fixed),
+        standing=tuple(replace(pod, requests=NOTHING) if pod.uid in spare else pod for pod in standing),
+        fixed={**partition.fixed, **fixed},
     )
 
 

@@ -206,6 +206,8 @@ class Triggers:
             self._failed_again.set()
         if pod is None or pod.node is not None or pod.unschedulable_since is None:
             return
+        if not self.policy().policy.plan.serves(pod.priority):
+            return
         if before is not None and before.unschedulable_since == pod.unschedulable_since:
             self._failed_again.set()
             return
@@ -250,7 +252,7 @@ class Triggers:
 
     def _look_at_queue(self) -> None:
         """Wait for a set of stuck pods to stay the same; a change ends the solve that was made for another one."""
-        now, seen = self.clock.monotonic(), unschedulable_uids(self.pods())
+        now, seen = self.clock.monotonic(), unschedulable_uids(self._waiting_pods())
         if seen != self._waiting or self._stable_since is None:
             self._waiting, self._stable_since = seen, now
             if self.desk.computing == STABLE_QUEUE:
@@ -270,9 +272,14 @@ class Triggers:
         heard, self._searched_at = self._failed.is_set(), now
         self._failed.clear()
         self._failed_again.clear()
-        pods = self.pods()
+        pods = self._waiting_pods()
         if unschedulable_uids(pods) or (heard and pending(pods.values())):
             self._ask(FAILURE)
+
+    def _waiting_pods(self) -> Mapping[str, Pod]:
+        """Return the pods without a node that plans are made for."""
+        serves = self.policy().policy.plan.serves
+        return {uid: pod for uid, pod in self.pods().items() if pod.node is None and serves(pod.priority)}
 
     def _is_due(self, now: float) -> bool:
         """Return whether to check for failures now; a burst of new ones is batched per poll interval."""

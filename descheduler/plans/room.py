@@ -7,16 +7,18 @@ from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.solver.problem import Budget
 from policies.eviction.context import EvictionContext
+from policies.eviction.placeholders import find_placeholders, looks_like_placeholder
 from policies.eviction.rails.order import WorkloadOnNode, under_plan
 from policies.plans.room import KeptRoom, moved_lately, moves_left, placeholder
 from policies.values.pods import Pod
+from policies.values.resources import NOTHING, Resources
 
 
 def build_for_room(
     situation: EvictionContext, room: KeptRoom, *, measured: LoadMeasurements, resting: Mapping[WorkloadOnNode, float]
 ) -> BuiltProblem:
     """Build the problem. Running pods form the first tier, so none can lose its place; each entry has a tier below."""
-    placeholders = tuple(_placeholders(room))
+    placeholders = tuple(_placeholders(room, _held_by_lookalikes(situation, measured)))
     # Places are counted by requests, so a placeholder adds no load.
     idle = {pod.uid: 0.0 for pod in placeholders}
     use = {name: {**measured.use.get(name, {}), **idle} for name in situation.policy.signals.resources}
@@ -35,13 +37,33 @@ def build_for_room(
     return replace(built, problem=problem, priorities=priorities)
 
 
-def _placeholders(room: KeptRoom) -> Iterator[Pod]:
-    """Yield one for each wanted place. Those of existing places are bound, so that no pod is moved into them."""
+def _held_by_lookalikes(context: EvictionContext, measured: LoadMeasurements) -> dict[str, Resources]:
+    """Return by node the requests that count towards places, but that this plan cannot have preempted."""
+    held: dict[str, Resources] = {}
+    if context.policy.eviction.placeholder_room:
+        free = {pod.uid for pod in find_placeholders(context, is_idle=measured.is_idle)}
+        for pod in filter(looks_like_placeholder, context.cluster.pods.values()):
+            if pod.node is not None and not pod.ended and pod.uid not in free:
+                held[pod.node] = held.get(pod.node, NOTHING) + pod.requests
+    return held
+
+
+def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
+    """Yield one for each wanted place. Those of existing places are bound, so that no pod is moved into them.
+
+    They request only what is not `held` on their node already, which they use up.
+    """
     for index, (entry, nodes) in enumerate(zip(room.entries, room.places, strict=True)):
         pod = placeholder(entry)
         for number in range(entry.count):
             node = nodes[number] if number < len(nodes) else None
-            yield replace(pod, uid=f"keepRoom/{index}/{number}", node=node, priority=-1 - index)
+            requests = pod.requests
+            if node in held:
+                requests, held[node] = (
+                    (requests - held[node]).largest_with(NOTHING),
+                    (held[node] - requests).largest_with(NOTHING),
+                )
+            yield replace(pod, uid=f"keepRoom/{index}/{number}", node=node, priority=-1 - index, requests=requests)
 
 
 def _under_room_limits(situation: EvictionContext) -> EvictionContext:

@@ -62,7 +62,8 @@ class PlanStore:
         raw = custom_resources.encode_plan(plan, self._namespace)
         # A merge patch keeps what it does not name, such as the tiers of an earlier revision's vector.
         earlier = self._written.vector if self._written is not None and self._written.uid == plan.uid else {}
-        spec = {"ignoredResources": None, **raw["spec"], "vector": {**dict.fromkeys(earlier), **plan.vector}}
+        optional = dict.fromkeys(("ignoredResources", "preemptsUpTo"))
+        spec = {**optional, **raw["spec"], "vector": {**dict.fromkeys(earlier), **plan.vector}}
         return self._noted(self._update(plan, {"spec": spec, "status": raw["status"]}))
 
     def progress(self, plan: Plan) -> bool:

@@ -13,6 +13,7 @@ from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import ClusterForecast
+from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.limits import evictions_in_window, limit_key_of
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.departures import NODE_PREFIX
@@ -140,8 +141,9 @@ class _SharedRoom:
         forecast, candidate = self._forecast, victim.candidate
         if forecast is None or forecast.situation.policy.eviction.destination == "off":
             return True
-        occupancy, keep = forecast.occupancy, forecast.situation.policy.buoyancy.filter_below
-        requests = candidate.pod.requests.without(occupancy.ignored).amounts
+        occupancy = forecast.vacated if PREEMPTS in candidate.evidence else forecast.occupancy
+        keep = forecast.situation.policy.buoyancy.filter_below
+        requests = forecast.replacements.of(candidate.pod).requests.without(occupancy.ignored).amounts
         scores, ratios = forecast.scores[self._resource], forecast.moves(candidate).ratios[self._resource]
         for row in map(occupancy.rows.row.__getitem__, victim.alternatives):
             load = self._load.get(row, 0.0) + candidate.scores[self._resource] * float(ratios[row])

@@ -18,6 +18,7 @@ from policies.eviction.destinations import (
     forecast_cluster,
     search_destinations,
 )
+from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.rules.departures import DESTINATION, requests_in
@@ -86,9 +87,10 @@ def recheck(
         return refusal
     if victim.destination is None or victim.destination not in situation.cluster.nodes:
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
-    return search_destinations(
-        candidate, forecast_cluster(situation, standings, troubled), only=victim.destination
-    ).refusal()
+    found = search_destinations(candidate, forecast_cluster(situation, standings, troubled), only=victim.destination)
+    if found.ranked and found.preempts_up_to is not None and PREEMPTS not in chosen.evidence:
+        return Refusal(NO_DESTINATION, f"the free room on {victim.destination} has been taken")
+    return found.refusal()
 
 
 def _choose_victim(proposal: Proposal, outlook: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]) -> Outcome:
@@ -163,6 +165,9 @@ def _pick_destination(candidate: Candidate, outlook: ClusterForecast) -> Victim 
     if isinstance(ranked, Refusal):
         return ranked
     best = ranked[0] if ranked else None
+    if found.preempts_up_to is not None:
+        reason = f"{candidate.reason}; its replacement will preempt a placeholder"
+        candidate = replace(candidate, reason=reason, evidence={**candidate.evidence, PREEMPTS: found.preempts_up_to})
     return Victim(
         candidate=candidate,
         destination=best.node if best else None,

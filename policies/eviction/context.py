@@ -27,6 +27,7 @@ class EvictionContext:
     `hypothetical` judges pods of other schedulers as if they were in scope; it has an effect only while `observing`.
     `measured` holds the nodes known to have series; without that, nodes of the unmeasurable kinds are left out.
     `controls` are the pause, the live extenders and a rejected policy, as last read.
+    `idle` names the workloads (`namespace/name`) that were measured to use next to no CPU.
     """
 
     cluster: Cluster
@@ -41,6 +42,7 @@ class EvictionContext:
     hypothetical: bool = False
     controls: Controls = field(default_factory=Controls)
     measured: Container[str] = field(default=(), repr=False, compare=False)
+    idle: frozenset[str] = frozenset()
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
 
     def __post_init__(self) -> None:

@@ -7,7 +7,7 @@ A rule with a `PlacementGain` replaces the net gain with its own test, and may u
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import compress
 from typing import Final
@@ -15,6 +15,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.placeholders import find_placeholders
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rules import buoyancy
 from policies.eviction.rules.departures import pod_scores_in
@@ -22,7 +23,7 @@ from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.feasibility.replacement import Replacements
-from policies.scope import steered_nodes
+from policies.scope import steered_nodes, workload_of
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
 from policies.scoring.node_scores import Standings
@@ -58,6 +59,17 @@ class ClusterForecast:
     def replacements(self) -> Replacements:
         """The pods that destinations have to take."""
         return Replacements(self.situation.cluster, self.situation.policy.scheduler)
+
+    @cached_property
+    def placeholders(self) -> tuple[Pod, ...]:
+        """The pods that a replacement may preempt."""
+        idle = self.situation.idle
+        return find_placeholders(self.situation, is_idle=lambda pod: workload_of(pod) in idle)
+
+    @cached_property
+    def vacated(self) -> Occupancy:
+        """The occupancy in which the requests of placeholders are free; valid until the next `expect`."""
+        return self.occupancy.vacated_by(self.placeholders)
 
     @cached_property
     def measured(self) -> Mapping[str, NodeStanding]:
@@ -124,6 +136,7 @@ class ClusterForecast:
     def expect(self, victim: Victim) -> None:
         """Mark a victim as leaving, shift its load to the destination and reserve its requests there."""
         candidate = victim.candidate
+        self.__dict__.pop("vacated", None)
         self.occupancy.leave(candidate.pod)
         self.giving.add(candidate.node)
         scores = {name: score for name, score in candidate.scores.items() if name in self.additive}
@@ -242,13 +255,15 @@ class DestinationSearch:
 
     `ranked` holds the destinations, most headroom first. By reason, `closed` counts the infeasible nodes and `useless`
     the feasible ones where a move would not help. `afterwards` holds the best three measured nodes of the latter, for
-    the refusal's message.
+    the refusal's message. If the destinations have room only without placeholders, `preempts_up_to` is their highest
+    priority.
     """
 
     ranked: tuple[Destination, ...] = ()
     closed: Counter[str]
     useless: Counter[str]
     afterwards: tuple[Destination, ...] = ()
+    preempts_up_to: int | None = None
 
     def refusal(self) -> Refusal | None:
         """Return why there is no destination, None where there is one."""
@@ -284,10 +299,25 @@ def destinations(
 def search_destinations(
     candidate: Candidate, outlook: ClusterForecast, *, only: str | None = None
 ) -> DestinationSearch:
-    """Search a candidate's destinations among all other nodes, or check the node `only`."""
+    """Search a candidate's destinations among all other nodes, or check the node `only`.
+
+    The room of placeholders counts only where no free room will do.
+    """
+    found, pod = _search(candidate, outlook, outlook.occupancy, only=only), candidate.pod
+    if found.ranked or not pod.preempts or not outlook.placeholders:
+        return found
+    highest = max(each.priority for each in outlook.placeholders)
+    if pod.priority <= highest or outlook.situation.policy.eviction.destination == "off":
+        return found
+    return replace(_search(candidate, outlook, outlook.vacated, only=only), preempts_up_to=highest)
+
+
+def _search(
+    candidate: Candidate, outlook: ClusterForecast, occupancy: Occupancy, *, only: str | None
+) -> DestinationSearch:
     rows = outlook.occupancy.rows
     among = ~rows.named([candidate.node]) if only is None else rows.named([only]) & ~rows.named([candidate.node])
-    can_take = run_predicates(outlook.replacements.of(candidate.pod), outlook.occupancy, among=among)
+    can_take = run_predicates(outlook.replacements.of(candidate.pod), occupancy, among=among)
     useful = RemainingNodes.over(can_take.open)
     for closure in _unfit(candidate, outlook):
         useful.close(closure.rows, closure.reason)

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
+from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import Final, TypeAlias
@@ -376,6 +377,16 @@ class Occupancy:
             self.crowd.add(coming)
         if "attached" in self.__dict__:
             self.attached.add_alike(self.rows.row[node], coming)
+
+    def vacated_by(self, pods: Iterable[Pod]) -> "Occupancy":
+        """Return a copy for reading, in which the requests of some bound pods are free. Their other effects stay."""
+        used = {resource: [*amounts] for resource, amounts in self._used.items()}
+        for pod in pods:
+            for resource, amount in pod.requests.amounts.items() if pod.node in self.rows.row else ():
+                used[resource][self.row_of(pod)] -= amount
+        vacated = copy(self)
+        vacated.__dict__ |= {"_used": used, "_free": {}}
+        return vacated
 
     def leave(self, pod: Pod) -> None:
         """Mark a pod as leaving: it keeps its resources, but other pods can no longer rely on it."""

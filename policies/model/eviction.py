@@ -237,6 +237,11 @@ class Eviction(Section):
         "A pod that takes a quarter of its node always counts as enough. 0%: no minimum. Default 50%: a small pod "
         "beside a protected large one stays.",
     )
+    placeholder_room: Flag = Field(
+        default=True,
+        description="Whether room held by placeholders (idle, unprotected pods of negative priority) counts as free "
+        "for evictions, plans and kept room. Default: true, as kube-scheduler preempts them.",
+    )
     max_unusable_nodes: Share = Field(
         default=0.35,
         description="Nothing is evicted while more than this share of the nodes is cordoned, not Ready or about to be "

@@ -252,6 +252,11 @@ class Plan(Section):
         description="Whether a pod may lose its place for more pods of its own or a less important priority. Default: "
         "false, Kubernetes' own rule: only for a strictly higher priority.",
     )
+    for_negative_priority: Flag = Field(
+        default=False,
+        description="Whether plans move pods so that a pending pod of negative priority fits. Default: false; such a "
+        "pod is meant to wait, often so that an autoscaler adds a node.",
+    )
     price: CountOrAny = Field(
         default=8,
         description="How many more disruptions one more placed pod may cost; `any`: no limit but `maxDisruptions`. "
@@ -328,6 +333,10 @@ class Plan(Section):
     def active(self) -> bool:
         """Whether plans are computed at all."""
         return self.trigger != "off" or self.relief or bool(self.keep_room)
+
+    def serves(self, priority: int) -> bool:
+        """Tell whether plans are made for pending pods of a priority."""
+        return priority >= 0 or self.for_negative_priority
 
     @property
     def waits_for(self) -> float:

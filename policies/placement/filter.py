@@ -11,6 +11,7 @@ from enum import StrEnum
 from typing import Final, TypeAlias
 
 from policies.model.buoyancy import Buoyancy
+from policies.placement.placeholders import ExpectedPreemption
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
 from policies.scoring.node_scores import Ratings
@@ -31,6 +32,7 @@ class Reason(StrEnum):
     RESERVED = "reserved"
     SHUTS_OUT = "shuts-out"
     KEPT_ROOM = "kept-room"
+    PLACEHOLDERS = "placeholders"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -44,6 +46,7 @@ TEXTS: Final = {
     Reason.RESERVED: "node(s) had their room promised to other pods by Bayplan's active plan",
     Reason.SHUTS_OUT: "node(s) would lose a pod of Bayplan's active plan by anti-affinity",
     Reason.KEPT_ROOM: "node(s) had their room kept for larger pods by Bayplan",
+    Reason.PLACEHOLDERS: "node(s) were refused by Bayplan so that this pod preempts a placeholder",
 }
 # The reasons that end with the plan.
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})
@@ -64,6 +67,7 @@ class PlacementView:
     claims that have ended or are about to.
 
     `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
+    `preemption` is set for a replacement that is to take the room of placeholders.
     """
 
     reach: PodScope
@@ -76,6 +80,7 @@ class PlacementView:
     plan_first: bool = False
     passing: bool = False
     kept_room: Sequence[str] = ()
+    preemption: ExpectedPreemption | None = None
 
     @property
     def planned(self) -> bool:
@@ -144,6 +149,12 @@ def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementVi
     return Reason.SHUTS_OUT, [] if view.plan is None else view.plan.barred(field.left)
 
 
+def check_placeholders(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse all but its checked destinations, even the last node, to a pod that is to preempt placeholders."""
+    expected = view.preemption
+    return Reason.PLACEHOLDERS, [] if expected is None else [name for name in field.left if name not in expected.nodes]
+
+
 def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse nodes with `B_n < filterBelow`, lowest `B_n` first, within `maxRefusedNodes` of the names asked for."""
     # Iterate over the smaller of the two; copy the congested nodes, as other threads change the mapping.
@@ -197,6 +208,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_hold,
     check_reservations,
     check_plan_anti_affinity,
+    check_placeholders,
     check_steering,
     check_congestion,
     check_kept_room,
@@ -227,6 +239,8 @@ class FilterDecision:
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     """Name the nodes of which more matters to a pod than whether they are congested; None if that may be any node."""
     plan = view.plan
+    if view.preemption is not None:
+        return None
     if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
         return None
     planned = () if plan is None else (*plan.force.promised, *plan.force.nodes)

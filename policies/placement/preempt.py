@@ -24,6 +24,7 @@ PASSING: Final = (
 )
 PLAN_FIRST: Final = "vetoed: a plan may come first, plan.beforePreemption is not over"
 PROMISED: Final = "dropped: the active plan has promised the node's room, or keeps it from pods like this one"
+UNEXPECTED: Final = "dropped: the pod may preempt only placeholders, on the nodes that its eviction record names"
 SUNK: Final = "dropped: buoyancy stays below the threshold without the victims"
 # Ranks last: a victim of which nothing is known may be the most important one.
 _UNKNOWN: Final = math.inf
@@ -78,12 +79,36 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     exempt = view.reach.exemption(pod)
     if exempt is not None:
         return PreemptDecision(kept=[option.node for option in options], exempt=exempt)
+    if (planned := _planned_preemption(options, view)) is not None:
+        return PreemptDecision(kept=[planned], dropped=_outranked(options, [planned]))
     veto = _veto(view)
     if veto is not None:
         return PreemptDecision(veto=veto)
-    promised = _promised(options, view)
+    promised = _promised(options, view) | _unexpected(options, view)
     decision = _weigh([option for option in options if option.node not in promised], view)
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
+
+
+def _planned_preemption(options: Sequence[PreemptionOption], view: PlacementView) -> str | None:
+    """Return the planned node on which a pod gets its place by preempting the placeholders that the plan counted on."""
+    plan = view.plan
+    if plan is None or (up_to := plan.plan.preempts_up_to) is None:
+        return None
+    return plan.destination({option.node for option in options if _only_up_to(option, up_to)})
+
+
+def _unexpected(options: Sequence[PreemptionOption], view: PlacementView) -> dict[str, str]:
+    """Return the candidates where a pod that is to preempt placeholders would do something else."""
+    expected = view.preemption
+    if expected is None:
+        return {}
+    others = (one for one in options if one.node not in expected.nodes or not _only_up_to(one, expected.up_to))
+    return dict.fromkeys((one.node for one in others), UNEXPECTED)
+
+
+def _only_up_to(option: PreemptionOption, priority: int) -> bool:
+    known = all(each is not None and each <= priority for each in option.priorities)
+    return known and bool(option.priorities) and not option.violations
 
 
 def _veto(view: PlacementView) -> str | None:

@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
+from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize
 from policies.plans.room import kept_room
 from policies.scope import PodScope, owners, steered_nodes
@@ -75,7 +76,7 @@ def _rate(names: Collection[str], standing: StandingOf, threshold: float) -> Rat
 def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mapping[str, NodeStanding]) -> PlacementView:
     """Return the view of an extender that has these node scores and this ledger, but no plan and no holds."""
     policy, refs = context.policy, () if pod is None else owners(pod)
-    records = (one for one in context.records if one.workload in refs or one.controller in refs)
+    records = [one for one in context.records if one.workload in refs or one.controller in refs]
     left_out = context.view.left_out
     ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
     return PlacementView(
@@ -84,6 +85,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         ratings=replace(ratings, left_out=left_out),
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),
         kept_room=kept_room(context).closed_to(pod) if pod is not None and policy.plan.keep_room else (),
+        preemption=None if pod is None else expected_preemption(pod, records, now=context.now),
     )
 
 

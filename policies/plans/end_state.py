@@ -31,7 +31,7 @@ from policies.values.evictions import Refusal, Scope
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Constraints, Owner, Phase, Pod
-from policies.values.resources import Resources, total
+from policies.values.resources import NOTHING, Resources, total
 
 NO_ROOM: Final = "plan-room"
 NO_NODE: Final = "plan-node"
@@ -85,6 +85,8 @@ def end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDUL
     ending = terminating_predecessors(plan, cluster.pods.values())
     out = {*plan_victim_uids(plan), *(pod.uid for pod in (*doubled, *ending))}
     staying = {uid: pod for uid, pod in cluster.pods.items() if uid not in out}
+    if (up_to := plan.preempts_up_to) is not None:
+        staying |= {uid: replace(pod, requests=NOTHING) for uid, pod in staying.items() if pod.priority <= up_to}
     # Victims' volumes stay attached for a while, but unused volumes are detached in the end.
     pods = staying | {pod.uid: pod for pod in coming}
     return EndState(cluster=replace(cluster, pods=pods, volume_attachments={}), coming=coming)

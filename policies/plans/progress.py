@@ -61,6 +61,8 @@ def _lost(name: str, reserve: NodeReservations, force: PlanInForce, now: Cluster
     """Yield what a node has too little of, by name of the resource."""
     promised = total(scale_requests(promise.requests, promise.count) for promise in reserve.promises)
     left = reserve.free - promised - total(pod.requests for pod in reserve.nominated)
+    if (up_to := force.plan.preempts_up_to) is not None:
+        left += total(pod.requests for pod in _there(name, force, now) if pod.node and pod.priority <= up_to)
     yield from (each for each, amount in sorted(promised.amounts.items()) if amount > 0 and left[each] < 0)
     ports = tuple(port for promise in reserve.promises for port in promise.host_ports)
     taken = (port for pod in _there(name, force, now) for port in pod.constraints.host_ports) if ports else ()

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.placeholders import looks_like_placeholder
 from policies.feasibility.node_filters import tolerated
 from policies.model.fields import duration_text
 from policies.model.plan import DAY, KeepRoom
@@ -66,6 +67,7 @@ class KeptRoom:
     places: tuple[tuple[str, ...], ...] = ()
     largest: Mapping[str, Resources] = field(default_factory=dict)
     spare: Mapping[str, Resources] = field(default_factory=dict)
+    placeholder_room: bool = True
 
     @property
     def counts(self) -> tuple[int, ...]:
@@ -79,6 +81,8 @@ class KeptRoom:
 
     def closed_to(self, pod: Pod) -> list[str]:
         """Return the nodes where a pod would take a place kept for a larger one, those of the first entry first."""
+        if self.placeholder_room and looks_like_placeholder(pod):
+            return []
         wanted = pod.requests
         return [
             node
@@ -91,11 +95,15 @@ class RoomIndex:
     """Finds the places, recomputing only nodes that changed. Not thread-safe.
 
     Nominated pods count as bound. Terminating pods count as gone: their room is kept before it is free, and nothing is
-    moved for room that is about to appear.
+    moved for room that is about to appear. With `placeholder_room` so do pods that look like placeholders. Their spec
+    alone decides, which is all that the extender knows; counting evicts nothing.
     """
 
-    def __init__(self, entries: Sequence[KeepRoom], nodes: Iterable[Node], pods: Iterable[Pod]) -> None:
+    def __init__(
+        self, entries: Sequence[KeepRoom], nodes: Iterable[Node], pods: Iterable[Pod], *, placeholder_room: bool = True
+    ) -> None:
         self.entries = tuple(entries)
+        self.placeholder_room = placeholder_room
         self._placeholders = [placeholder(entry) for entry in entries]
         self._nodes = {node.name: node for node in nodes}
         self._changed = set(self._nodes)
@@ -112,7 +120,9 @@ class RoomIndex:
             if not self._requests[before]:
                 del self._requests[before]
             self._changed.add(before)
-        if pod is not None and not (pod.ended or pod.terminating) and (node := pod.node or pod.nominated_node):
+        if pod is None or pod.ended or pod.terminating or (self.placeholder_room and looks_like_placeholder(pod)):
+            return
+        if node := pod.node or pod.nominated_node:
             self._node_of[uid] = node
             self._requests.setdefault(node, {})[uid] = pod.requests
             self._changed.add(node)
@@ -138,7 +148,13 @@ class RoomIndex:
                     spare[node] = free - pod.requests
                     largest[node] = pod.requests.largest_with(largest.get(node, pod.requests))
             places.append(tuple(found))
-        return KeptRoom(entries=self.entries, places=tuple(places), largest=largest, spare=spare)
+        return KeptRoom(
+            entries=self.entries,
+            places=tuple(places),
+            largest=largest,
+            spare=spare,
+            placeholder_room=self.placeholder_room,
+        )
 
     def _refresh(self, name: str) -> None:
         node = self._nodes.get(name)
@@ -155,7 +171,8 @@ def kept_room(situation: EvictionContext, pods: Iterable[Pod] | None = None) -> 
     cluster = situation.cluster
     counted = cluster.pods.values() if pods is None else pods
     nodes = (node for name, node in cluster.nodes.items() if name not in situation.view.left_out)
-    return RoomIndex(situation.policy.plan.keep_room, nodes, counted).kept()
+    policy = situation.policy
+    return RoomIndex(policy.plan.keep_room, nodes, counted, placeholder_room=policy.eviction.placeholder_room).kept()
 
 
 def newly_unschedulable(situation: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
@@ -165,7 +182,8 @@ def newly_unschedulable(situation: EvictionContext, *, besides: Container[Worklo
         if pod.node is not None or pod.ended or pod.terminating or pod.unschedulable_since is None:
             continue
         recent = situation.now - pod.unschedulable_since < _PENDING_FIRST_FOR
-        if recent and scope.exemption(pod) is None and cluster.workload_of.get(pod.uid) not in besides:
+        served = situation.policy.plan.serves(pod.priority) and scope.exemption(pod) is None
+        if recent and served and cluster.workload_of.get(pod.uid) not in besides:
             return pod
     return None
 

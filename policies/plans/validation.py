@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.placeholders import only_placeholders_up_to
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, under_plan
 from policies.feasibility.replacement import Replacements
 from policies.plans.end_state import NO_NODE, check_end_state, end_state
@@ -56,6 +57,7 @@ def validate_plan(
         _unreadable(situation.cluster)
         or _drifted(plan, situation.cluster)
         or _pointless(plan, situation)
+        or _placeholders_changed(plan, situation)
         or check_end_state(plan, situation.cluster, scheduler=situation.policy.scheduler)
         or check_room_plan(plan, situation)
         or _closed_target(plan.disruptions, situation)
@@ -74,6 +76,7 @@ def validate_step(plan: Plan, entry: PlanEntry, situation: EvictionContext) -> R
         _unreadable(situation.cluster)
         or _scaled_away(plan, entry, situation.cluster)
         or _moved_on(entry, situation.cluster)
+        or _placeholders_changed(plan, situation)
         or _still_possible(plan, entry, situation)
         or _room_still_wanted(plan, situation)
         or _closed_target((entry,), situation)
@@ -132,6 +135,13 @@ def _drifted(plan: Plan, cluster: Cluster) -> Refusal | None:
     pins = (_settled(entry, cluster) for entry in plan.pins.values())
     found = next((refusal for refusal in (*steps, *pins) if refusal is not None), None)
     return found or next(_miscounted(plan, cluster), None)
+
+
+def _placeholders_changed(plan: Plan, context: EvictionContext) -> Refusal | None:
+    if plan.preempts_up_to is None or only_placeholders_up_to(plan.preempts_up_to, context):
+        return None
+    message = f"the plan may preempt pods up to priority {plan.preempts_up_to}, and not all are placeholders any more"
+    return Refusal(DRIFT, message, Scope.CLUSTER)
 
 
 def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:

@@ -136,7 +136,8 @@ class Plan:
 
     Bare pending pods are pinned by UID (their entry has no controller), all others by quota. `abort` is what a person
     wrote to stop it. `started_at` is the server's creationTimestamp. `vector` is what the solver reached, for people.
-    `ignored_resources` were left out when it was solved, so they are neither validated nor reserved.
+    `ignored_resources` were left out when it was solved, so they are neither validated nor reserved. Pods with a
+    priority up to `preempts_up_to` are placeholders: their room counts as free, and planned pods may preempt them.
     """
 
     name: str
@@ -153,6 +154,7 @@ class Plan:
     quotas: tuple[Quota, ...] = ()
     headcounts: tuple[Headcount, ...] = ()
     ignored_resources: frozenset[str] = frozenset()
+    preempts_up_to: int | None = None
     abort: str | None = None
     writer: str = ""
     policy_hash: str = ""

@@ -217,6 +217,7 @@ class Pod:
     serves). `groups` are those that it belongs to.
     `static` covers mirror pods and pods from a file.
     `preempts` is False for `preemptionPolicy: Never`.
+    `pauses` means that it runs only the pause image; that is read only at a negative priority.
     `unschedulable_since` is the last transition of PodScheduled to False once kube-scheduler has refused the pod; it
     may have waited for scheduling gates since then (`refused_at`). `unscheduled` is what the condition says (reason and
     message): a changed text means a new scheduling attempt.
@@ -246,6 +247,7 @@ class Pod:
     priority: int = 0
     priority_class: str = ""
     preempts: bool = True
+    pauses: bool = False
     requests: Resources = NOTHING
     constraints: Constraints = UNCONSTRAINED
     local_storage: tuple[str, ...] = ()

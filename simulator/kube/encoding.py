@@ -104,7 +104,7 @@ def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
 
 
 def _pod_spec(pod: Pod) -> Raw:
-    container: Raw = {"name": "main", "image": "example.invalid/main"}
+    container: Raw = {"name": "main", "image": f"example.invalid/{'pause' if pod.pauses else 'main'}"}
     container["resources"] = {"requests": _quantities(pod.requests.without({PODS}))}
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
     for feature in pod.constraints.node_features:

@@ -4,6 +4,7 @@ The descheduler decodes pods in full. The extender, which holds up to 150,000, u
 every pod of the cluster, so plain loops stand where `any` and a generator would cost three times as much.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from copy import copy
 from dataclasses import fields, make_dataclass
@@ -61,6 +62,7 @@ _MIRROR: Final = "kubernetes.io/config.mirror"
 _CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
 _LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
 _DEFAULT_GRACE: Final = 30
+_PAUSE_IMAGE: Final = re.compile(r"(^|/)pause(-amd64|-arm64)?([:@][^/]*)?$")
 # The volume sources that decisions read; most volumes are none of these.
 STORAGE_SOURCES: Final = _LEFT_BEHIND | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}
 _EMPTY: Final[_Raw] = {}
@@ -348,6 +350,8 @@ def decode_lean_pod(raw: _Raw) -> Pod:
         KeyError, TypeError, ValueError, AttributeError: malformed.
     """
     pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
+    if pod.priority < 0 and (pod.pauses or _grace(raw["metadata"], raw["spec"]) == 0):
+        return decode_pod(raw)  # it may be a placeholder, which its annotations and volumes decide
     pod.constraints = repelling_constraints(raw["spec"], namespace=pod.namespace)
     return _frozen(pod)
 
@@ -377,6 +381,9 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod.priority = int(spec.get("priority") or 0)
     pod.priority_class = intern_text(spec.get("priorityClassName") or "")
     pod.preempts = spec.get("preemptionPolicy") != "Never"
+    if pod.priority < 0:
+        containers = (*spec["containers"], *(spec.get("initContainers") or ()))
+        pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
     pod.requests, pod.request_parts = _requests_and_parts(spec, status)
     return pod
 

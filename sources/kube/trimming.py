@@ -30,7 +30,7 @@ _METADATA: Final = _keep(
 )
 _REQUESTS: Final = _keep("requests")
 _CONTAINER: Final = _keep(
-    "name restartPolicy restartPolicyRules",
+    "name image restartPolicy restartPolicyRules",
     resources=_REQUESTS,
     ports=[_keep("hostPort hostIP protocol")],
     volumeMounts=[_keep("bindMountOptions")],

@@ -108,6 +108,14 @@ def never_placed(site: Site) -> None:
     site.place = lambda _: None
 
 
+def full_of_placeholders(site: Site) -> None:
+    """Let pause pods request all of the other nodes."""
+    site.add("spare", "n2", "n3", "rest")
+    container = {"name": "main", "image": "pause", "resources": {"requests": {"cpu": "4"}}}
+    for at in range(3):
+        edit("pods", f"spare-{at}", {"spec": {"priority": -1, "containers": [container]}})(site)
+
+
 def busy(site: Site) -> None:
     """Let the API server refuse evictions for 20 s."""
     site.server.faults.add(BUSY, path="*/eviction", times=float("inf"))
@@ -142,6 +150,7 @@ FULL: Final[Mapping[str, float | At]] = {"n2": 0.85, "n3": 0.85}
 SCENARIOS: Final = (
     Scenario(setting="eviction.mode", values=("enforce", "observe")),
     Scenario(setting="eviction.minRelief", values=("50%", "0%"), nodes=DEEP, prepare=edit("pods", "web-0", VETO)),
+    Scenario(setting="eviction.placeholderRoom", values=(True, False), prepare=full_of_placeholders),
     Scenario(setting="eviction.paused", values=(False, True)),
     Scenario(
         setting="steering.requireExtender",

@@ -50,6 +50,8 @@ destination is searched for, as the plan names it. Three more rails apply only t
 | `failed-plan` | a plan that took a pod of this workload off this node failed after its validation: that workload \
 and node wait for `plan.eviction.coolDown` |
 | `other-size` | a sibling of another size is pending, and the replacement could take its place |
+| `placeholder` | it is a [placeholder](../design/buoyancy.md#4d-placeholders), whose room counts as free; or it may \
+not preempt, and the plan counts on such room |
 | `shared-volume` | another pod uses the same volume, and one node at a time may attach it |
 
 A plan leaves out these pending pods, and `bayplan plan solve` lists them:
@@ -57,7 +59,7 @@ A plan leaves out these pending pods, and `bayplan plan solve` lists them:
 | name | meaning |
 |---|---|
 | `not-placed` | another scheduler's or system-critical pods, those of DaemonSets and out of `scope`, \
-gated ones, those that are nominated or terminating, \
+gated ones, those of negative priority, those that are nominated or terminating, \
 those with devices by ResourceClaims or by an extended resource that \
 only DRA serves, and those with volumes while the \
 nodes' attach limits cannot be read |

@@ -8,6 +8,7 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from policies.eviction.placeholders import looks_like_placeholder
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
@@ -17,6 +18,7 @@ from policies.values.pods import Pod
 NAME: Final = "buoyancy"
 # Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
 _STEEPEST_PRESSURE: Final = 1.5
+_IDLE_SCORE: Final = 0.005
 
 
 def propose(world: SignalAnalysis) -> tuple[Proposal, ...]:
@@ -65,7 +67,8 @@ def _proposal(world: SignalAnalysis, node: str, slack: Mapping[str, float]) -> P
         )
         for pod in measured
     }
-    tried = apply_fall_back(measured, fall_back=world.policy.eviction.fall_back)
+    working = [pod for pod in measured if not _holds_room(world, pod, score=scores[str(pod)])]
+    tried = apply_fall_back(working, fall_back=world.policy.eviction.fall_back)
     return Proposal(
         rule=NAME,
         trouble=_trouble(world, node),
@@ -73,6 +76,12 @@ def _proposal(world: SignalAnalysis, node: str, slack: Mapping[str, float]) -> P
         candidates=tuple(ranked[pod.uid] for pod in tried),
         overload=_overload(world, node, resource, tuple(ranked.values())),
     )
+
+
+def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
+    """Tell whether a pod is a placeholder, whose eviction would relieve nothing."""
+    idle = pod.pauses or score < _IDLE_SCORE
+    return analysis.policy.eviction.placeholder_room and idle and looks_like_placeholder(pod)
 
 
 def _overload(analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...]) -> Overload | None:

@@ -132,6 +132,7 @@ eviction:  # without Bayplan's guards
   fallBack: none  # only the pod that takes most; if it is protected, nobody
   destination: off  # evict, the scheduler will see
   netGain: off  # whether or not the move helps
+  placeholderRoom: false  # the paper knows no placeholders
   maxUnusableNodes: 100%  # even during an upgrade or an outage
 steering:  # where a replacement goes
   avoidSource: 0s  # anywhere, its old node included
@@ -148,6 +149,7 @@ plan:  # joint decisions as in "A Kubernetes Scheduler Plugin for Cluster-Wide P
   solver: released  # its Algorithm 8 with the errors of the released code; repaired: without them
   order: frozen  # a tier that is settled is not moved again for a less important one
   evictForCount: true  # pods may go for more pods of their own priority
+  forNegativePriority: true  # every pending pod counts
   price: any  # moves cost nothing
   maxDisruptions: 500  # as many as a plan has room for: the paper has no bound
   maxGrace: 1h  # it waits for every pod

@@ -48,6 +48,9 @@ spec:
               blocking: {type: boolean, description: Whether pods waited while it was computed.}
               blockSeconds: {type: number, description: How long they had to wait at most.}
               abort: {type: string, description: Written by a person to stop the plan before its next eviction; says why.}
+              preemptsUpTo:
+                type: integer
+                description: Pods up to this priority are placeholders, which planned pods may preempt.
               ignoredResources:
                 type: array
                 description: Extended resources that kube-scheduler ignores; the plan neither counts nor reserves them.

@@ -1,0 +1,82 @@
+"""Placeholders: pods of negative priority that only hold spare capacity, so that their room is room.
+
+Bayplan never evicts one for its room; kube-scheduler preempts it, and respects neither vetoes nor, in the end, PDBs.
+Negative priority alone also marks real batch work, so a placeholder must be known to lose nothing and be unprotected.
+"""
+
+from collections.abc import Callable, Iterable
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.pod import check_protected, check_vetoes, veto_since_decision
+from policies.scope import PodScope
+from policies.scoring.resource_scores import fresh_values
+from policies.values.cluster import PDBS
+from policies.values.evictions import Candidate
+from policies.values.pods import Pod
+from policies.values.signals import Grid
+
+PLACEHOLDER: Final = "placeholder"
+PREEMPTS: Final = "destination.preemptsUpTo"  # in a record's evidence: the highest priority that may be preempted
+IDLE_CORES: Final = 0.01  # arbitrary: more than `sleep` uses, less than a process that polls or serves
+
+
+def looks_like_placeholder(pod: Pod) -> bool:
+    """Tell whether a pod's own spec says that nothing is lost with it."""
+    return (
+        pod.priority < 0
+        and (pod.pauses or pod.grace_seconds == 0)
+        and pod.owner is not None
+        and pod.owner.kind == "ReplicaSet"
+        and not (pod.local_storage or pod.claims or pod.disks or pod.groups)
+        and veto_since_decision({}, pod.annotations) is None
+    )
+
+
+def idle_workloads(cores: Grid | None) -> frozenset[str]:
+    """Name the workloads (`namespace/name`) with a fresh measurement of next to no CPU use."""
+    if cores is None or not cores.objects:
+        return frozenset()
+    newest = zip(cores.objects, fresh_values(cores)[:, -1].tolist(), strict=True)
+    return frozenset(name for name, use in newest if use <= IDLE_CORES)
+
+
+def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool]) -> tuple[Pod, ...]:
+    """Return the placeholders on nodes that kube-scheduler would preempt before any other pod.
+
+    It takes the lowest priority first, anywhere in the cluster. A placeholder that does not rank below all other pods
+    therefore does not count: one of those could go in its place.
+    """
+    if not context.policy.eviction.placeholder_room or PDBS in context.cluster.unreadable:
+        return ()
+    negative = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority < 0)
+    scope = PodScope.of(context.policy.scope, context.own_namespace)
+    others = (
+        pod
+        for pod in negative
+        if not (looks_like_placeholder(pod) and (pod.pauses or is_idle(pod)) and _is_unprotected(pod, context, scope))
+    )
+    floor = min((pod.priority for pod in others), default=0)
+    return tuple(pod for pod in negative if pod.priority < floor)
+
+
+def only_placeholders_up_to(priority: int, context: EvictionContext) -> bool:
+    """Tell whether every pod up to a priority is still a placeholder. Their use is not measured again."""
+    found = {pod.uid for pod in find_placeholders(context, is_idle=lambda _pod: True)}
+    lowest = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority <= priority)
+    return all(pod.uid in found for pod in lowest)
+
+
+def _on_nodes(pods: Iterable[Pod]) -> list[Pod]:
+    return [pod for pod in pods if pod.node is not None and not pod.ended]
+
+
+def _is_unprotected(pod: Pod, context: EvictionContext, scope: PodScope) -> bool:
+    """Tell whether nobody has asked to keep the pod. Which scheduler placed it does not matter."""
+    candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="")
+    return (
+        (scope.exemption(pod) is None or scope.only_scheduler_differs(pod))
+        and check_protected(candidate, context) is None
+        and check_vetoes(candidate, context) is None
+        and not context.view.pdbs_of(pod)
+    )

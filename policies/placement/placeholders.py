@@ -1,0 +1,37 @@
+"""The replacement of a pod that was evicted towards room that placeholders hold.
+
+kube-scheduler preempts only for a pod that fits nowhere, and this one fits on the node it has just left. The filter
+therefore refuses it every other node for one scheduling attempt, and while its victims end.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Final
+
+from policies.eviction.placeholders import PREEMPTS
+from policies.eviction.rules.departures import grace_in
+from policies.scope import STEERING_STATES
+from policies.values.evictions import EvictionRecord
+from policies.values.pods import Pod
+
+_PREEMPTS_WITHIN: Final = 60.0  # seconds; twice the default grace period of a victim
+
+
+@dataclass(frozen=True, slots=True)
+class ExpectedPreemption:
+    """The nodes that were checked for a replacement, and the highest priority that it may preempt there."""
+
+    nodes: frozenset[str]
+    up_to: int
+
+
+def expected_preemption(pod: Pod, records: Iterable[EvictionRecord], *, now: float) -> ExpectedPreemption | None:
+    """Return the preemption that its workload's records expect of a pod; None once an attempt has failed."""
+    failed = pod.unschedulable_since is not None and pod.nominated_node is None
+    if failed or not pod.preempts or now > pod.created_at + _PREEMPTS_WITHIN:
+        return None
+    for record in records:
+        awaited = record.state in STEERING_STATES and record.verification.node is None
+        if awaited and PREEMPTS in record.evidence and now < record.at + grace_in(record.evidence) + _PREEMPTS_WITHIN:
+            return ExpectedPreemption(frozenset(record.alternatives), int(record.evidence[PREEMPTS]))
+    return None
