@@ -50,6 +50,14 @@ _TYPE_NAMES: Final[Mapping[type, str]] = {bool: "a switch", int: "a number", flo
 
 _Root = TypeVar("_Root", bound=Section)
 
+_LATER_SETTINGS: Final = (
+    ("eviction", "max_failed_workloads"),
+    ("eviction", "min_relief"),
+    ("eviction", "placeholder_room"),
+    ("plan", "for_negative_priority"),
+    ("plan", "repairs"),
+    ("steering", "require_extender"),
+)
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud
 
 
@@ -295,8 +303,11 @@ def content_hash(policy: Policy) -> str:
     """Return a short hash of what the policy says; comments, order and spelled-out defaults do not change it."""
     settings = policy_to_dict(policy)
     # A setting that earlier releases lack is left out at its default, so that an upgrade keeps the hash.
-    if policy.plan.repairs == type(policy.plan).model_fields["repairs"].default:
-        del settings["plan"]["repairs"]
+    for section, name in _LATER_SETTINGS:
+        values = getattr(policy, section)
+        field = type(values).model_fields[name]
+        if getattr(values, name) == field.default:
+            del settings[section][field.alias]
     if not policy.scheduler.profiles:
         del settings["scheduler"]["profiles"]
     if not policy.scope.exclude_nodes:

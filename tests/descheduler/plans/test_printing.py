@@ -26,7 +26,7 @@ def built() -> BuiltProblem:
         make_pod("huge", node=None, workload="huge", cpu=9000),
         make_pod("task", owner=None),
     ]
-    return build(make_situation(make_cluster([make_node("n1")], pods)))
+    return build(make_situation(make_cluster([make_node("n1")], pods), make_policy(for_negative_priority=True)))
 
 
 def solution(problem: BuiltProblem, **changes: Any) -> Solution:
