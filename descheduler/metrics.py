@@ -109,7 +109,7 @@ def record_cycle(metrics: Metrics, scene: CycleState, result: CycleResult, *, si
     _budgets(metrics, situation)
     paused = scene.policy.eviction.paused or scene.controls.pause is not None
     metrics.enforcing.set(float(not scene.observing and not paused))
-    metrics.show_state(result.status and result.status.state)
+    metrics.show_state(None if result.status is None else result.status.state)
     metrics.policy.clear()
     metrics.policy.labels(result.policy_hash).set(1)
 

@@ -14,6 +14,7 @@ class Severity(StrEnum):
     ERROR = "error"
     UNCHECKED = "unchecked"
     WARNING = "warning"
+    NOTE = "note"  # of something intended; its check stays `ok`
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +90,7 @@ class DoctorResult:
             yield f"{number}. {one.severity} [{', '.join(names)}] {one.seen}".replace("\n", "\n     ")
             yield f"   fix: {one.fix}".replace("\n", "\n        ")
             yield ""
-        if not self.findings:
+        if all(one.severity is Severity.NOTE for _, one in self.findings):
             yield "No problems found."
         for state in (*Severity, "skipped", "ok"):
             if names := [name for name, its in self.states.items() if its == state]:
@@ -97,5 +98,5 @@ class DoctorResult:
 
 
 def _highest_severity(findings: Sequence[Finding]) -> str:
-    present = {one.severity for one in findings}
+    present = {one.severity for one in findings} - {Severity.NOTE}
     return next((severity.value for severity in Severity if severity in present), "ok")

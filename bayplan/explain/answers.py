@@ -128,7 +128,10 @@ def explain_plan(inputs: Inputs, name: str) -> Json:
 
 
 def _policy(inputs: Inputs) -> Json:
-    return {"policyHash": inputs.loaded.hash, "mode": inputs.loaded.policy.eviction.mode}
+    state = {key: inputs.report[key] for key in ("state", "cause", "updatedAt") if key in inputs.report}
+    return {"policyHash": inputs.loaded.hash, "mode": inputs.loaded.policy.eviction.mode} | (
+        {"descheduler": state} if state else {}
+    )
 
 
 def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
@@ -139,6 +142,8 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
         plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
     else:
         plans = inputs.planning(pod)
+        if inputs.controls.pause is not None:
+            plans.append(f"plans are {inputs.controls.pause}")
         if policy.plan.trigger == "off":
             plans.append("plan.trigger is off, so pending pods start no plan")
         if not policy.carries_out_plans:

@@ -28,16 +28,19 @@ from policies.model.signals import Prometheus
 from policies.node_scope import nodes_with_series
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.values.cluster import RECORDS, Cluster, Node
+from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.signals import Traces
+from policies.values.status import State
 from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import find_replicas, get_page
+from sources.kube.leases import read_controls
 from sources.kube.related import ObjectQuery, RelatedObjects, named
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.prometheus.client import PrometheusSource
@@ -101,6 +104,16 @@ class LiveInputs:
         """The status of the DeschedulerReport."""
         return self._get("descheduler's report", reports_path(self.namespace, reporting.NAME)).get("status") or {}
 
+    @cached_property
+    def controls(self) -> Controls:
+        """The pause and the live extenders as they are now, and a rejected policy as the descheduler reported it."""
+        schedulers = self.loaded.policy.scope.scheduler_names
+        controls = read_controls(self._api, self.namespace, schedulers=schedulers, now=SystemClock().now())
+        if controls.unreadable is not None:  # for this user; the descheduler has its own rights
+            self.missing["pause and live extenders"] = controls.unreadable
+        rejected = self.report.get("state") == State.POLICY_REJECTED
+        return replace(controls, unreadable=None, rejection=self.report.get("cause") if rejected else None)
+
     def find(self, kind: str, namespace: str, name: str) -> Cluster:
         """Return a cluster that has this pod, or this node or workload with its pods, if it exists."""
         if kind == "pod":
@@ -162,7 +175,8 @@ class LiveInputs:
         )
         scored = {row["node"] for row in counted if row["confidence"] != "unknown"}
         context = _context(cluster, policy, records, self.namespace, measured=scored)
-        return self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
+        case = self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
+        return replace(case, context=replace(case.context, controls=self.controls))
 
     def _with_signals(self, case: EvictionCase) -> EvictionCase:
         policy, cluster = case.context.policy, case.context.cluster
@@ -247,6 +261,7 @@ class SavedInputs:
         self.missing = dict(snapshot.cluster.unreadable)
         self.traces: Mapping[str, Traces | None] = {}
         self.report: Json = {}
+        self.controls = Controls()
         self._snapshot = snapshot
         self._context = _context(
             snapshot.cluster, self.loaded.policy, self.records, namespace, measured=snapshot.standings

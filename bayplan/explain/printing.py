@@ -183,6 +183,8 @@ def _node_cells(row: _Json) -> tuple[str, ...]:
 
 
 def _descheduler(answer: _Json) -> Iterator[str]:
+    if state := answer.get("descheduler"):
+        yield f"state, {state['updatedAt']}: {state['state']} ({state['cause']})"
     if run := answer.get("lastRun"):
         yield f"last cycle, {run['at']}: {run['summary']}"
         for one in run["decisions"]:

@@ -222,6 +222,8 @@ def _variations(case: EvictionCase, uid: str) -> Iterator[_Variation]:
     """Yield what can change, the least intrusive first: time, the cluster's objects, load, and the policy."""
     pod = case.context.cluster.pods[uid]
     yield _Variation("{} pass", _wait, range(1, _LONGEST_WAIT), duration_text)
+    if case.context.controls.pause is not None:
+        yield _Variation("`bayplan resume` is run", _resume)
     yield from _of_objects(case, pod)
     yield from _of_signals(case, pod)
     yield from _of_policy(case, pod)
@@ -239,6 +241,10 @@ def _edit(case: EvictionCase, store: str, key: object, **changes: Any) -> Evicti
 
 def _wait(case: EvictionCase, seconds: int) -> EvictionCase:
     return _in_cluster(case, now=case.context.now + seconds)
+
+
+def _resume(case: EvictionCase, _value: None) -> EvictionCase:
+    return replace(case, context=replace(case.context, controls=replace(case.context.controls, pause=None)))
 
 
 def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:

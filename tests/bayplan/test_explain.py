@@ -11,11 +11,13 @@ from bayplan.cli import main
 from bayplan.explain import command
 from bayplan.explain.printing import sparkline
 from policies.values.cluster import WorkloadRef
+from policies.values.controls import Pause
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from policies.values.signals import Confidence, NodeStanding
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
+from sources.kube.leases import encode_pause
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.builders import make_cluster, make_node, make_pod
 from tests.descheduler.site import Site
@@ -256,6 +258,15 @@ def test_a_pod_that_the_active_plan_moves_is_not_said_to_stay(api, monkeypatch):
         command.LiveInputs, "placement", lambda *_: {"plan": {"name": "p"}, "nodes": [], "exempt": None}
     )
     assert explain("pod", "default/web-0").startswith("pod default/web-0 on n1: plan p moves it to n3")
+
+
+def test_a_pause_is_a_rail_with_who_and_why(api):
+    api.server.put(encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
+    api.answers["deschedulerreports"] = {"status": {"state": "acting", "cause": "all is well", "updatedAt": "T"}}
+    text = explain("pod", "default/web-0")
+    assert "paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade" in text
+    assert "`bayplan resume` is run" in text
+    assert "state, T: acting (all is well)" in text
 
 
 def test_a_sparkline_marks_breaches_and_gaps_and_keeps_a_short_peak():

@@ -1,0 +1,24 @@
+"""`bayplan doctor` on a pause and on the state in the descheduler's report."""
+
+from policies.values.controls import Pause
+from sources.kube.leases import encode_pause
+from tests.bayplan.test_doctor import NAMESPACE, FakeInstallation
+
+
+def test_a_pause_is_a_note_and_no_problem():
+    cluster = FakeInstallation()
+    cluster.objects.append(encode_pause(Pause(by="oncall", reason="etcd upgrade"), NAMESPACE))
+    cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "paused", "cause": "paused by oncall"}
+
+    text = cluster.report("eviction", "descheduler")
+
+    assert "note [eviction] evictions are paused by oncall: etcd upgrade" in text
+    assert "No problems found." in text
+    assert text.endswith("ok: eviction, descheduler")
+
+
+def test_a_descheduler_that_is_stopped_is_a_warning_with_its_cause():
+    cluster = FakeInstallation()
+    cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "stopped", "cause": "ledger: full"}
+
+    assert "warning [descheduler] the descheduler's state is stopped: ledger: full" in cluster.report("descheduler")
