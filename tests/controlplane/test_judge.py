@@ -29,7 +29,9 @@ def test_selector(selector: dict[str, object], met: bool) -> None:  # noqa: FBT0
 
 
 def test_an_operator_that_nobody_knows_is_no_silent_no() -> None:
-    with pytest.raises(ValueError, match="has the operator 'Near'; known are In, NotIn, Exists, DoesNotExist"):
+    with pytest.raises(
+        ValueError, match="unknown selector operator 'Near': expected In, NotIn, Exists or DoesNotExist"
+    ):
         matches({"matchExpressions": [{"key": "app", "operator": "Near"}]}, {})
 
 
@@ -165,7 +167,7 @@ def test_an_eviction_that_a_budget_forbids_is_found(spec: dict[str, Any], wanted
 
     found = story.evict("web-0", noted_by=noted).replace("web-0", "web-9").findings()
 
-    assert found == (f"web-0 was evicted with 2 healthy pods left; the budget web wants {wanted}",)
+    assert found == (f"web-0 was evicted with 2 healthy pods left; PDB web requires {wanted}",)
 
 
 def test_pods_that_are_not_ready_or_on_their_way_out_do_not_count_for_a_budget() -> None:
@@ -200,10 +202,10 @@ def test_an_eviction_that_no_budget_judged_is_found_where_there_was_to_be_one() 
     bare = Story().workload("web", 3).evict("web-0").replace("web-0", "web-9")
     kept = Story().workload("web", 3).budget("web", minAvailable=2).evict("web-0").replace("web-0", "web-9")
 
-    assert bare.findings(budgeted={"web"}) == ("web-0 was evicted, and there was no budget to judge that by",)
+    assert bare.findings(budgeted={"web"}) == ("web-0 was evicted, but no PDB covered it",)
     assert bare.findings(budgeted={"db"}) == ()
     assert kept.findings(budgeted={"web"}) == ()
-    assert str(kept.judged()) == "1 evictions, 1 judged by a budget"
+    assert str(kept.judged()) == "1 evictions, 1 checked against a PDB"
 
 
 def test_two_evictions_of_one_pod_are_found_and_two_pods_of_one_name_are_not() -> None:
@@ -224,9 +226,9 @@ def test_evictions_that_were_refused_or_only_tried_count_for_nothing() -> None:
 @pytest.mark.parametrize(
     ("rules", "scope"),
     [
-        ({"workload": 1}, "2 evictions within 600 s in the workload ('Deployment', 't', 'web'); allowed are 1"),
-        ({"workload": 9, "node": 1}, "2 evictions within 600 s in the node n1; allowed are 1"),
-        ({"workload": 9, "cluster": 1}, "2 evictions within 600 s in the cluster ; allowed are 1"),
+        ({"workload": 1}, "2 evictions within 600 s in the workload ('Deployment', 't', 'web'); the limit is 1"),
+        ({"workload": 9, "node": 1}, "2 evictions within 600 s in the node n1; the limit is 1"),
+        ({"workload": 9, "cluster": 1}, "2 evictions within 600 s in the cluster ; the limit is 1"),
     ],
 )
 def test_more_evictions_in_a_window_than_allowed_are_found(rules: dict[str, int], scope: str) -> None:
@@ -248,8 +250,8 @@ def test_a_workload_left_below_its_floor_is_found() -> None:
 def test_a_workload_that_is_not_back_to_its_replicas_is_found() -> None:
     story = Story().workload("web", 3).workload("db", 2, kind="StatefulSet").evict("web-0").unready("db-1")
 
-    short = "Deployment web has 2 pods, 3 are wanted"
-    waiting = "StatefulSet db has 1 Ready pods, 2 are wanted"
+    short = "Deployment web has 2 pods, expected 3"
+    waiting = "StatefulSet db has 1 Ready pods, expected 2"
     assert set(story.findings()) == {short, waiting}
     assert set(story.findings(pending={"web", "db"})) == {short}
 
@@ -265,9 +267,7 @@ def test_an_observer_that_missed_an_eviction_says_so() -> None:
     story = Story().workload("web", 2)
     story.calls.append(call("web-0", uid="uid of web-0"))
 
-    assert story.findings() == (
-        "the eviction of web-0 was granted, but nobody saw the pod go: this observer has a gap",
-    )
+    assert story.findings() == ("the eviction of web-0 was granted, but the observer missed the pod's deletion",)
 
 
 def test_changes_of_several_kinds_are_put_into_one_order_and_every_one_counts_once() -> None:

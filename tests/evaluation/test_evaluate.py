@@ -107,7 +107,7 @@ def test_errors_name_their_place(evaluate, tmp_path):
     file.write_text(file.read_text().replace(",12,", ",twelve,"))
 
     assert "sums.csv, line 3: could not convert string to float: 'twelve'" in evaluate().output
-    assert "no experiment matches less; there are: sums, more" in evaluate("less").output
+    assert "no experiment matches less; available: sums, more" in evaluate("less").output
 
 
 def test_committed_pages_and_tables_show_the_committed_results():

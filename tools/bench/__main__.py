@@ -1,6 +1,6 @@
-"""`python -m bench [ROW …]`: measures the rows named, or all, and prints the table; a whole run writes it to docs/.
+"""Run the named benchmarks, or all of them, and print the results. A full run also writes them to docs/.
 
-`placements` and `simulated` stand for pages of their own, see `bench.placements.report` and `bench.simulated.report`.
+`placements` and `simulated` are separate suites with their own options; add --help after either name.
 """
 
 import argparse
@@ -44,13 +44,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument(
         "rows",
         nargs="*",
-        help=f"rows to measure, of {', '.join(ROWS)}; all unless given; or {_PLACEMENTS}, or {_SIMULATED}",
+        help=f"benchmarks to run: {', '.join(ROWS)} (default: all); or the suite {_PLACEMENTS} or {_SIMULATED}",
     )
-    parser.add_argument("--seed", type=int, default=1, help="of everything that is drawn")
-    parser.add_argument("--keep", action="store_true", help="keep the folders with logs")
+    parser.add_argument("--seed", type=int, default=1, help="random seed")
+    parser.add_argument("--keep", action="store_true", help="keep the log folders")
     given = parser.parse_args(words)
     if unknown := set(given.rows) - set(ROWS):
-        parser.error(f"{', '.join(sorted(unknown))} is no row; allowed is {', '.join(ROWS)}")
+        parser.error(f"unknown benchmark {', '.join(sorted(unknown))}: expected one of {', '.join(ROWS)}")
     facts = {"command": f"`make bench`, seed {given.seed}", "date": f"{datetime.now(UTC):%Y-%m-%d %H:%M} UTC"}
     before = results.load_average()
     found = list(_measure(frozenset(given.rows or ROWS), seed=given.seed, keep=given.keep))

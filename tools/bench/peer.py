@@ -36,7 +36,7 @@ def ensure_peer(say: build.Say = print, *, cache: Path | None = None) -> Path:
     if binary.exists():
         return binary
     root.mkdir(parents=True, exist_ok=True)
-    say(f"building {MODULE} {VERSION} into {root}: once, about {_PROGRAM.seconds // 60} minutes on 2 cores")
+    say(f"building {MODULE} {VERSION} into {root} (first run only; about {_PROGRAM.seconds // 60} min on 2 cores)")
     with (root / "descheduler.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         try:
@@ -69,5 +69,5 @@ def _download(go: Path, *, cwd: str) -> Path:
     if done.returncode:
         raise PeerUnavailableError(f"cannot fetch {MODULE} {VERSION}: {found.get('Error') or done.stderr.strip()}")
     if found["Sum"] != _SUM:
-        raise PeerUnavailableError(f"{MODULE} {VERSION} has the hash {found['Sum']}, expected is {_SUM}")
+        raise PeerUnavailableError(f"checksum mismatch for {MODULE} {VERSION}: expected {_SUM}, got {found['Sum']}")
     return Path(found["Dir"])

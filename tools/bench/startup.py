@@ -1,7 +1,7 @@
-"""`python -m bench.startup [COMMAND …]`: processor time of `descheduler run --once` against an empty cluster.
+"""Measure the CPU time of `descheduler run --once` against an empty cluster.
 
-That is what each run of the CronJob costs before it has any work. Give the `bayplan` commands of several
-installations, oldest first, to compare them: they take turns, so that a noisy machine slows all of them alike.
+This is the fixed cost of each CronJob run. To compare installations, pass their `bayplan` commands, oldest first.
+They run in turn, so that noise on the machine affects all of them equally.
 """
 
 import argparse

@@ -18,7 +18,7 @@ class ApiRefusedError(RuntimeError):
     """The API server answered with another status than 2xx."""
 
     def __init__(self, method: str, path: str, *, status: int, body: str) -> None:
-        super().__init__(f"{method} {path} was answered with {status}: {body[:1000]}")
+        super().__init__(f"{method} {path} returned {status}: {body[:1000]}")
         self.status = status
         self.body = body
 

@@ -70,7 +70,7 @@ def go_needed(go_mod: str) -> tuple[int, int, int]:
     """Return the Go version that a go.mod asks for."""
     match = _GO.search(go_mod)
     if match is None:
-        raise ValueError("go.mod has no line `go 1.N.P`, so the Go version it needs is not known")
+        raise ValueError("cannot determine the required Go version: go.mod has no `go 1.N.P` line")
     return int(match[1]), int(match[2]), int(match[3] or 0)
 
 
@@ -207,7 +207,7 @@ def _only_builder(lock: Path, say: Say) -> Iterator[None]:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            say("another run is building the control plane: waiting for it")
+            say("waiting for another process that is building the control plane")
             fcntl.flock(file, fcntl.LOCK_EX)
         yield
 
@@ -215,7 +215,7 @@ def _only_builder(lock: Path, say: Say) -> Iterator[None]:
 def _build_all(target: BuildTarget, folder: Path, cache: Path, say: Say) -> None:
     go_mod = (target.modules / "go.mod").read_text()
     minutes = max(1, sum(source.seconds for source in target.programs) // 60)
-    say(f"building {target.title} into {folder}: once, about {minutes} min on 2 cores with empty Go caches")
+    say(f"building {target.title} into {folder} (first run only; about {minutes} min on 2 cores)")
     go = find_go(go_needed(go_mod), cache=cache, say=say)
     unfinished = Path(tempfile.mkdtemp(prefix=".building-", dir=cache))
     try:
@@ -244,4 +244,6 @@ def run_go(command: list[str], module: Path) -> None:
         command, cwd=module, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
     )
     if done.returncode:
-        raise BuildError(f"`{' '.join(command)}` in {module} ended with {done.returncode}:\n{done.stdout[-3000:]}")
+        raise BuildError(
+            f"`{' '.join(command)}` in {module} exited with status {done.returncode}:\n{done.stdout[-3000:]}"
+        )

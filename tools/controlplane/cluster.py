@@ -134,7 +134,7 @@ class ControlPlane:
             self.admin.create("/api/v1/nodes", objects.node(name, shape or self.options.node))
         if self.options.kwok:
             waiting = set(names)
-            wait_until(lambda: waiting <= self._nodes_that_take_pods(), f"{count} nodes to take pods")
+            wait_until(lambda: waiting <= self._nodes_that_take_pods(), f"{count} nodes to become schedulable")
         return names
 
     def start_scheduler(self, name: str, configuration: SchedulerConfiguration) -> Program:

@@ -290,7 +290,7 @@ class _Handler(BaseHTTPRequestHandler):
         target, size = self._target(), int(self.headers.get("Content-Length", "0"))
         if target is None or not 0 <= size <= _MAX_BODY:
             self.close_connection = True
-            self._answer(HTTPStatus.BAD_REQUEST, f"PUT wants {_PREFIX}/<target> and at most {_MAX_BODY} bytes\n")
+            self._answer(HTTPStatus.BAD_REQUEST, f"expected PUT {_PREFIX}/<target> with at most {_MAX_BODY} bytes\n")
             return
         self.server.exporter.put(target, self.rfile.read(size).decode())
         self._answer(HTTPStatus.OK, "")

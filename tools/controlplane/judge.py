@@ -66,7 +66,7 @@ def _holds(one: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
             return key in labels
         case "DoesNotExist":
             return key not in labels
-    raise ValueError(f"a selector has the operator {one['operator']!r}; known are In, NotIn, Exists, DoesNotExist")
+    raise ValueError(f"unknown selector operator {one['operator']!r}: expected In, NotIn, Exists or DoesNotExist")
 
 
 def count_healthy(budget: Object, state: ReplayedState, *, without: frozenset[str] = frozenset()) -> int:
@@ -196,7 +196,7 @@ class _Replay:
         left, wanted = count_healthy(budget, self.state, without=going), min_healthy(budget, self.state)
         if left < wanted:
             evicted, by = pod["metadata"]["name"], budget["metadata"]["name"]
-            self.findings.append(f"{evicted} was evicted with {left} healthy pods left; the budget {by} wants {wanted}")
+            self.findings.append(f"{evicted} was evicted with {left} healthy pods left; PDB {by} requires {wanted}")
 
 
 def _evicted(pod: Object) -> bool:
@@ -212,7 +212,7 @@ class AuditResult:
     budgets_judged: int
 
     def __str__(self) -> str:
-        return f"{len(self.evictions)} evictions, {self.budgets_judged} judged by a budget"
+        return f"{len(self.evictions)} evictions, {self.budgets_judged} checked against a PDB"
 
 
 def audit_evictions(
@@ -262,14 +262,14 @@ def _unseen(calls: Sequence[AuditedRequest], replay: _Replay, known: set[str]) -
     seen = {eviction.uid for eviction in replay.evictions}
     for call in _granted(calls):
         if call.uid in known and call.uid not in seen:
-            yield f"the eviction of {call.name} was granted, but nobody saw the pod go: this observer has a gap"
+            yield f"the eviction of {call.name} was granted, but the observer missed the pod's deletion"
 
 
 def _unbudgeted(replay: _Replay, rules: AuditRules) -> Iterator[str]:
     judged = {uid for _, uid in replay.judged}
     for eviction in replay.evictions:
         if eviction.workload is not None and eviction.workload[-1] in rules.budgeted and eviction.uid not in judged:
-            yield f"{eviction.pod} was evicted, and there was no budget to judge that by"
+            yield f"{eviction.pod} was evicted, but no PDB covered it"
 
 
 def _over_limits(calls: Sequence[AuditedRequest], replay: _Replay, rules: AuditRules) -> Iterator[str]:
@@ -287,7 +287,7 @@ def _over_limits(calls: Sequence[AuditedRequest], replay: _Replay, rules: AuditR
         for where, moments in times.items():
             worst = max(sum(0 <= later - first < rules.window for later in moments) for first in moments)
             if worst > most:
-                yield f"{worst} evictions within {rules.window:g} s in the {scope} {where}; allowed are {most}"
+                yield f"{worst} evictions within {rules.window:g} s in the {scope} {where}; the limit is {most}"
 
 
 def _under_floor(evictions: Sequence[AuditedEviction], rules: AuditRules) -> Iterator[str]:
@@ -306,9 +306,9 @@ def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[str]:
         members = state.members((kind, body["metadata"]["namespace"], name))
         healthy = sum(is_healthy(pod) for pod in members)
         if len(members) != wanted:
-            yield f"{kind} {name} has {len(members)} pods, {wanted} are wanted"
+            yield f"{kind} {name} has {len(members)} pods, expected {wanted}"
         elif healthy != wanted and name not in rules.pending:
-            yield f"{kind} {name} has {healthy} Ready pods, {wanted} are wanted"
+            yield f"{kind} {name} has {healthy} Ready pods, expected {wanted}"
 
 
 class EvictionAuditor:
@@ -349,5 +349,5 @@ class EvictionAuditor:
     def settle(self, rules: AuditRules, *, timeout: float = 30.0) -> AuditResult:
         """Wait up to `timeout` seconds for an audit without findings, and return the last result."""
         with contextlib.suppress(NotInTimeError):
-            wait_until(lambda: not self.judge(rules).findings, "nothing to be wrong", timeout=timeout, interval=0.5)
+            wait_until(lambda: not self.judge(rules).findings, "all findings to clear", timeout=timeout, interval=0.5)
         return self.judge(rules)

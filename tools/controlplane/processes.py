@@ -56,7 +56,7 @@ class PortClaims:
                 if is_free(port):
                     return port
                 self._locks.pop(port).close()
-        raise NoFreePortError(f"no free port on 127.0.0.1 among 200 of {PORT_RANGE.start}-{PORT_RANGE.stop - 1}")
+        raise NoFreePortError(f"no free port on 127.0.0.1 after 200 tries in {PORT_RANGE.start}-{PORT_RANGE.stop - 1}")
 
     def _lock(self, port: int) -> bool:
         with contextlib.ExitStack() as undo:
@@ -204,12 +204,14 @@ class Program:
             return
         wait_until(
             lambda: not self.running or probe(),
-            f"{self.command.name} to be ready (its log ends: {self.log})",
+            f"{self.command.name} to be ready (see {self.log})",
             timeout=self.command.within,
             seen=self.tail,
         )
         if not self.running:
-            raise ProgramError(f"{self.command.name} ended with {self.exit_code} before it was ready:\n{self.tail()}")
+            raise ProgramError(
+                f"{self.command.name} exited with status {self.exit_code} before it was ready:\n{self.tail()}"
+            )
 
     def wait_ended(self, timeout: float = 20.0) -> int:
         """Return the exit code of a program that ends by itself."""

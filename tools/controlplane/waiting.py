@@ -53,7 +53,7 @@ def never(condition: Callable[[], T], what: str, *, during: float, interval: flo
         answer = condition()
         if answer:
             raise NotInTimeError(
-                f"{what} was not to happen within {during:g} s, but did after {passed:.1f} s: {answer!r}"
+                f"{what}: must not happen for {during:g} s, but happened after {passed:.1f} s: {answer!r}"
             )
         time.sleep(interval)
 

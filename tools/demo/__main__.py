@@ -1,4 +1,4 @@
-"""`python -m demo`: builds and starts what is needed, tells the story, ends everything; 1 if it did not come true."""
+"""Run the demo on a real control plane, then shut everything down. Exits with status 1 if a check fails."""
 
 import argparse
 import sys
@@ -21,19 +21,19 @@ _INTERRUPTED: Final = 130
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run the demonstration; 0 if all came true, 1 if not, 130 after Ctrl-C."""
+    """Run the demo; return 0 if all checks pass, 1 if not, and 130 after Ctrl-C."""
     parser = argparse.ArgumentParser(prog="python -m demo", description=__doc__)
-    parser.add_argument("--plain", action="store_true", help="print lines even on a terminal")
-    parser.add_argument("--keep", action="store_true", help="keep the folder with all logs, and say where it is")
+    parser.add_argument("--plain", action="store_true", help="print plain lines instead of live tables")
+    parser.add_argument("--keep", action="store_true", help="keep the log folder and print its path")
     given = parser.parse_args(arguments)
     console, clock = display.console(), DemoClock()
     try:
         found = _run(console, clock, plain=given.plain, keep=given.keep)
     except KeyboardInterrupt:
-        console.print("interrupted; everything that was started has been ended")
+        console.print("interrupted; all processes have been stopped")
         return _INTERRUPTED
     except (BuildError, ToolchainError, ProgramError, NotInTimeError, ApiRefusedError, OSError) as error:
-        console.print(f"the demonstration ended early: {error}", markup=False)
+        console.print(f"the demo failed: {error}", markup=False)
         return 1
     console.print(display.ending(found))
     console.print(verdict(found), markup=False)
@@ -45,16 +45,15 @@ def _run(console: Console, clock: DemoClock, *, plain: bool, keep: bool) -> Resu
     with start_environment(lines.tell, keep=keep) as built:
         with display.display(console, clock, plain=plain) as shown:
             found = ClusterDemoScenario(LiveDemoCluster(built), shown, clock).tell()
-        lines.tell("ending everything that was started")
+        lines.tell("stopping all processes")
     return found
 
 
 def verdict(found: Results) -> str:
     """Return the last line."""
     if found.failure:
-        return f"The story broke off after {found.seconds:.0f} s: {found.failure}"
-    told = f"told in {found.seconds:.0f} s"
-    return f"All of it came true, {told}." if found.came_true else f"Not all of it came true, {told}: see FALSE above."
+        return f"The demo failed after {found.seconds:.0f} s: {found.failure}"
+    return f"All checks passed in {found.seconds:.0f} s." if found.came_true else "Some checks failed: see FALSE above."
 
 
 if __name__ == "__main__":

@@ -20,7 +20,7 @@ from simulator.story.observations import RecordedMove, ReportedDecision
 
 _BAR: Final = 12
 _FULL_BAR: Final = 1.5
-_LEGEND: Final = "R: 0 idle, 1 saturated. headroom: 1 - R. slack: margin to the objective. buoyancy: the less."
+_LEGEND: Final = "R: 0 idle, 1 saturated. headroom: 1 - R. slack: margin to the SLO. buoyancy: the lower of the two."
 _ROOMY: Final = 0.3
 _STYLES: Final = {"evicted": "bold red", "observed": "bold yellow", "unknown": "magenta", "refused": "yellow"}
 
@@ -42,7 +42,7 @@ def live(
 ) -> RenderableType:
     """Return the live screen; `told` holds the latest lines of narration."""
     parts: list[RenderableType] = [
-        Panel(Group(*told), title="what happens", title_align="left", border_style="cyan"),
+        Panel(Group(*told), title="events", title_align="left", border_style="cyan"),
         nodes(sight.nodes),
         Text(_LEGEND, style="dim"),
         decisions(decided),
@@ -77,7 +77,7 @@ def nodes(found: Iterable[DemoNode]) -> Table:
 def bar(score: float | None) -> Text:
     """Return a score as a bar with its figure."""
     if score is None:
-        return Text("not known", style="dim")
+        return Text("unknown", style="dim")
     filled = min(_BAR, round(_BAR * score / _FULL_BAR))
     return Text(f"{'█' * filled}{'·' * (_BAR - filled)} {score:.2f}", style=colour(1.0 - score))
 
@@ -91,7 +91,7 @@ def colour(margin: float | None) -> str:
 
 def decisions(decided: Iterable[tuple[ReportedDecision, int]]) -> Table:
     """Return the decisions of the descheduler with their reasons."""
-    table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False, title="decisions of the descheduler")
+    table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False, title="descheduler decisions")
     table.title_justify = "left"
     for heading in ("pod", "node", "decision"):
         table.add_column(heading, no_wrap=True)
@@ -119,15 +119,15 @@ def ending(found: Results) -> RenderableType:
     rows = (
         ("most contended node (score R)", *_columns(found, lambda one: f"{number(one.score)} {one.score_on}")),
         (
-            "worst slack of an objective",
+            "worst SLO slack",
             *_columns(found, lambda one: f"{number(one.slack, signed=True)} {one.slack_on}"),
         ),
         ("oversubscribed nodes", *_columns(found, lambda one: str(one.oversubscribed))),
         ("nodes closed to new pods", *_columns(found, lambda one: str(one.closed))),
-        ("pods that miss their objective", *_columns(found, lambda one: str(one.breaching))),
+        ("pods that miss their SLO", *_columns(found, lambda one: str(one.breaching))),
     )
     table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False, title="before and after", title_justify="left")
-    for heading in ("", "before", "at the worst", "after"):
+    for heading in ("", "before", "worst", "after"):
         table.add_column(heading, no_wrap=True)
     for row in rows:
         table.add_row(*row)
@@ -263,7 +263,7 @@ def console() -> Console:
 def sentence(decision: ReportedDecision) -> str:
     """Return a decision as one line."""
     what = f"{decision.kind} by {decision.rail}" if decision.rail else decision.kind
-    return f"{what}: {decision.pod or 'nobody'} on {decision.node or 'no node'}: {decision.why}"
+    return f"{what}: {decision.pod or 'no pod'} on {decision.node or 'no node'}: {decision.why}"
 
 
 def status(sight: DemoObservation) -> str:

@@ -136,8 +136,8 @@ def hot_node_surge(pods: Iterable[RunningPod]) -> PodSurge:
     chosen = max(surges, key=lambda surge: surge.ratio, default=None)
     if chosen is None:
         raise NoSuitableNodeError(
-            f"no node has a pod of {ENCODER.name}, none of {FRONTEND.name}, and one that takes enough for its going "
-            f"to relieve the node: {_summary(nodes)}"
+            f"no node has an {ENCODER.name} pod, no {FRONTEND.name} pod, and a pod whose eviction "
+            f"would relieve the node: {_summary(nodes)}"
         )
     return chosen
 
@@ -152,9 +152,7 @@ def slow_service_surge(pods: Iterable[RunningPod], *, besides: Collection[str]) 
     surges = filter(None, map(_slowing, nodes.values()))
     chosen = min(surges, key=lambda surge: surge.cores, default=None)
     if chosen is None:
-        raise NoSuitableNodeError(
-            f"no node has a pod of {FRONTEND.name} beside one of {REPORTS.name}: {_summary(nodes)}"
-        )
+        raise NoSuitableNodeError(f"no node has both a {FRONTEND.name} pod and a {REPORTS.name} pod: {_summary(nodes)}")
     return chosen
 
 

@@ -153,14 +153,14 @@ def checks(end: DemoFinalState) -> Iterator[ScenarioAssertion]:
     yield check_evictions(end.granted, moves=moved, lost=len(end.beginning) - len(end.pods))
     for one in moved:
         yield ScenarioAssertion(
-            f"the replacement of {one.pod} runs on another node than {one.source}",
+            f"the replacement of {one.pod} does not run on {one.source}",
             one.replacement in running and running[one.replacement].node == one.node != one.source,
             f"{one.replacement} on {one.node}",
         )
     yield ScenarioAssertion(
-        "the extender keeps each replacement's workload off the node that was left",
+        "the extender keeps each replacement's workload off its previous node",
         [end.closed.get(one.replacement) for one in moved] == [STEERING] * len(moved),
         ", ".join(f"{one.source}: {end.closed.get(one.replacement) or 'open'}" for one in moved),
     )
     yield ScenarioAssertion("no node is oversubscribed", end.after.oversubscribed == 0 and end.after.score < 1)
-    yield ScenarioAssertion("every objective is kept", end.after.breaching == 0 and end.after.slack > 0)
+    yield ScenarioAssertion("every SLO is met", end.after.breaching == 0 and end.after.slack > 0)

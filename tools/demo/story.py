@@ -76,8 +76,10 @@ class ClusterDemoScenario:
     # ------------------------------------------------------------------ chapters
 
     def _calm(self) -> None:
-        self._display.tell("calm. Waiting until every node is measured and the descheduler has looked")
-        self._until(_is_measured, "every node and frontend measured, and three cycles")
+        self._display.tell(
+            "the cluster is healthy; waiting for metrics from every node and the first descheduler cycles"
+        )
+        self._until(_is_measured, "metrics from every node and frontend, and three cycles")
         self._pause()
         self._memory = results.start_history(self._observe())
         self._beginning = self._cluster.pods()
@@ -87,14 +89,14 @@ class ClusterDemoScenario:
         node, pod = surge.pod.node, surge.pod.short_name
         self._heat(
             surge,
-            f"{node} turns hot: {pod} wants {surge.cores:.1f} cores more, {surge.ratio:.0%} of the node is wanted now. "
+            f"{pod} needs {surge.cores:.1f} more cores, raising demand on {node} to {surge.ratio:.0%}. "
             f"Its owner vetoes evictions ({VETO}: false)",
         )
         self._until(lambda sight: _less(sight.headroom(node), 0.0), f"{node} to be oversubscribed")
-        self._display.tell(f"{node} is oversubscribed: new pods are refused; if it lasts, somebody has to go")
+        self._display.tell(f"{node} is oversubscribed: new pods are refused; if this lasts, a pod will be evicted")
         move = self._evicted(node, rule="buoyancy")
-        self._until(lambda sight: _less(_CLEAR, sight.headroom(node)), f"{node} to float again")
-        self._display.tell(f"{node} floats again")
+        self._until(lambda sight: _less(_CLEAR, sight.headroom(node)), f"{node} to recover")
+        self._display.tell(f"{node} has recovered")
         return Relief(surge, self._landed(move))
 
     def _slow_service(self, *, besides: Collection[str]) -> Relief:
@@ -102,14 +104,14 @@ class ClusterDemoScenario:
         node, pod = surge.pod.node, surge.pod.short_name
         self._heat(
             surge,
-            f"{node} gets busy: {pod} wants {surge.cores:.1f} cores more, {surge.ratio:.0%} of the node is wanted now. "
-            f"It is not oversubscribed, but its {FRONTEND.name} gets slow",
+            f"{pod} needs {surge.cores:.1f} more cores, raising demand on {node} to {surge.ratio:.0%}. "
+            f"The node is not oversubscribed, but its {FRONTEND.name} slows down",
         )
-        self._until(lambda sight: _less(sight.slack(node), 0.0), f"the objective to be missed on {node}")
-        self._display.tell(f"the objective of 250 ms is missed on {node}; if it lasts, the one who suffers has to go")
+        self._until(lambda sight: _less(sight.slack(node), 0.0), f"the SLO to be missed on {node}")
+        self._display.tell(f"the 250 ms SLO is missed on {node}; if this lasts, the slow pod will be moved")
         move = self._evicted(node, rule="soft-slo")
-        self._until(_is_kept, "every objective to be kept again")
-        self._display.tell("every objective is kept again")
+        self._until(_is_kept, "every SLO to be met again")
+        self._display.tell("every SLO is met again")
         return Relief(surge, self._landed(move))
 
     def _heat(self, surge: PodSurge, text: str) -> None:
@@ -134,7 +136,7 @@ class ClusterDemoScenario:
         sight = self._until(lambda seen: bool(landed(seen)), f"the replacement of {move.pod} to be Ready elsewhere")
         found = landed(sight)[0]
         self._display.tell(
-            f"its replacement {found.replacement} runs on {found.node}; {found.source} stays closed to it"
+            f"its replacement {found.replacement} runs on {found.node}; {found.source} stays closed to its workload"
         )
         return found
 
@@ -142,7 +144,7 @@ class ClusterDemoScenario:
 
     def _pause(self) -> None:
         began = self._clock.seconds
-        self._until(lambda _: self._clock.seconds - began >= _PAUSE_SECONDS, "some seconds to pass")
+        self._until(lambda _: self._clock.seconds - began >= _PAUSE_SECONDS, "the pause to end")
 
     def _until(self, condition: Callable[[DemoObservation], bool], what: str) -> DemoObservation:
         began = self._clock.seconds

@@ -23,19 +23,25 @@ STUDIES: Final[Sequence[pages.Study]] = (
 @click.command()
 @click.argument("names", nargs=-1)
 @click.option("--all", "everything", is_flag=True, help="Include the optional experiments.")
-@click.option("--minutes", type=click.FloatRange(0, 30), default=30, show_default=True, help="Length of a piece.")
-@click.option("--pieces", type=click.IntRange(0), default=1, show_default=True, help="How many; 0: until all is done.")
-@click.option("--seeds", type=click.IntRange(1), help="Only the first so many seeds of each experiment.")
-@click.option("--commit", is_flag=True, help="Commit results and pages after each piece.")
-@click.option("--status", "action", flag_value="status", help="Only say what is done and how long the rest takes.")
+@click.option("--minutes", type=click.FloatRange(0, 30), default=30, show_default=True, help="Minutes per batch.")
+@click.option(
+    "--pieces",
+    type=click.IntRange(0),
+    default=1,
+    show_default=True,
+    help="Number of batches to run; 0 runs until everything is done.",
+)
+@click.option("--seeds", type=click.IntRange(1), help="Run only the first N seeds of each experiment.")
+@click.option("--commit", is_flag=True, help="Commit results and pages after each batch.")
+@click.option("--status", "action", flag_value="status", help="Only show progress and the estimated time left.")
 @click.option("--report", "action", flag_value="report", help="Only write tables and plots from the results.")
 def main(  # noqa: PLR0913  # one for each option
     *, names: Sequence[str], everything: bool, minutes: float, pieces: int, seeds: int | None, commit: bool, action: str
 ) -> None:
-    """Run what is missing in tools/evaluation/results, then write the tables and plots of docs/evaluation.md.
+    """Run the experiments missing from tools/evaluation/results, then write the tables and plots in docs/.
 
-    NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved as it ends, so
-    the command can be interrupted and repeated. To run an experiment again, delete its CSV file.
+    NAMES are experiments or patterns such as 'limits-*'; --status --all lists them. Each run is saved at once, so
+    the command can be interrupted and resumed. To run an experiment again, delete its CSV file.
     """
     chosen = [experiment.first_seeds(seeds) for experiment in _choose(names, everything=everything)]
     try:
@@ -62,7 +68,7 @@ def _choose(names: Sequence[str], *, everything: bool) -> list[Experiment]:
     if not names:
         return sorted((one for one in known.values() if everything or not one.optional), key=lambda one: one.optional)
     if unknown := [pattern for pattern in names if not any(fnmatchcase(name, pattern) for name in known)]:
-        raise click.UsageError(f"no experiment matches {', '.join(unknown)}; there are: {', '.join(known)}")
+        raise click.UsageError(f"no experiment matches {', '.join(unknown)}; available: {', '.join(known)}")
     return [*{name: known[name] for pattern in names for name in known if fnmatchcase(name, pattern)}.values()]
 
 

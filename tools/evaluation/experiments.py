@@ -123,7 +123,7 @@ def load(experiment: Experiment, folder: Path = RESULTS) -> ResultSet:
             seconds, environment = float(row.pop(_SECONDS)), environments[row.pop(_ENVIRONMENT)]
             figures = {name: _number(text) for name, text in row.items()}
         except (KeyError, TypeError, ValueError) as error:
-            cause = f"no column or environment {error}" if isinstance(error, KeyError) else error
+            cause = f"missing column or environment {error}" if isinstance(error, KeyError) else error
             raise ResultsError(f"{path}, line {line}: {cause}; restore the file, or delete it to run again") from error
         if key in runs:
             found[key] = RunResult(run=runs[key], figures=figures, seconds=seconds, environment=environment)

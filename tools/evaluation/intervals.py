@@ -51,7 +51,9 @@ def paired(treated: ResultSet, baseline: ResultSet, figure: str, *, by: Sequence
 def _by_pair(results: ResultSet, figure: str, by: Sequence[str]) -> dict[tuple[Setting, ...], float]:
     found = {(one.run.seed, *(one.run.settings[name] for name in by)): one.figures[figure] for one in results}
     if len(found) < len(results):
-        raise ValueError(f"several runs have the same {', '.join(['seed', *by])}; name in `by` what tells them apart")
+        raise ValueError(
+            f"several runs have the same {', '.join(['seed', *by])}; add the columns that distinguish them to `by`"
+        )
     return {pair: value for pair, value in found.items() if value is not None}
 
 

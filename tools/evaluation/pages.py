@@ -56,7 +56,7 @@ def fill(text: str, blocks: Mapping[str, str]) -> str:
     def replace(found: re.Match[str]) -> str:
         name = found[1]
         if name not in blocks:
-            raise ValueError(f"no study makes the block {name!r}; there are: {', '.join(blocks)}")
+            raise ValueError(f"no study produces the block {name!r}; available: {', '.join(blocks)}")
         block = f"\n\n{blocks[name].strip()}\n\n" if "\n" in blocks[name] else blocks[name]
         return f"<!-- {name} -->{block}<!-- /{name} -->"
 

@@ -25,6 +25,6 @@ def chromium() -> Iterator[Browser]:
     """
     program = shutil.which("chromium")
     if program is None:
-        raise FileNotFoundError("there is no chromium on PATH: run `make chromium`")
+        raise FileNotFoundError("chromium not found on PATH: run `make chromium`")
     with sync_playwright() as driver, driver.chromium.launch(executable_path=program, args=list(_ARGUMENTS)) as browser:
         yield browser

@@ -212,7 +212,7 @@ class CompletedCycle:
             CycleFailedError: it did not.
         """
         if self.code:
-            raise CycleFailedError(f"{self.name} ended with {self.code}:\n{self.log[-_LOG_TAIL_CHARS:]}")
+            raise CycleFailedError(f"{self.name} exited with status {self.code}:\n{self.log[-_LOG_TAIL_CHARS:]}")
         return self
 
 

@@ -26,7 +26,7 @@ def test_machine_on_two_numa_nodes_moves_in_one_migration():
         (VirtualMachine(8, 10, (("a", 0), ("b", 1))), "a is split over two hosts"),
         (VirtualMachine(8, 10, (("a", 0), ("a", 0))), "a is lost or resized"),
         (VirtualMachine(8, 95, (("b", 0), ("b", 1))), "NUMA node ('b', 0) is overfilled"),
-        (VirtualMachine(8, 10, (("b", 0), ("b", 1))), "1 migrations; allowed are 0"),
+        (VirtualMachine(8, 10, (("b", 0), ("b", 1))), "expected at most 0 migrations, got 1"),
     ],
 )
 def test_broken_rule_is_reported(machine, fault):

@@ -1,8 +1,8 @@
-"""A Kubernetes API that is large and busy: `python -m bench.loads.kube --port P --nodes N --pods N --plan FILE`.
+"""A mock API server for a large, busy cluster: `python -m bench.loads.kube --port P --nodes N --pods N --plan FILE`.
 
-Lists come in pages; the watch of pods brings `rate` events a second: of five, a pod is made, bound and Ready, and an
-old one terminates and goes. Nodes report their status every five minutes, as kubelets do. The file has an active plan
-and the slot that names it, which is renewed every two seconds. Writes are accepted and forgotten.
+Lists are paginated. The pod watch sends `rate` events per second, in groups of five: a new pod is created, bound and
+Ready, then an old pod terminates and is deleted. Nodes report their status every five minutes, as kubelets do. FILE
+holds an active plan and its slot, which is renewed every two seconds. Writes are accepted and discarded.
 """
 
 import argparse
@@ -164,7 +164,7 @@ def main() -> None:
     parser.add_argument("--workloads", type=int, default=5_000)
     parser.add_argument("--rate", type=float, default=300.0)
     parser.add_argument("--plan", type=Path)
-    parser.add_argument("--lists", type=Path, help="objects by list path, and the pods and nodes that selectors find")
+    parser.add_argument("--lists", type=Path, help="file with the objects for each list path, and selector results")
     given = parser.parse_args()
     sizes = ClusterSize(nodes=given.nodes, pods=given.pods, workloads=given.workloads)
     active = None if given.plan is None else orjson.loads(given.plan.read_bytes())

@@ -1,8 +1,8 @@
-"""A Prometheus with many series: `python -m bench.loads.prometheus --port P --plan FILE`.
+"""A mock Prometheus with many series: `python -m bench.loads.prometheus --port P --plan FILE`.
 
-The plan says in JSON which query gives what: `{"series": {of: [labels, …]}, "queries": {promql: {"of": of, "values":
-[…]}}}`. Values stay as they are; every sample is stamped as asked. `/thinking` tells for how long it was preparing
-answers: what a reader waits for that is no work of its own.
+FILE is JSON with each query's result: `{"series": {of: [labels, …]}, "queries": {promql: {"of": of, "values": […]}}}`.
+Values are constant, and samples carry the requested timestamps. `/thinking` reports the time spent preparing
+responses, so that a benchmark can subtract it from the client's time.
 """
 
 import argparse

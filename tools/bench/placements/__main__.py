@@ -1,4 +1,4 @@
-"""`python -m bench.placements CASE --seed S --time T`: lets solvers answer one instance and prints what came of it."""
+"""Run one or more solvers on a benchmark instance and print the results."""
 
 import argparse
 import sys
@@ -34,12 +34,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m bench.placements", description=__doc__)
-    parser.add_argument("case", help="such as 32x4, bytedance-43-98, openb-whole-95, mixed")
+    parser.add_argument("case", help="instance name, such as 32x4, bytedance-43-98, openb-whole-95, mixed")
     parser.add_argument("--seed", type=int, nargs="*", default=[11])
     parser.add_argument("--time", type=float, default=5.0, help="seconds")
-    parser.add_argument("--deterministic", type=float, default=None, help="CP-SAT's own measure instead of seconds")
-    parser.add_argument("--solver", default="bayplan", help="bayplan, released, repaired; several with commas")
-    parser.add_argument("--price", default="8", help="a number or any")
+    parser.add_argument("--deterministic", type=float, default=None, help="limit in CP-SAT's deterministic time")
+    parser.add_argument("--solver", default="bayplan", help="comma-separated: bayplan, released, repaired")
+    parser.add_argument("--price", default="8", help="most disruptions per placed pod, or 'any'")
     parser.add_argument("--order", default="placement-first", choices=["placement-first", "frozen"])
     return parser
 

@@ -1,7 +1,7 @@
 """Every instance of the benchmark by name and seed.
 
-Names: `16x1`, `32x4` (made snapshots: nodes x tiers), `apart-1500x4` (the same with an anti-affinity and a budget for
-each workload), `trace-32x4` (moments of the published traces, seeds 0 to 4), `bytedance-43-98` (hosts, demand in
+Names: `16x1`, `32x4` (generated: nodes x tiers), `apart-1500x4` (the same with an anti-affinity and a budget for
+each workload), `trace-32x4` (snapshots of the published traces, seeds 0 to 4), `bytedance-43-98` (hosts, demand in
 percent), `openb-whole-95` and `openb-parts-95` (GPU demand in percent), `mixed` (constraints of every kind).
 """
 
@@ -48,7 +48,7 @@ def problem(name: str, seed: int) -> Problem:
         return datasets.bytedance_problem(_machines(int(found[1])), demand=int(found[2]) / 100, seed=seed)
     if found := _OPENB.fullmatch(name):
         return datasets.openb_problem(_gpus(whole=found[1] == "whole"), demand=int(found[2]) / 100, seed=seed)
-    raise UnknownCase(f"{name!r} is no instance; {(__doc__ or '').partition('Names: ')[2].strip()}")
+    raise UnknownCase(f"unknown instance {name!r}: expected {(__doc__ or '').partition('Names: ')[2].strip()}")
 
 
 @cache

@@ -69,7 +69,7 @@ def snapshot(cell: SnapshotShape, seed: int) -> Problem:
     churn = _Churn(cell, chance)
     while churn.turned < cell.turnovers or len(churn.fleet.pending) < cell.pending:
         if churn.turned > _LONGEST:
-            raise RuntimeError(f"{cell}, seed {seed}: never {cell.pending} pods pending at once")
+            raise RuntimeError(f"{cell}, seed {seed}: the trace never has {cell.pending} pods pending at once")
         churn.step()
     return problem_of(churn.fleet, tiers=cell.tiers)
 

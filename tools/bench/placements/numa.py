@@ -136,4 +136,4 @@ def faults(before: NumaCluster, after: NumaCluster, *, limit: int) -> Iterator[s
         elif len({host for host, _ in new.nodes}) > 1:
             yield f"{name} is split over two hosts"
     if (moved := migrations(before, after)) > limit:
-        yield f"{moved} migrations; allowed are {limit}"
+        yield f"expected at most {limit} migrations, got {moved}"

@@ -1,4 +1,4 @@
-"""`python -m bench placements [ROW …] [--short|--quick]`: measures rows and updates their data file and page."""
+"""Run the solver benchmarks, and update their data file and documentation page."""
 
 import argparse
 import time
@@ -40,15 +40,15 @@ ROWS: Final[Mapping[str, Callable[[Lab], Iterator[BenchResult]]]] = {
 def main(arguments: Sequence[str] | None = None) -> int:
     """Measure; the exit code says only whether that worked, not whether targets were met."""
     parser = argparse.ArgumentParser(prog="python -m bench placements", description=__doc__)
-    parser.add_argument("rows", nargs="*", help=f"rows to measure, of {', '.join(ROWS)}; all unless given")
+    parser.add_argument("rows", nargs="*", help=f"benchmarks to run: {', '.join(ROWS)} (default: all)")
     how = parser.add_mutually_exclusive_group()
-    how.add_argument("--short", action="store_true", help="Algorithm 8 on two seeds a cell: about 12 minutes, not 25")
-    how.add_argument("--quick", action="store_true", help="one seed a cell: about four minutes")
+    how.add_argument("--short", action="store_true", help="run Algorithm 8 on only two seeds (12 min instead of 25)")
+    how.add_argument("--quick", action="store_true", help="run each configuration on one seed (about 4 min)")
     how.add_argument("--page", action="store_true", help="only rewrite the page from the data file")
     parser.add_argument("--write", action="store_true", help="update the data file and page after a quick run too")
     given = parser.parse_args(arguments)
     if unknown := set(given.rows) - set(ROWS):
-        parser.error(f"{', '.join(sorted(unknown))} is no row; allowed is {', '.join(ROWS)}")
+        parser.error(f"unknown benchmark {', '.join(sorted(unknown))}: expected one of {', '.join(ROWS)}")
     if given.page:
         _write_page()
         return 0

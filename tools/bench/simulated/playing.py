@@ -88,7 +88,9 @@ class RealReplay:
         for step in self._trace.steps:
             if step.make is not None and step.at == 0 and _is_node(step):
                 self._api.create("/api/v1/nodes", step.make)
-        wait_until(lambda: all(map(objects.takes_pods, self._api.items("/api/v1/nodes"))), "the nodes to take pods")
+        wait_until(
+            lambda: all(map(objects.takes_pods, self._api.items("/api/v1/nodes"))), "the nodes to become schedulable"
+        )
 
     def _take(self, step: Step, diary: SchedulingLog) -> None:
         if step.make is not None:

@@ -1,4 +1,4 @@
-"""`python -m bench simulated`: measures speed, plays traces on both clusters, writes `docs/design/simulator.md`."""
+"""Measure the simulator's speed, compare it with a real control plane, and write `docs/design/simulator.md`."""
 
 import argparse
 import csv
@@ -26,8 +26,8 @@ _SPEEDS: Final = "<!-- speeds -->"  # delimits the speed table
 def main(arguments: Sequence[str]) -> int:
     """Compare, and write the page."""
     parser = argparse.ArgumentParser(prog="python -m bench simulated", description=__doc__)
-    parser.add_argument("--seed", type=int, default=0, help="of the simulated scheduler's tosses")
-    parser.add_argument("--speed", action="store_true", help="renew only the speeds; needs no control plane")
+    parser.add_argument("--seed", type=int, default=0, help="random seed for the simulated scheduler's tie-breaks")
+    parser.add_argument("--speed", action="store_true", help="only measure speed; needs no control plane")
     given = parser.parse_args(arguments)
     speeds = _speeds()
     if given.speed:

@@ -59,7 +59,7 @@ class RealCluster:
         for node in self.nodes.values():
             for program in node.programs.values():
                 program.wait_ready()
-        wait_until(lambda: not waiting(), "the nodes to take pods", timeout=180, interval=0.5, seen=waiting)
+        wait_until(lambda: not waiting(), "the nodes to become schedulable", timeout=180, interval=0.5, seen=waiting)
 
     @contextlib.contextmanager
     def cut_off(self, name: str) -> Iterator[None]:
@@ -144,7 +144,7 @@ def real_cluster(
     if (reason := machine.unsupported()) or hierarchy is None:
         raise ProgramError(reason)
     if not (binaries.complete and programs.complete):
-        raise ProgramError("the programs of real nodes are not built: run `make build-nodes`")
+        raise ProgramError("the node binaries are not built: run `make build-nodes`")
     options = options or ControlPlaneOptions(kwok=False, scheduler=configs.without_extender())
     numbers = range(1, count + 1)
     with _network(), ControlPlane(binaries, _admitting(numbers, options)) as plane:

@@ -23,7 +23,9 @@ def execute(command: Sequence[str | Path], *, cwd: Path | None = None) -> str:
     """
     done = subprocess.run(command, cwd=cwd, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode:
-        raise ProgramError(f"`{' '.join(map(str, command))}` ended with {done.returncode}: {done.stderr.strip()}")
+        raise ProgramError(
+            f"`{' '.join(map(str, command))}` exited with status {done.returncode}: {done.stderr.strip()}"
+        )
     return done.stdout
 
 
@@ -58,7 +60,7 @@ def unsupported(proc: Path = Path("/proc")) -> str | None:
         try:
             execute(["unshare", *NAMESPACES, "--pid", "--fork", "true"])
         except ProgramError:
-            lacks.append("permission to make network, mount and PID namespaces")
+            lacks.append("permission to create network, mount and PID namespaces")
     if cgroup_hierarchy(proc) is None:
         lacks.append("a writable cgroup v2")
     try:

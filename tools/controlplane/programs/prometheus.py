@@ -95,7 +95,9 @@ class PrometheusProcess:
         """
         found = self.query(expression)
         if len(found) > 1:
-            raise ValueError(f"{expression} gives {len(found)} series, not one: {[labels for labels, _ in found][:5]}")
+            raise ValueError(
+                f"expected one series for {expression}, got {len(found)}: {[labels for labels, _ in found][:5]}"
+            )
         return found[0][1] if found else None
 
     def _result(self, expression: str, at: float | None) -> list[dict[str, Any]]:

@@ -230,7 +230,7 @@ class ScenarioPlayback:
                 for label in sample.labels.values()
             }
             if seen != {"done"}:
-                raise RuntimeError(f"cycles of the descheduler ended as {sorted(seen)}; all must be done")
+                raise RuntimeError(f"expected every descheduler cycle to end as done, got {sorted(seen)}")
 
     def _on_destination(self) -> float | None:
         """Return the percentage of replacements that were bound to the destination that the descheduler had checked."""

@@ -80,7 +80,7 @@ def _size(lab: Lab, row: _Row) -> BenchResult:
         row="large",
         what=row.what,
         target=row.target,
-        seen=f"plan in {_most(first)} s; {_percent(shares)}; {each:.2f} a pod",
+        seen=f"plan {_most(first)}; {_percent(shares)}; {each:.2f} disruptions per pod",
         met=_met(row, ours, first, shares=shares, each=each),
         remarks=f"pods (pending) {sizes}; {_each(ours)}; seed {seeds[0]}: "
         + "; ".join(f"{one} {_each([found])}" for one, found in beside),
@@ -103,7 +103,7 @@ def _first(lab: Lab, outcome: SolverTrial) -> float | None:
 
 def _most(first: Sequence[float | None]) -> str:
     known = [at for at in first if at is not None]
-    return f"{max(known):.2f}" if len(known) == len(first) else f"{len(known)} of {len(first)} within the limit, no"
+    return f"in {max(known):.2f} s" if len(known) == len(first) else f"found in {len(known)} of {len(first)} runs"
 
 
 def _percent(shares: Sequence[float]) -> str:

@@ -91,10 +91,10 @@ def _at_the_count_of(lab: Lab, instances: Sequence[Instance], setup: Setup, *, m
         row="small",
         what=f"32 nodes, 1 tier, as many pods as {setup}",
         target=f"≤ {most:.0%} of its disruptions",
-        seen=f"{sum(reached)} for {gained} pods, it {disruptions}",
+        seen=f"{sum(reached)} for {gained} pods; baseline {disruptions}",
         ratio=f"{ratio:.2f}",
         met=len(reached) == len(ours) and ratio <= most,
-        remarks=f"its count reached in {len(reached)} of {len(ours)}, of the plans on the way in 5 s",
+        remarks=f"reached the baseline's pod count within 5 s in {len(reached)} of {len(ours)} runs",
     )
 
 
@@ -127,7 +127,7 @@ def _sixteen(lab: Lab, instances: Sequence[Instance]) -> BenchResult:
         row="small",
         what="16 nodes, 5 s",
         target="≥ B2 at 10 s with at most its disruptions",
-        seen=f"{len(ours) - behind} of {len(ours)}; {needed} for its {_sums(theirs)[0]} pods, it {disruptions}",
+        seen=f"{len(ours) - behind} of {len(ours)}; {needed} for B2's {_sums(theirs)[0]} pods; B2 {disruptions}",
         ratio=f"{needed / max(1, disruptions):.2f}",
         met=not behind and needed <= disruptions,
         remarks=f"in the end {_sums(ours)[0]} of {_pending(instances)} pods; " + _beside(lab, instances),

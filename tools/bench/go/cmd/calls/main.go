@@ -27,9 +27,9 @@ type call struct {
 type target struct{ name, url string }
 
 func main() {
-	file := flag.String("bodies", "", "file with one JSON body a line")
-	verbs := flag.String("verbs", "filter,prioritize", "verbs in the order of a round")
-	rate := flag.Float64("rate", 20, "rounds per second, at most")
+	file := flag.String("bodies", "", "file with one JSON body per line")
+	verbs := flag.String("verbs", "filter,prioritize", "comma-separated verbs to call in each round")
+	rate := flag.Float64("rate", 20, "maximum rounds per second")
 	rounds := flag.Int("rounds", 100, "number of rounds")
 	flag.Parse()
 	bodies, targets := read(*file), parse(flag.Args())
@@ -87,7 +87,7 @@ func parse(given []string) []target {
 	for _, one := range given {
 		name, url, found := strings.Cut(one, "=")
 		if !found {
-			log.Fatalf("%q is no target; allowed is name=url", one)
+			log.Fatalf("invalid target %q: expected name=url", one)
 		}
 		targets = append(targets, target{name, url})
 	}

@@ -119,7 +119,7 @@ func serve(ready time.Time) {
 }
 
 func main() {
-	serving := flag.Bool("serve", false, "answer on port 8080 and make load")
+	serving := flag.Bool("serve", false, "serve on port 8080 and generate load")
 	cores := flag.Float64("cores", 0, "cores to use from the start")
 	disk := flag.Float64("io", 0, "share of the time to wait for the disk from the start")
 	readyAfter := flag.Duration("ready-after", 0, "time from the start until /ready succeeds")
