@@ -242,3 +242,15 @@ def test_events_that_cannot_be_written_are_counted() -> None:
     process.run_once()
 
     assert b"bayplan_descheduler_events_failed_total 1.0" in process.exposition()
+
+
+def test_a_loop_that_cannot_list_pods_reports_blind_before_its_first_cycle(start: Callable[[Site], Run]) -> None:
+    site = hot()
+    site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="/api/v1/pods", times=float("inf"))
+
+    start(site)
+
+    eventually(lambda: site.server.all("deschedulerreports"))
+    (report,) = site.server.all("deschedulerreports")
+    assert (report["status"]["state"], "lastRun" in report["status"]) == ("blind", False)
+    assert "pods could not be read" in report["status"]["cause"]
