@@ -9,7 +9,7 @@ from bench.rows import cycle
     ("download", "why"),
     [
         ("""echo '{"Error": "no proxy"}'; exit 1""", "cannot fetch sigs.k8s.io/descheduler"),
-        ("""echo '{"Sum": "h1:other"}'""", "has the hash h1:other"),
+        ("""echo '{"Sum": "h1:other"}'""", "got h1:other"),
     ],
 )
 def test_the_row_says_why_the_peer_is_skipped(download, why, tmp_path, monkeypatch):
