@@ -43,7 +43,7 @@ def test_a_cluster_without_bayplan_is_measured_and_not_changed(cluster):
     assert summary["headroom"] < 0
     assert summary["slack"] < 0
     assert cluster.server.all("pods") == before
-    with pytest.raises(ValueError, match="give a policy"):
+    with pytest.raises(ValueError, match="pass a policy"):
         PageRecorder(cluster, name="a")
 
 
