@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from extender.state import CompiledPolicyCache, PodAndNodeCache
-from policies.plans.room import KeptRoom, RoomIndex
+from policies.plans.room import KeptRoom, RoomIndex, scheduler_node_terms
 
 _NO_ROOM: Final = KeptRoom()
 
@@ -47,15 +47,21 @@ class RoomTracker:
         if (left_out := self._left_out()) is not self._without:
             self._nodes.extend(left_out.keys() ^ self._without.keys())
             self._without = left_out
-        if self._index is None or (self._index.entries, self._index.placeholder_room) != (entries, placeholder_room):
+        index, terms = self._index, scheduler_node_terms(policy)
+        if index is None or (index.entries, index.placeholder_room, index.node_terms) != (
+            entries,
+            placeholder_room,
+            terms,
+        ):
             nodes = (node for name, node in census.nodes.copy().items() if name not in left_out)
-            self._index = RoomIndex(entries, nodes, census.pods() + census.pending(), placeholder_room=placeholder_room)
+            pods = census.pods() + census.pending()
+            index = self._index = RoomIndex(entries, nodes, pods, placeholder_room=placeholder_room, node_terms=terms)
         elif not self._pods and not self._nodes:
             return
         for _ in range(len(self._pods)):
             uid = self._pods.popleft()
-            self._index.set_pod(uid, census.pod(uid) or census.waiter(uid))
+            index.set_pod(uid, census.pod(uid) or census.waiter(uid))
         for _ in range(len(self._nodes)):
             name = self._nodes.popleft()
-            self._index.set_node(name, None if name in left_out else census.nodes.get(name))
-        self.kept = self._index.kept()
+            index.set_node(name, None if name in left_out else census.nodes.get(name))
+        self.kept = index.kept()

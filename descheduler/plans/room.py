@@ -54,7 +54,7 @@ def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
     They request only what is not `held` on their node already, which they use up.
     """
     for index, (entry, nodes) in enumerate(zip(room.entries, room.places, strict=True)):
-        pod = placeholder(entry)
+        pod = placeholder(entry, room.node_terms)
         for number in range(entry.count):
             node = nodes[number] if number < len(nodes) else None
             requests = pod.requests

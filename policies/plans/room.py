@@ -13,11 +13,12 @@ from policies.eviction.placeholders import looks_like_placeholder
 from policies.feasibility.node_filters import tolerated
 from policies.model.fields import duration_text
 from policies.model.plan import DAY, KeepRoom
+from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.cluster import Node, WorkloadRef, why_unusable
 from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Constraints, Pod, Toleration
-from policies.values.resources import PODS, Resources, is_extended, total
+from policies.values.resources import PODS, NodeSelectorTerm, Resources, is_extended, total
 
 # Time for a plan for the pod to come first. It has an end, or one pod that fits nowhere would block room for ever.
 _PENDING_FIRST_FOR: Final = 600.0
@@ -32,7 +33,14 @@ class Placeholder(Pod):
         return f"a pod of {self.name}"
 
 
-def placeholder(entry: KeepRoom) -> Placeholder:
+def scheduler_node_terms(policy: Policy) -> tuple[NodeSelectorTerm, ...] | None:
+    """Return the nodes that some scheduler in scope may use by its `addedAffinity`; None if one may use all."""
+    stated = {profile.scheduler_name: profile.node_terms for profile in policy.scheduler.profiles}
+    each = [stated.get(name) for name in policy.scope.scheduler_names]
+    return None if None in each else tuple(term for terms in each for term in terms or ())
+
+
+def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None = None) -> Placeholder:
     """Return the pod that an entry describes, with the tolerations that ExtendedResourceToleration would add."""
     tolerations = [Toleration(one.key, one.operator, one.value, one.effect) for one in entry.tolerations]
     tolerations += [Toleration(name, "Exists", effect="NoSchedule") for name in entry.requests if is_extended(name)]
@@ -41,15 +49,21 @@ def placeholder(entry: KeepRoom) -> Placeholder:
         name=entry.size,
         uid="",
         requests=Resources({**entry.amounts, PODS: 1}),
-        constraints=Constraints(node_selector=tuple(entry.node_selector.items()), tolerations=tuple(tolerations)),
+        constraints=Constraints(
+            node_selector=tuple(entry.node_selector.items()),
+            tolerations=tuple(tolerations),
+            added_node_terms=node_terms,
+        ),
     )
 
 
 def _suits(node: Node, pod: Pod) -> bool:
     """Tell whether a placeholder could run on a node if that were empty."""
+    terms = pod.constraints.added_node_terms
     return (
         _times(pod.requests, node.allocatable) > 0
         and all(node.labels.get(key) == value for key, value in pod.constraints.node_selector)
+        and (terms is None or any(term.matches(node.labels, node.name) for term in terms))
         and why_unusable(node) is None
         and tolerated(node.taints, pod.constraints.tolerations)
     )
@@ -68,6 +82,7 @@ class KeptRoom:
     largest: Mapping[str, Resources] = field(default_factory=dict)
     spare: Mapping[str, Resources] = field(default_factory=dict)
     placeholder_room: bool = True
+    node_terms: tuple[NodeSelectorTerm, ...] | None = None
 
     @property
     def counts(self) -> tuple[int, ...]:
@@ -100,11 +115,18 @@ class RoomIndex:
     """
 
     def __init__(
-        self, entries: Sequence[KeepRoom], nodes: Iterable[Node], pods: Iterable[Pod], *, placeholder_room: bool = True
+        self,
+        entries: Sequence[KeepRoom],
+        nodes: Iterable[Node],
+        pods: Iterable[Pod],
+        *,
+        placeholder_room: bool = True,
+        node_terms: tuple[NodeSelectorTerm, ...] | None = None,
     ) -> None:
         self.entries = tuple(entries)
         self.placeholder_room = placeholder_room
-        self._placeholders = [placeholder(entry) for entry in entries]
+        self.node_terms = node_terms
+        self._placeholders = [placeholder(entry, node_terms) for entry in entries]
         self._nodes = {node.name: node for node in nodes}
         self._changed = set(self._nodes)
         self._requests: dict[str, dict[str, Resources]] = {}  # by node and UID
@@ -154,6 +176,7 @@ class RoomIndex:
             largest=largest,
             spare=spare,
             placeholder_room=self.placeholder_room,
+            node_terms=self.node_terms,
         )
 
     def _refresh(self, name: str) -> None:
@@ -172,7 +195,13 @@ def kept_room(situation: EvictionContext, pods: Iterable[Pod] | None = None) -> 
     counted = cluster.pods.values() if pods is None else pods
     nodes = (node for name, node in cluster.nodes.items() if name not in situation.view.left_out)
     policy = situation.policy
-    return RoomIndex(policy.plan.keep_room, nodes, counted, placeholder_room=policy.eviction.placeholder_room).kept()
+    return RoomIndex(
+        policy.plan.keep_room,
+        nodes,
+        counted,
+        placeholder_room=policy.eviction.placeholder_room,
+        node_terms=scheduler_node_terms(policy),
+    ).kept()
 
 
 def newly_unschedulable(situation: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
@@ -193,7 +222,11 @@ def why_not_quiet(situation: EvictionContext, room: KeptRoom) -> str | None:
     if (waiting := newly_unschedulable(situation)) is not None:
         return f"{waiting} is pending and comes first"
     quiet_for, cluster = situation.policy.plan.room.quiet_for, situation.cluster
-    short = [placeholder(entry) for entry, count in zip(room.entries, room.counts, strict=True) if count < entry.count]
+    short = [
+        placeholder(entry, room.node_terms)
+        for entry, count in zip(room.entries, room.counts, strict=True)
+        if count < entry.count
+    ]
     for pod in cluster.pods.values():
         age = max(0.0, situation.now - (pod.bound_at or pod.created_at))
         node = None if pod.node in situation.view.left_out else cluster.nodes.get(pod.node or "")

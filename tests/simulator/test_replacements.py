@@ -165,3 +165,17 @@ def test_no_plan_moves_a_pod_whose_replacement_has_no_place(template, profile, e
     with three_nodes() as cluster:
         plans = make_room(cluster, template=template, running=1, taken=4, profile=profile, seconds=10.0)
         assert sum(len(plan.disruptions) for plan in plans) == evictions(cluster) == evicted
+
+
+def test_room_is_kept_only_on_nodes_that_the_scheduler_may_use():
+    with three_nodes() as cluster:
+        fill(cluster, "n1", 4)
+        keep_room = [{"requests": {"cpu": 6}, "count": 3}]
+        install(cluster, profile=only_on("n1", "n3"), plan={"mode": "enforce", "keepRoom": keep_room})
+        cluster.run(3.0)
+
+        labels = {"entry": "0", "requests": "cpu=6", "state": "kept"}
+        assert (
+            cluster.extender.service.memory.meters.registry.get_sample_value("bayplan_extender_room_places", labels)
+            == 1
+        )
