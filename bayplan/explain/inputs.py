@@ -17,6 +17,7 @@ from descheduler.events import COMPONENT
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.replacements import overdue_records
 from policies.eviction.what_if import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
@@ -41,7 +42,7 @@ from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.leases import read_controls
-from sources.kube.related import ObjectQuery, RelatedObjects, named
+from sources.kube.related import CONTROLLERS, ObjectQuery, RelatedObjects, named
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.proxied import ProxiedPrometheus
@@ -155,6 +156,7 @@ class LiveInputs:
         policy, rows = self.loaded.policy, [] if placement is None else placement["nodes"]
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
+        self._read_for_cluster_stop()
         if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
         owners = {ref for pod in pods for ref in controller_refs(pod)}
@@ -177,6 +179,13 @@ class LiveInputs:
         context = _context(cluster, policy, records, self.namespace, measured=scored)
         case = self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
         return replace(case, context=replace(case.context, controls=self.controls))
+
+    def _read_for_cluster_stop(self) -> None:
+        """List all pods and controllers, but only if the ledger alone says that `pods-not-starting` may refuse."""
+        policy = self.loaded.policy
+        overdue = overdue_records(_context(self._objects.cluster(), policy, self.records, self.namespace, measured=()))
+        if len({record.workload for record in overdue}) > policy.eviction.max_failed_workloads:
+            self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, CONTROLLERS.values())])
 
     def _with_signals(self, case: EvictionCase) -> EvictionCase:
         policy, cluster = case.context.policy, case.context.cluster

@@ -116,5 +116,5 @@ def _is_steady(pod: Pod, record: EvictionRecord, now: float, times: LandingTimes
     if not pod.ready or pod.ready_since is None:
         return False
     first = record.verification.ready_at
-    relapsed = first is not None and pod.created_at <= first < pod.ready_since - CLOCKS_APART
+    relapsed = first is not None and pod.created_at <= first < pod.ready_since - times.ready_for
     return now - pod.ready_since >= max(times.ready_for, _READY_FOR_AFTER_RELAPSE if relapsed else 0.0)

@@ -283,3 +283,14 @@ def test_verdicts_and_plans_of_a_workload_are_about_the_same_pending_pod(saved):
     pods = [replace(make_pod(f"web-{at}"), node=None, created_at=float(at)) for at in range(2)]
     answer = json.loads(explain("workload", "default/web", "-ojson", *saved(pods)))
     assert (answer["pending"]["pod"], answer["placement"]["uid"]) == ("default/web-1", pods[1].uid)
+
+
+def test_replacements_that_fail_in_other_workloads_are_named(api):
+    for name in ("api", "cart"):
+        api.server.put(*raw_workload(name, nodes=("n3", None)))
+        failed = Verification(landing=Landing.TIMED_OUT)
+        ref = WorkloadRef("Deployment", "default", name)
+        record = make_record(f"{name}-9", state=RecordState.ACCEPTED, workload=ref, verification=failed)
+        api.server.put(encode_record(record, OWN))
+
+    assert "pods-not-starting" in explain("pod", "default/web-0")

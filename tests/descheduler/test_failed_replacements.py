@@ -2,10 +2,13 @@
 
 import pytest
 
+from policies.eviction.rails.order import first_plan_refusal, under_plan
+from policies.values.evictions import Landing
 from simulator.kube.objects import timestamp
 from simulator.kube.writes import with_condition
 from tests.descheduler.cycles import refusals
 from tests.descheduler.site import Site, policy
+from tests.policies.situations import make_candidate, make_record, make_situation
 
 DAY = 86_400.0
 
@@ -116,3 +119,9 @@ def test_failures_in_two_workloads_stop_the_cluster_until_other_pods_start():
     run(site, 30)
 
     assert [name.partition("-")[0] for name in site.evictions()] == ["api", "cart", "web"]
+
+
+def test_plan_takes_no_pod_of_a_workload_whose_replacement_failed():
+    context = make_situation(records=(make_record(ago=700, landing=Landing.TIMED_OUT),))
+
+    assert first_plan_refusal(make_candidate(), under_plan(context)).rail == "failed-replacement"

@@ -203,6 +203,7 @@ SCENARIOS: Final = (
     Scenario(
         setting="eviction.landingTimeout", values=("10m", "1m"), prepare=never_placed, nodes=DEEP, runs=(0, 70, 70)
     ),
+    Scenario(setting="eviction.maxFailedWorkloads", values=(1, 0), prepare=never_placed, runs=(0.0, 600.0)),
     Scenario(setting="eviction.maxRecords", values=(5000, 1), prepare=taken_from("n9")),
     Scenario(setting="buoyancy.filterBelow", values=(0.1, 0.7)),
     Scenario(setting="buoyancy.descheduleBelow", values=(0.0, -0.5)),

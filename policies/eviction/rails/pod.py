@@ -110,8 +110,8 @@ def check_bare(candidate: Candidate, situation: EvictionContext) -> Refusal | No
     pod = candidate.pod
     if pod.owner is None:
         return Refusal(BARE, f"{pod} has no controller, so nobody would create it again")
-    # Not the candidate's workload: that is as old as the decision.
-    if pod.uid not in situation.cluster.workload_of:
+    # Not the candidate's workload: that is as old as the decision. A terminating pod has a rail of its own.
+    if pod.uid not in situation.cluster.workload_of and not pod.terminating:
         owner = f"{pod.owner.kind} {pod.namespace}/{pod.owner.name}"
         return Refusal(BARE, f"the workload behind {owner} is not known, or would not recreate {pod}")
     return None
