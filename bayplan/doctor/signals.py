@@ -1,4 +1,4 @@
-"""Checks the policy's queries as `policy check --live` does, and the clocks that date their samples."""
+"""Checks the policy's queries as `policy check --live` does, and the clocks behind the samples' timestamps."""
 
 from collections.abc import Iterator
 from contextlib import closing
@@ -49,7 +49,7 @@ def _from_here(site: InstallationReader) -> Policy:
     return with_prometheus(site.policy, url=url, bearer_token_file=None, basic_auth=None, ca_file=None)
 
 
-def _witnesses(site: InstallationReader) -> list[ReplicaStatus]:
+def _probing_replicas(site: InstallationReader) -> list[ReplicaStatus]:
     """Return the replicas that have probed the installed policy's queries from inside the cluster."""
     return [
         one
@@ -63,11 +63,11 @@ def _remarks(site: InstallationReader, replica: ReplicaStatus) -> list[str]:
     return [text for text in replica.remarks if about_signals(text, site.policy)]
 
 
-def _vouched_for(site: InstallationReader) -> bool:
-    """Return whether the extender's own probes found nothing, which also rules out a clock that spoils samples."""
-    witnesses = _witnesses(site)
-    doubtful = any(one.remarks_failure for one in site.replicas) or any(_remarks(site, one) for one in witnesses)
-    return site.prometheus_url is None and bool(witnesses) and not doubtful
+def _probes_passed(site: InstallationReader) -> bool:
+    """Return whether the extender's own probes found nothing, which also rules out harmful clock skew."""
+    replicas = _probing_replicas(site)
+    doubtful = any(one.remarks_failure for one in site.replicas) or any(_remarks(site, one) for one in replicas)
+    return site.prometheus_url is None and bool(replicas) and not doubtful
 
 
 def _fix(message: str) -> str:
@@ -76,7 +76,7 @@ def _fix(message: str) -> str:
 
 
 def check_signals(site: InstallationReader) -> Iterator[Finding]:
-    """Run every query from here. If the source is out of reach, go by the extender's own run of the same probes."""
+    """Run every query from here. If the source is unreachable, use the extender's results for the same probes."""
     policy = _from_here(site)
     listed = replace(site.cluster(NODES, PODS), now=site.clock.now())
     report = probe_signals(policy, site.untimed_api, listed, namespace=site.namespace, direct=bool(site.prometheus_url))
@@ -85,7 +85,7 @@ def check_signals(site: InstallationReader) -> Iterator[Finding]:
         yield from (warning(text, _fix(text)) for text in report.warnings)
         if report.errors:
             return
-    for replica in _witnesses(site):
+    for replica in _probing_replicas(site):
         remarks = [text for text in _remarks(site, replica) if text not in report.warnings]
         blind = [name for name in policy.signals.resources if not _has_fresh_nodes(replica, name)]
         if blind:
@@ -95,10 +95,12 @@ def check_signals(site: InstallationReader) -> Iterator[Finding]:
             )
         elif remarks:
             yield warning("\n".join((f"{replica.name} reports:", *remarks)), _fix(remarks[0]))
-    if report.lost and not _vouched_for(site):
+    if report.lost and not _probes_passed(site):
         fix = f"{_FORWARD}\nor, if it needs credentials: bayplan policy check --live FILE"
         prometheus = policy.signals.source == "prometheus"
-        yield unchecked(f"no query could be run from here: {report.lost}", fix if prometheus else "kubectl top nodes")
+        yield unchecked(
+            f"no query could be run from this machine: {report.lost}", fix if prometheus else "kubectl top nodes"
+        )
 
 
 def _has_fresh_nodes(replica: ReplicaStatus, resource: str) -> bool:
@@ -107,7 +109,7 @@ def _has_fresh_nodes(replica: ReplicaStatus, resource: str) -> bool:
 
 def _apart(offset: float) -> str:
     side = "ahead of" if offset > 0 else "behind"
-    return f"{abs(offset):.0f} s {side} the API server's; allowed are {_MAX_OFFSET:.0f} s"
+    return f"{abs(offset):.0f} s {side} the API server's; expected at most {_MAX_OFFSET:.0f} s"
 
 
 def check_prometheus_clock(site: InstallationReader) -> Iterator[Finding]:
@@ -135,7 +137,7 @@ def check_prometheus_clock(site: InstallationReader) -> Iterator[Finding]:
             yield error(f"{_CLOCK} is {_apart(offset)}", _SYNCHRONISE)
     elif reported := [text for one in site.replicas for text in one.remarks if _CLOCK in text]:
         yield error(f"the extender reports: {reported[0]}", _SYNCHRONISE)
-    elif not _vouched_for(site):
+    elif not _probes_passed(site):
         yield unchecked(f"{_CLOCK} could not be read: {why}", _FORWARD)
 
 
@@ -158,7 +160,7 @@ def check_node_clocks(site: InstallationReader) -> Iterator[Finding]:
     }
     apart = sorted((name for name in offsets if abs(offsets[name]) > _MAX_OFFSET), key=lambda one: -abs(offsets[one]))
     if apart:
-        others = f"\nalso apart: {first_and_count(apart[1:])}" if apart[1:] else ""
+        others = f"\nalso out of sync: {first_and_count(apart[1:])}" if apart[1:] else ""
         yield error(f"the clock of node {apart[0]} is {_apart(offsets[apart[0]])}{others}", _SYNCHRONISE)
     nodes = site.cluster(NODES).nodes
     known = offsets.keys() | left_out_nodes(nodes, site.policy).keys()  # a virtual node may have no Lease
