@@ -13,6 +13,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import Final
 
+from policies._compat.renames import add_old_names
+
 _PACKAGES: Final = ("bayplan.", "descheduler.", "extender.", "policies.", "simulator.", "sources.")
 _TABLE: Final = Path(__file__).with_name("moved.txt")
 
@@ -51,6 +53,7 @@ class _ModuleLoader(SourceFileLoader):
 
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
+        add_old_names(module)
         vars(module).setdefault("__getattr__", partial(_resolve, self.name))
 
 

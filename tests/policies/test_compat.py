@@ -1,6 +1,8 @@
-"""Import paths of earlier releases; `tests/released` checks that none is missing."""
+"""Import paths, keywords and attributes of earlier releases; `tests/released` checks that none is missing."""
 
+import dataclasses
 import importlib
+import inspect
 import pkgutil
 import subprocess
 import sys
@@ -8,7 +10,10 @@ from pathlib import Path
 
 import pytest
 
+from descheduler.plans.guard import GuardedEvictor, PlanGuard
 from policies._compat import moved
+from policies._compat.renames import renamed
+from policies.eviction.rails.order import first_refusal
 
 
 def python(code):
@@ -55,3 +60,56 @@ def test_new_names_do_not_read_the_table():
     code = "import bayplan.descheduler; from policies._compat import moved; print(moved.cache_info().currsize)"
 
     assert python(code).stdout == "0\n"
+
+
+def renames():
+    for module, places in renamed().items():
+        for qualname, names in places.items():
+            yield from ((pkgutil.resolve_name(f"{module}:{qualname}"), old, new) for old, new in names.items())
+
+
+def test_every_old_keyword_stands_for_a_parameter():
+    functions = [
+        (inspect.signature(one).parameters, old, new) for one, old, new in renames() if inspect.isfunction(one)
+    ]
+
+    assert len(functions) > 100
+    assert [(old, new) for names, old, new in functions if old in names or new not in names] == []
+
+
+def test_every_old_attribute_stands_for_one_that_the_class_has():
+    classes = [(one, new) for one, _, new in renames() if inspect.isclass(one)]
+
+    assert len(classes) > 30
+    assert [
+        (one, new)
+        for one, new in classes
+        if not hasattr(one, new) and new not in one.__annotations__ and f"self.{new}" not in inspect.getsource(one)
+    ] == []
+
+
+def test_an_old_keyword_is_accepted_and_the_caller_is_told(monkeypatch):
+    monkeypatch.setattr("policies.eviction.rails.order.RAILS", ())
+
+    with pytest.warns(DeprecationWarning, match="first_refusal: the argument situation is now context") as warned:
+        assert first_refusal(None, situation=None) is None
+
+    assert warned[0].filename == __file__
+
+
+def test_an_old_field_is_constructed_read_written_and_replaced():
+    with pytest.warns(DeprecationWarning, match="stay is now"):
+        evictor = GuardedEvictor(None, stay="first")
+    with pytest.warns(DeprecationWarning, match=r"GuardedEvictor\.stay is now GuardedEvictor\.stop_reason"):
+        evictor.stay += " and second"
+    with pytest.warns(DeprecationWarning, match="stay is now"):
+        copy = dataclasses.replace(evictor, stay="third")
+
+    assert (evictor.stop_reason, copy.stop_reason) == ("first and second", "third")
+
+
+def test_an_old_method_is_the_new_one():
+    guard = PlanGuard(None, None, "")
+
+    with pytest.warns(DeprecationWarning, match=r"PlanGuard\.going is now PlanGuard\.check_process"):
+        assert guard.going == guard.check_process

@@ -8,6 +8,7 @@ import warnings
 from enum import Enum
 from pathlib import Path
 
+from policies._compat.renames import renamed
 from tests.released.comparing import released
 
 ROOT = Path(__file__).parents[2]
@@ -23,6 +24,12 @@ def importable():
     """Return the signatures of functions and classes by module: those of a recording, as they answer today."""
     with warnings.catch_warnings(action="ignore", category=DeprecationWarning):
         return {module: _signatures(module, wanted) for module, wanted in released("importable").items()}
+
+
+def _old_keywords(one):
+    """Return the released name of each renamed parameter; `test_compat.py` shows that a call may still use it."""
+    qualname = f"{one.__qualname__}.__init__" if inspect.isclass(one) else one.__qualname__
+    return {new: old for old, new in renamed().get(one.__module__, {}).get(qualname, {}).items()}
 
 
 def exported():
@@ -74,17 +81,18 @@ def signature(one):
     """Return parameters as they are written, with `=` for any default; an Enum's are its members, each by its name."""
     if inspect.isclass(one) and issubclass(one, Enum):
         return ", ".join(("*", *(f"{member}=" for member in one.__members__)))
+    old = _old_keywords(one)
     try:
-        told = str(inspect.Signature([_bare(each) for each in inspect.signature(one).parameters.values()]))
+        told = str(inspect.Signature([_bare(each, old) for each in inspect.signature(one).parameters.values()]))
     except ValueError:  # an exception that takes whatever its base takes
         return "*args"
     return told[1:-1].replace("=0", "=")
 
 
-def _bare(parameter):
-    """Return a parameter without its type, and with the same default as any other."""
+def _bare(parameter, old):
+    """Return a parameter under its released name, without its type, and with the same default as any other."""
     default = parameter.default if parameter.default is parameter.empty else 0
-    return parameter.replace(annotation=parameter.empty, default=default)
+    return parameter.replace(name=old.get(parameter.name, parameter.name), annotation=parameter.empty, default=default)
 
 
 def accepts(old, now):
