@@ -139,10 +139,10 @@ class _SharedRoom:
     def take(self, victim: Victim) -> bool:
         """Add a victim to the first of its destinations that has room beside earlier members; False if none has."""
         forecast, candidate = self._forecast, victim.candidate
-        if forecast is None or forecast.situation.policy.eviction.destination == "off":
+        if forecast is None or forecast.context.policy.eviction.destination == "off":
             return True
         occupancy = forecast.vacated if PREEMPTS in candidate.evidence else forecast.occupancy
-        keep = forecast.situation.policy.buoyancy.filter_below
+        keep = forecast.context.policy.buoyancy.filter_below
         requests = forecast.replacements.of(candidate.pod).requests.without(occupancy.ignored).amounts
         scores, ratios = forecast.scores[self._resource], forecast.moves(candidate).ratios[self._resource]
         for row in map(occupancy.rows.row.__getitem__, victim.alternatives):

@@ -45,7 +45,7 @@ _NAMED: Final = 3
 
 def choose(
     proposals: Sequence[Proposal],
-    situation: EvictionContext,
+    context: EvictionContext,
     standings: Mapping[str, NodeStanding],
     troubled: Collection[str],
 ) -> tuple[Outcome, ...]:
@@ -54,46 +54,48 @@ def choose(
     `standings` are the newest node scores. Nodes in `troubled` (hysteresis included) cannot be destinations.
     """
     proposed = frozenset(candidate.pod.uid for proposal in proposals for candidate in proposal.candidates)
-    outlook = forecast_cluster(replace(situation, proposed=proposed), standings, troubled)
+    forecast = forecast_cluster(replace(context, proposed=proposed), standings, troubled)
     stops: dict[tuple[Scope, object], Refusal] = {}
-    outcomes = tuple(_choose_victim(proposal, outlook, stops) for proposal in proposals)
-    if not situation.observing:
+    outcomes = tuple(_choose_victim(proposal, forecast, stops) for proposal in proposals)
+    if not context.observing:
         return outcomes
     # Other schedulers' pods come second, so that they never hide what enforcing would really evict.
-    outlook.situation = replace(outlook.situation, hypothetical=True)
-    return tuple(_with_other_schedulers(outcome, outlook, stops) for outcome in outcomes)
+    forecast.context = replace(forecast.context, hypothetical=True)
+    return tuple(_with_other_schedulers(outcome, forecast, stops) for outcome in outcomes)
 
 
 def recheck(
     victim: Victim,
-    situation: EvictionContext,
+    context: EvictionContext,
     standings: Mapping[str, NodeStanding],
     troubled: Collection[str],
 ) -> Refusal | None:
     """Return why a victim must not be evicted any more, None where it may.
 
-    `situation` is built from state read after the choice, with `victims` those of this cycle that were acted upon
+    `context` is built from state read after the choice, with `victims` those of this cycle that were acted upon
     before. The pod must still be the same one, on the same node, and its destination still be one.
     """
     chosen = victim.candidate
-    pod = situation.cluster.pods.get(chosen.pod.uid)
+    pod = context.cluster.pods.get(chosen.pod.uid)
     if pod is None:
         return Refusal(GONE, f"{chosen.pod} is gone")
     candidate = replace(chosen, pod=pod)
-    counted = tuple(each for each in situation.victims if chosen.hypothetical or not each.candidate.hypothetical)
-    situation = replace(situation, hypothetical=chosen.hypothetical, victims=counted)
-    refusal = first_refusal(candidate, situation)
-    if refusal is not None or situation.policy.eviction.destination == "off":
+    counted = tuple(each for each in context.victims if chosen.hypothetical or not each.candidate.hypothetical)
+    context = replace(context, hypothetical=chosen.hypothetical, victims=counted)
+    refusal = first_refusal(candidate, context)
+    if refusal is not None or context.policy.eviction.destination == "off":
         return refusal
-    if victim.destination is None or victim.destination not in situation.cluster.nodes:
+    if victim.destination is None or victim.destination not in context.cluster.nodes:
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
-    found = search_destinations(candidate, forecast_cluster(situation, standings, troubled), only=victim.destination)
+    found = search_destinations(candidate, forecast_cluster(context, standings, troubled), only=victim.destination)
     if found.ranked and found.preempts_up_to is not None and PREEMPTS not in chosen.evidence:
         return Refusal(NO_DESTINATION, f"the free room on {victim.destination} has been taken")
     return found.refusal()
 
 
-def _choose_victim(proposal: Proposal, outlook: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]) -> Outcome:
+def _choose_victim(
+    proposal: Proposal, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
+) -> Outcome:
     """Try a proposal's candidates in order, unless the rule refused it, and add the victim to the forecast."""
     if proposal.refusal is not None:
         return Outcome(proposal=proposal)
@@ -101,7 +103,7 @@ def _choose_victim(proposal: Proposal, outlook: ClusterForecast, stops: dict[tup
 
     def check(candidate: Candidate) -> Victim | Refusal:
         if candidate.pod.uid not in answers:
-            answers[candidate.pod.uid] = _check_candidate(candidate, outlook, stops)
+            answers[candidate.pod.uid] = _check_candidate(candidate, forecast, stops)
         return answers[candidate.pod.uid]
 
     refused: list[tuple[Candidate, Refusal]] = []
@@ -110,58 +112,58 @@ def _choose_victim(proposal: Proposal, outlook: ClusterForecast, stops: dict[tup
         answer = check(candidate)
         if isinstance(answer, Victim) and proposal.overload is not None:
             answer = too_small or check_relief(
-                answer, proposal.overload, outlook.situation, check=check, forecast=outlook
+                answer, proposal.overload, forecast.context, check=check, forecast=forecast
             )
             too_small = answer if isinstance(answer, Refusal) else None
         if isinstance(answer, Victim):
-            outlook.expect(answer)
-            outlook.situation = outlook.situation.plus(answer)
+            forecast.expect(answer)
+            forecast.context = forecast.context.plus(answer)
             return Outcome(proposal=proposal, victim=answer, refused=tuple(refused))
         refused.append((candidate, answer))
     return Outcome(proposal=proposal, refused=tuple(refused))
 
 
 def _with_other_schedulers(
-    outcome: Outcome, outlook: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
+    outcome: Outcome, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Outcome:
     """Where a proposal has no victim, judge the candidates that only their scheduler name keeps out of scope."""
     if outcome.victim is not None:
         return outcome
-    reach = PodScope.of(outlook.situation.policy.scope, outlook.situation.own_namespace)
-    mark = ONLY_IF + " or ".join(reach.scope.scheduler_names)
+    scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace)
+    mark = ONLY_IF + " or ".join(scope.scope.scheduler_names)
     others = {
         each.pod.uid: replace(each, reason=f"{mark}: {each.reason}", hypothetical=True)
         for each, _ in outcome.refused
-        if reach.only_scheduler_differs(each.pod)
+        if scope.only_scheduler_differs(each.pod)
     }
-    again = _choose_victim(replace(outcome.proposal, candidates=tuple(others.values())), outlook, stops)
+    again = _choose_victim(replace(outcome.proposal, candidates=tuple(others.values())), forecast, stops)
     kept = tuple((each, refusal) for each, refusal in outcome.refused if each.pod.uid not in others)
     return replace(outcome, victim=again.victim, refused=(*kept, *again.refused))
 
 
 def _check_candidate(
-    candidate: Candidate, outlook: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
+    candidate: Candidate, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Victim | Refusal:
     """Return the candidate as a victim, or its first refusal. Refusals wider than the pod are cached in `stops`."""
-    situation = outlook.situation
-    stopped = next((stops[key] for key in _scopes(candidate, situation) if key in stops), None)
+    context = forecast.context
+    stopped = next((stops[key] for key in _scopes(candidate, context) if key in stops), None)
     if stopped is not None:
         return stopped
-    refusal = first_refusal(candidate, situation)
+    refusal = first_refusal(candidate, context)
     if refusal is None:
-        return _pick_destination(candidate, outlook)
+        return _pick_destination(candidate, forecast)
     if refusal.scope is not Scope.POD:
-        key = next(key for key in _scopes(candidate, situation) if key[0] is refusal.scope)
+        key = next(key for key in _scopes(candidate, context) if key[0] is refusal.scope)
         stops[key] = refusal
     return refusal
 
 
-def _pick_destination(candidate: Candidate, outlook: ClusterForecast) -> Victim | Refusal:
-    found = search_destinations(candidate, outlook)
+def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    found = search_destinations(candidate, forecast)
     refusal = found.refusal()
-    if refusal is not None and outlook.situation.policy.eviction.destination == "required":
+    if refusal is not None and forecast.context.policy.eviction.destination == "required":
         return refusal
-    ranked = promising_destinations(candidate, outlook.situation, found.ranked)
+    ranked = promising_destinations(candidate, forecast.context, found.ranked)
     if isinstance(ranked, Refusal):
         return ranked
     best = ranked[0] if ranked else None
@@ -176,18 +178,18 @@ def _pick_destination(candidate: Candidate, outlook: ClusterForecast) -> Victim 
     )
 
 
-def _scopes(candidate: Candidate, situation: EvictionContext) -> tuple[tuple[Scope, object], ...]:
+def _scopes(candidate: Candidate, context: EvictionContext) -> tuple[tuple[Scope, object], ...]:
     """Return the refusal scopes that contain a candidate, widest first."""
     return (
         (Scope.CLUSTER, None),
         (Scope.NAMESPACE, candidate.pod.namespace),
         (Scope.NODE, candidate.node),
-        (Scope.WORKLOAD, situation.ref(candidate)),
+        (Scope.WORKLOAD, context.ref(candidate)),
     )
 
 
 def promising_destinations(
-    candidate: Candidate, situation: EvictionContext, ranked: Sequence[Destination]
+    candidate: Candidate, context: EvictionContext, ranked: Sequence[Destination]
 ) -> tuple[Destination, ...] | Refusal:
     """Return the destinations worth trying after moves that did not help; all of them if there were no such moves.
 
@@ -195,28 +197,28 @@ def promising_destinations(
     more headroom, or a pod with other requests or another controller. Records without alternatives are left to the
     cool-down. The restriction ends after the longest cool-down, as the load will have changed by then.
     """
-    now, longest = situation.now, situation.policy.eviction.cool_down.max
-    vain = [record for record in _unhelpful_moves(candidate, situation) if record.at + longest > now]
-    if not vain or situation.policy.eviction.destination == "off" or _reshaped(candidate, vain[0]):
+    now, longest = context.now, context.policy.eviction.cool_down.max
+    vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
+    if not vain or context.policy.eviction.destination == "off" or _reshaped(candidate, vain[0]):
         return tuple(ranked)
-    found = tuple(each for each in ranked if _is_new(each, vain, situation))
+    found = tuple(each for each in ranked if _is_new(each, vain, context))
     return found or _in_vain_refusal(vain, left=vain[0].at + longest - now)
 
 
-def _unhelpful_moves(candidate: Candidate, situation: EvictionContext) -> list[EvictionRecord]:
+def _unhelpful_moves(candidate: Candidate, context: EvictionContext) -> list[EvictionRecord]:
     """Return the unhelpful moves that took the candidate's workload off its node or created it, newest first.
 
     Moves before one that helped are left out.
     """
     found = {
         record.name: record
-        for record in (*_moves_off_node(candidate, situation), *_moves_that_created(candidate, situation))
+        for record in (*_moves_off_node(candidate, context), *_moves_that_created(candidate, context))
     }
     return sorted(found.values(), key=lambda record: record.at, reverse=True)
 
 
-def _moves_off_node(candidate: Candidate, situation: EvictionContext) -> Iterator[EvictionRecord]:
-    for record in reversed(situation.view.records_of.get(situation.ref(candidate), ())):
+def _moves_off_node(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    for record in reversed(context.view.records_of.get(context.ref(candidate), ())):
         if record.node != candidate.node or not record.counts:
             continue
         if helped(record):
@@ -225,8 +227,8 @@ def _moves_off_node(candidate: Candidate, situation: EvictionContext) -> Iterato
             yield record
 
 
-def _moves_that_created(candidate: Candidate, situation: EvictionContext) -> Iterator[EvictionRecord]:
-    made, seen, uid = situation.view.record_that_made, set[str](), candidate.pod.uid
+def _moves_that_created(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    made, seen, uid = context.view.record_that_made, set[str](), candidate.pod.uid
     while (record := made.get(uid)) is not None and record.name not in seen and _was_in_vain(record):
         yield record
         seen.add(record.name)
@@ -245,12 +247,12 @@ def _reshaped(candidate: Candidate, last: EvictionRecord) -> bool:
     return another or requests_in(last.evidence) != {**candidate.pod.requests.amounts}
 
 
-def _is_new(destination: Destination, vain: Sequence[EvictionRecord], situation: EvictionContext) -> bool:
+def _is_new(destination: Destination, vain: Sequence[EvictionRecord], context: EvictionContext) -> bool:
     if destination.headroom >= _best_headroom(vain) + MIN_HEADROOM_GAIN:
         return True
     if any(destination.node in record.alternatives for record in vain):
         return False
-    node = situation.cluster.nodes.get(destination.node)
+    node = context.cluster.nodes.get(destination.node)
     listed = all(len(record.alternatives) < MAX_ALTERNATIVES for record in vain)
     return listed or (node is not None and node.created_at > vain[0].at)
 

@@ -47,7 +47,7 @@ class ClusterForecast:
     yet, and `giving` this cycle's sources.
     """
 
-    situation: EvictionContext
+    context: EvictionContext
     standings: Mapping[str, NodeStanding]
     troubled: Collection[str]
     occupancy: Occupancy
@@ -58,13 +58,13 @@ class ClusterForecast:
     @cached_property
     def replacements(self) -> Replacements:
         """The pods that destinations have to take."""
-        return Replacements(self.situation.cluster, self.situation.policy.scheduler)
+        return Replacements(self.context.cluster, self.context.policy.scheduler)
 
     @cached_property
     def placeholders(self) -> tuple[Pod, ...]:
         """The pods that a replacement may preempt."""
-        idle = self.situation.idle
-        return find_placeholders(self.situation, is_idle=lambda pod: workload_of(pod) in idle)
+        idle = self.context.idle
+        return find_placeholders(self.context, is_idle=lambda pod: workload_of(pod) in idle)
 
     @cached_property
     def vacated(self) -> Occupancy:
@@ -93,9 +93,7 @@ class ClusterForecast:
     @cached_property
     def young(self) -> Mask:
         """The mask of the nodes that have been Ready for less than `minPodAge`."""
-        return self.occupancy.rows.named(
-            newly_ready(self.situation.cluster, self.situation.policy.eviction.min_pod_age)
-        )
+        return self.occupancy.rows.named(newly_ready(self.context.cluster, self.context.policy.eviction.min_pod_age))
 
     @cached_property
     def slack(self) -> Floats:
@@ -116,7 +114,7 @@ class ClusterForecast:
     @cached_property
     def additive(self) -> frozenset[str]:
         """The resources that may be added and subtracted."""
-        resources = self.situation.policy.signals.resources
+        resources = self.context.policy.signals.resources
         return frozenset(name for name, signal in resources.items() if signal.additive)
 
     def moves(self, candidate: Candidate) -> BatchMoveScores:
@@ -150,7 +148,7 @@ class ClusterForecast:
         node = record.destination
         if node is None or node not in self.occupancy.rows.row:
             return
-        pod = representative_pod(record, self.situation)
+        pod = representative_pod(record, self.context)
         if pod is None:
             self.unsized.add(node)
             return
@@ -173,7 +171,7 @@ class ClusterForecast:
 
     def _ratios(self, source: str, resource: str) -> Floats:
         """Return the capacity of the source in units of each node's; 1 where nodes do not declare the resource."""
-        node = self.situation.cluster.nodes.get(source)
+        node = self.context.cluster.nodes.get(source)
         mine = np.nan if node is None else capacity(node.allocatable, resource)
         ratios = mine / self._capacities[resource]
         return np.where(np.isfinite(ratios), ratios, 1.0)
@@ -185,7 +183,7 @@ class ClusterForecast:
 
     def _requested(self, pod: Pod, node: str) -> dict[str, float]:
         """Return what a pod requests as the destination's scores will show it, where the node declares the resource."""
-        there, signals = self.situation.cluster.nodes[node], self.situation.policy.signals.resources
+        there, signals = self.context.cluster.nodes[node], self.context.policy.signals.resources
         full = {
             name: full_capacity(there, name, Anchors(signals[name].zero, signals[name].full)) for name in self.additive
         }
@@ -208,32 +206,32 @@ def _counts_as_measured(standing: NodeStanding) -> bool:
 
 
 def forecast_cluster(
-    situation: EvictionContext, standings: Mapping[str, NodeStanding], troubled: Collection[str]
+    context: EvictionContext, standings: Mapping[str, NodeStanding], troubled: Collection[str]
 ) -> ClusterForecast:
     """Return the forecast for a context, including its moves in flight and its victims."""
-    occupancy = Occupancy(situation.view, ignored=ignored_resources(situation.cluster, situation.policy.scheduler))
-    outlook = ClusterForecast(situation=situation, standings=standings, troubled=troubled, occupancy=occupancy)
-    for record in awaiting_replacement(situation):
-        outlook.expect_in_flight(record)
-    for victim in situation.unrecorded_victims():
-        outlook.expect(victim)
-    return outlook
+    occupancy = Occupancy(context.view, ignored=ignored_resources(context.cluster, context.policy.scheduler))
+    forecast = ClusterForecast(context=context, standings=standings, troubled=troubled, occupancy=occupancy)
+    for record in awaiting_replacement(context):
+        forecast.expect_in_flight(record)
+    for victim in context.unrecorded_victims():
+        forecast.expect(victim)
+    return forecast
 
 
-def awaiting_replacement(situation: EvictionContext) -> Iterable[EvictionRecord]:
+def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
     """Yield the evictions whose replacement the snapshot does not show bound yet."""
-    for record in situation.records:
-        if not is_in_flight(record, situation) or record.verification.node is not None:
+    for record in context.records:
+        if not is_in_flight(record, context) or record.verification.node is not None:
             continue
-        replacement = situation.cluster.pods.get(record.verification.replacement_uid or "")
+        replacement = context.cluster.pods.get(record.verification.replacement_uid or "")
         if replacement is None or replacement.node is None:
             yield record
 
 
-def representative_pod(record: EvictionRecord, situation: EvictionContext) -> Pod | None:
+def representative_pod(record: EvictionRecord, context: EvictionContext) -> Pod | None:
     """Return a pod of the size of the one in flight: its replacement, itself while it ends, or a sibling."""
-    pods = situation.cluster.pods
-    siblings = situation.view.pods_in(record.workload) if record.workload is not None else ()
+    pods = context.cluster.pods
+    siblings = context.view.pods_in(record.workload) if record.workload is not None else ()
     known = (pods.get(record.verification.replacement_uid or ""), pods.get(record.pod_uid), *siblings)
     return next((pod for pod in known if pod is not None), None)
 
@@ -287,79 +285,79 @@ class DestinationSearch:
 
 def destinations(
     candidate: Candidate,
-    situation: EvictionContext,
+    context: EvictionContext,
     *,
     standings: Mapping[str, NodeStanding],
     troubled: Collection[str],
 ) -> DestinationSearch:
     """Search the destinations of a single candidate, with a forecast of its own."""
-    return search_destinations(candidate, forecast_cluster(situation, standings, troubled))
+    return search_destinations(candidate, forecast_cluster(context, standings, troubled))
 
 
 def search_destinations(
-    candidate: Candidate, outlook: ClusterForecast, *, only: str | None = None
+    candidate: Candidate, forecast: ClusterForecast, *, only: str | None = None
 ) -> DestinationSearch:
     """Search a candidate's destinations among all other nodes, or check the node `only`.
 
     The room of placeholders counts only where no free room will do.
     """
-    found, pod = _search(candidate, outlook, outlook.occupancy, only=only), candidate.pod
-    if found.ranked or not pod.preempts or not outlook.placeholders:
+    found, pod = _search(candidate, forecast, forecast.occupancy, only=only), candidate.pod
+    if found.ranked or not pod.preempts or not forecast.placeholders:
         return found
-    highest = max(each.priority for each in outlook.placeholders)
-    if pod.priority <= highest or outlook.situation.policy.eviction.destination == "off":
+    highest = max(each.priority for each in forecast.placeholders)
+    if pod.priority <= highest or forecast.context.policy.eviction.destination == "off":
         return found
-    return replace(_search(candidate, outlook, outlook.vacated, only=only), preempts_up_to=highest)
+    return replace(_search(candidate, forecast, forecast.vacated, only=only), preempts_up_to=highest)
 
 
 def _search(
-    candidate: Candidate, outlook: ClusterForecast, occupancy: Occupancy, *, only: str | None
+    candidate: Candidate, forecast: ClusterForecast, occupancy: Occupancy, *, only: str | None
 ) -> DestinationSearch:
-    rows = outlook.occupancy.rows
+    rows = forecast.occupancy.rows
     among = ~rows.named([candidate.node]) if only is None else rows.named([only]) & ~rows.named([candidate.node])
-    can_take = run_predicates(outlook.replacements.of(candidate.pod), occupancy, among=among)
+    can_take = run_predicates(forecast.replacements.of(candidate.pod), occupancy, among=among)
     useful = RemainingNodes.over(can_take.open)
-    for closure in _unfit(candidate, outlook):
+    for closure in _unfit(candidate, forecast):
         useful.close(closure.rows, closure.reason)
-    measured, headroom = useful.open & outlook.whole, np.full(len(rows.nodes), np.nan)
+    measured, headroom = useful.open & forecast.whole, np.full(len(rows.nodes), np.nan)
     if measured.any():
-        headroom = _reject_unhelpful(candidate, outlook, useful)
+        headroom = _reject_unhelpful(candidate, forecast, useful)
     return DestinationSearch(
-        ranked=_ranked(useful.open, headroom, outlook),
+        ranked=_ranked(useful.open, headroom, forecast),
         closed=can_take.reasons,
         useless=useful.reasons,
-        afterwards=_ranked(measured & ~useful.open, headroom, outlook, most=_NAMED),
+        afterwards=_ranked(measured & ~useful.open, headroom, forecast, most=_NAMED),
     )
 
 
-def _unfit(candidate: Candidate, outlook: ClusterForecast) -> Iterator[RejectedNodes]:
+def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     """Yield the nodes that cannot be destinations regardless of the pod's load."""
-    rows, situation = outlook.occupancy.rows, outlook.situation
+    rows, context = forecast.occupancy.rows, forecast.context
     if (gain := candidate.gain) is not None:
         yield RejectedNodes(gain.otherwise, ~rows.where(lambda node: gain.holds(candidate.pod, node)))
-    elif outlook.standing_of(candidate.node) is None:
+    elif forecast.standing_of(candidate.node) is None:
         yield RejectedNodes("source not measured in full", rows.where(lambda _node: True))
     else:
-        yield RejectedNodes("not measured in full", ~outlook.whole)
-    yield RejectedNodes("Ready for less than eviction.minPodAge", outlook.young)
-    yield RejectedNodes("in trouble", rows.named(outlook.troubled))
-    records = situation.view.records_of.get(situation.ref(candidate), ())
-    steered = steered_nodes(records, now=situation.now, avoid_source=situation.policy.steering.avoid_source)
+        yield RejectedNodes("not measured in full", ~forecast.whole)
+    yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
+    yield RejectedNodes("in trouble", rows.named(forecast.troubled))
+    records = context.view.records_of.get(context.ref(candidate), ())
+    steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
     yield RejectedNodes("recently evicted from there", rows.named(steered))
-    yield RejectedNodes("expects a pod of unknown size", rows.named(outlook.unsized))
+    yield RejectedNodes("expects a pod of unknown size", rows.named(forecast.unsized))
 
 
-def _reject_unhelpful(candidate: Candidate, outlook: ClusterForecast, useful: RemainingNodes) -> Floats:
+def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:
     """Reject the nodes where the move would not help, and return every node's headroom with the pod."""
-    policy, moves = outlook.situation.policy, outlook.moves(candidate)
+    policy, moves = forecast.context.policy, forecast.moves(candidate)
     keep = policy.buoyancy.filter_below
     after = move_effects(moves, keep=keep)
     slack_counts = policy.buoyancy.include_slack == "filter"
-    headroom = np.minimum(after.headroom, outlook.slack) if slack_counts else after.headroom
-    useful.close(below(headroom, keep) & outlook.whole, f"less than {keep:g} left")
+    headroom = np.minimum(after.headroom, forecast.slack) if slack_counts else after.headroom
+    useful.close(below(headroom, keep) & forecast.whole, f"less than {keep:g} left")
     if candidate.gain is not None:
-        return np.where(outlook.whole, headroom, np.nan)
-    useful.close(_unseen(moves, candidate, outlook), "waits for samples of an earlier move")
+        return np.where(forecast.whole, headroom, np.nan)
+    useful.close(_unseen(moves, candidate, forecast), "waits for samples of an earlier move")
     useful.close(~after.fits, f"not {UNCOUNTABLE_MARGIN:g} more than {keep:g} beforehand")
     if policy.eviction.net_gain == "required":
         useful.close(~after.gains | _takes_nothing(candidate, moves.contested), "no net gain")
@@ -375,25 +373,25 @@ def _takes_nothing(candidate: Candidate, contested: str) -> bool:
     return candidate.rule == buoyancy.NAME and score is not None and not below(0.0, score)
 
 
-def _unseen(moves: BatchMoveScores, candidate: Candidate, outlook: ClusterForecast) -> Mask:
+def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForecast) -> Mask:
     """Return the nodes where the effect of an earlier move cannot be computed and no sample shows it yet.
 
     With a resource that does not add up, a destination takes one pod, and a source gives one, until the next samples.
     """
-    rows = outlook.occupancy.rows
-    if candidate.node in outlook.giving and moves.contested not in moves.pod:
+    rows = forecast.occupancy.rows
+    if candidate.node in forecast.giving and moves.contested not in moves.pod:
         return rows.where(lambda _node: True)
     uncountable = [np.isfinite(scores) for name, scores in moves.destinations.items() if name not in moves.pod]
-    return rows.named(outlook.expecting) & np.logical_or.reduce(uncountable) if uncountable else rows.named(())
+    return rows.named(forecast.expecting) & np.logical_or.reduce(uncountable) if uncountable else rows.named(())
 
 
 def _ranked(
-    mask: Mask, headroom: Floats, outlook: ClusterForecast, *, most: int | None = None
+    mask: Mask, headroom: Floats, forecast: ClusterForecast, *, most: int | None = None
 ) -> tuple[Destination, ...]:
     """Return destinations, most headroom first; of equals by name, as rows are."""
     rows = np.flatnonzero(mask)
     order = rows[np.argsort(-headroom[rows], kind="stable")]
-    nodes = outlook.occupancy.rows.nodes
+    nodes = forecast.occupancy.rows.nodes
     return tuple(Destination(nodes[row].name, float(headroom[row])) for row in order[:most].tolist())
 
 

@@ -70,7 +70,7 @@ class PlacementView:
     `preemption` is set for a replacement that is to take the room of placeholders.
     """
 
-    reach: PodScope
+    scope: PodScope
     buoyancy: Buoyancy
     ratings: Ratings = field(default_factory=Ratings)
     steered: Mapping[str, float] = field(default_factory=dict)
@@ -253,7 +253,7 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
     Given the number `asked` for, `names` may be just the `special_nodes` and one other that is not congested, as long
     as `most_refusals` covers all congested ones: those that are left out are then refused, and the rest pass.
     """
-    exempt = view.reach.exemption(pod)
+    exempt = view.scope.exemption(pod)
     if exempt is not None:
         return FilterDecision(passed=[*names], exempt=exempt)
     left = names.copy() if isinstance(names, dict) else dict.fromkeys(names)  # a copy costs a tenth

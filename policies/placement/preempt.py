@@ -76,7 +76,7 @@ class PreemptDecision:
 
 def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: PlacementView) -> PreemptDecision:
     """Decide on the candidates of one preempt call."""
-    exempt = view.reach.exemption(pod)
+    exempt = view.scope.exemption(pod)
     if exempt is not None:
         return PreemptDecision(kept=[option.node for option in options], exempt=exempt)
     if (planned := _planned_preemption(options, view)) is not None:
@@ -217,13 +217,13 @@ class _GainScorer:
         least = None if view.hold_over else view.buoyancy.filter_below
         return _GainScorer(least, include_slack=view.buoyancy.include_slack == "filter")
 
-    def gain(self, sight: VictimRelief) -> float | None:
+    def gain(self, relief: VictimRelief) -> float | None:
         """Return `B_n` without the victims minus `B_n` now; None where the node stays below the threshold all the same.
 
         Where either is not known the gain is less than any other: such a node passes, as in the filter.
         """
-        standing = sight.standing
-        after = buoyancy_without(sight, include_slack=self.include_slack)
+        standing = relief.standing
+        after = buoyancy_without(relief, include_slack=self.include_slack)
         if standing is None or standing.filter_buoyancy is None or after is None:
             return -math.inf
         if self.least is not None and standing.refusable and below(after, self.least):
@@ -231,12 +231,12 @@ class _GainScorer:
         return after - standing.filter_buoyancy
 
 
-def buoyancy_without(sight: VictimRelief, *, include_slack: bool) -> float | None:
+def buoyancy_without(victim_relief: VictimRelief, *, include_slack: bool) -> float | None:
     """Return `B_n` once the victims are gone: `1 - max(R_n - sum R_i)`, and the slack where the filter takes it in.
 
     Only additive resources shrink: a victim has no score on the others.
     """
-    standing, relief = sight
+    standing, relief = victim_relief
     if standing is None or standing.filter_buoyancy is None or not standing.scores:
         return None
     left = {**standing.scores}

@@ -18,7 +18,7 @@ NOTHING: Final = 0
 
 def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> list[int]:
     """Return an integer in 0..4 for each name, in the order asked."""
-    if view.reach.exemption(pod) is not None:
+    if view.scope.exemption(pod) is not None:
         return [NOTHING] * len(names)
     found = [*map(view.ratings.scores.get, names)]
     if None not in found:

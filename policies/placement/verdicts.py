@@ -80,7 +80,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
     left_out = context.view.left_out
     ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
     return PlacementView(
-        reach=PodScope.of(policy.scope, context.own_namespace),
+        scope=PodScope.of(policy.scope, context.own_namespace),
         buoyancy=policy.buoyancy,
         ratings=replace(ratings, left_out=left_out),
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),

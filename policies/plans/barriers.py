@@ -70,26 +70,26 @@ class Barrier:
         return f"{self.name} {self.says or f'is {self.allowed}'}, {self.enough} would do"
 
 
-def lift(situation: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionContext:
+def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionContext:
     """Return a context with these restrictions lifted, except for what the API server refuses in any case."""
-    plan = situation.policy.plan
+    plan = context.policy.plan
     eviction = {name: value for bound, (name, value) in _OF_EVICTION.items() if bound in bounds}
     eviction["limits"] = tuple(limit for limit in plan.eviction.limits if BarrierKind(limit.scope) not in bounds)
     changes = {name: value for bound, (name, value) in _OF_PLAN.items() if bound in bounds}
     section = plan.model_copy(update=changes | {"eviction": plan.eviction.model_copy(update=eviction)})
-    cluster = situation.cluster
+    cluster = context.cluster
     if BarrierKind.PDB in bounds:
         known = (
             pdb if pdb.disruptions_allowed is None else replace(pdb, disruptions_allowed=_PLENTY)
             for pdb in cluster.pdbs
         )
         cluster = replace(cluster, pdbs=tuple(known))
-    return replace(situation, cluster=cluster, policy=situation.policy.model_copy(update={"plan": section}))
+    return replace(context, cluster=cluster, policy=context.policy.model_copy(update={"plan": section}))
 
 
-def barriers(situation: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
+def barriers(context: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
     """Return the restrictions that forbid a plan with these entries, by kind."""
-    needs = _BarrierFinder(situation=under_plan(situation), entries=tuple(entries))
+    needs = _BarrierFinder(context=under_plan(context), entries=tuple(entries))
     found = {bound: tuple(needs.barriers(bound)) for bound in BarrierKind}
     return {bound: each for bound, each in found.items() if each}
 
@@ -98,13 +98,13 @@ def barriers(situation: EvictionContext, entries: Iterable[PlanEntry]) -> Mappin
 class _BarrierFinder:
     """Compares a plan that was solved without restrictions with the real ones."""
 
-    situation: EvictionContext
+    context: EvictionContext
     entries: tuple[PlanEntry, ...]
 
     @property
     def victims(self) -> tuple[Candidate, ...]:
         """The pods the plan evicts, as candidates for the rails."""
-        pods = self.situation.cluster.pods
+        pods = self.context.cluster.pods
         return tuple(
             Candidate(pod=pods[entry.uid], node=entry.source or "", rule="plan", reason="", workload=entry.workload)
             for entry in self.entries
@@ -113,7 +113,7 @@ class _BarrierFinder:
 
     def barriers(self, bound: BarrierKind) -> Iterator[Barrier]:
         """Yield the plan's violations of one kind of restriction."""
-        plan, victims = self.situation.policy.plan, self.victims
+        plan, victims = self.context.policy.plan, self.victims
         if bound in _SCOPES:
             yield from (
                 barrier
@@ -137,10 +137,10 @@ class _BarrierFinder:
             yield from self._times(bound)
 
     def _times(self, bound: BarrierKind) -> Iterator[Barrier]:
-        plan, now = self.situation.policy.plan, self.situation.now
+        plan, now = self.context.policy.plan, self.context.now
         graces = [victim.pod.grace_seconds for victim in self.victims]
         ages = [now - victim.pod.ready_since for victim in self.victims if victim.pod.ready_since is not None]
-        nodes = self.situation.cluster.nodes
+        nodes = self.context.cluster.nodes
         ages += [ready_for(nodes[entry.target], now) for entry in self.entries if entry.disrupts and entry.target]
         if bound is BarrierKind.GRACE and max(graces, default=0.0) > plan.max_grace:
             yield _spans("plan.maxGrace", plan.max_grace, math.ceil(max(graces)))
@@ -151,9 +151,9 @@ class _BarrierFinder:
         groups = Counter[object]()
         used: dict[object, int] = {}
         for victim in self.victims:
-            member = limit_key_of(victim, limit, self.situation)
+            member = limit_key_of(victim, limit, self.context)
             groups[member] += 1
-            used.setdefault(member, len(evictions_in_window(victim, limit, self.situation)))
+            used.setdefault(member, len(evictions_in_window(victim, limit, self.context)))
         needed = max((count + used[member] for member, count in groups.items()), default=0)
         if needed > limit.max:
             where = "in all" if limit.scope == "cluster" else f"a {limit.scope}"
@@ -164,7 +164,7 @@ class _BarrierFinder:
         drawn = Counter(
             (str(pdb), pdb.disruptions_allowed or 0)
             for victim in self.victims
-            for pdb in budgets_of(victim.pod, self.situation)
+            for pdb in budgets_of(victim.pod, self.context)
             if not exempt_from_pdb(victim.pod, pdb)
         )
         for (name, allowed), count in sorted(drawn.items()):
@@ -178,21 +178,21 @@ class _BarrierFinder:
 
     def _left_ready(self) -> int:
         """Return the fewest Ready replicas that any disrupted workload keeps."""
-        ready = self.situation.view.ready_of
-        gone = Counter(self.situation.ref(victim) for victim in self.victims if victim.pod.ready)
+        ready = self.context.view.ready_of
+        gone = Counter(self.context.ref(victim) for victim in self.victims if victim.pod.ready)
         return min((len(ready.get(ref, ())) - count for ref, count in gone.items()), default=_PLENTY)
 
     def _together(self) -> int:
         """Return the `victimsPerWorkload` the plan needs; at least 2 if another pod blocks a single eviction."""
-        freely = replace(self.situation, per_workload=math.inf)
-        gone = Counter(self.situation.ref(victim) for victim in self.victims)
+        freely = replace(self.context, per_workload=math.inf)
+        gone = Counter(self.context.ref(victim) for victim in self.victims)
         most = 0
         for victim in self.victims:
-            ref = self.situation.ref(victim)
+            ref = self.context.ref(victim)
             if ref is None or ref.kind == _ONE_BY_ONE:
                 continue
             moving = max(sum(1 for _ in history.in_flight(ref, freely)), len(history.starting_siblings(victim, freely)))
-            pinned = bool(history.starting_siblings(victim, replace(self.situation, per_workload=1)))
+            pinned = bool(history.starting_siblings(victim, replace(self.context, per_workload=1)))
             most = max(most, gone[ref] + moving, 1 + pinned)
         return most
 

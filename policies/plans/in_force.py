@@ -122,13 +122,15 @@ class PlanInForce:
         for entry in plan.disruptions:
             self._victims.setdefault(entry.source or "", []).append(entry.uid)
         self._awaited: dict[PlannedPodKey, dict[str, int]] = {
-            promise.whom: {} for share in self._shares.values() for promise in share.promises
+            promise.reservation_key: {} for share in self._shares.values() for promise in share.promises
         }
         self._kinds = PlanKinds.of_plan(plan)
         self._nodes = {name: nodes[name] for name in self._shares if name in nodes}
         self._standing: dict[str, dict[str, Pod]] = {name: {} for name in self._shares}
         self._waiting: dict[str, dict[str, Pod]] = {name: {} for name in self._shares}
-        makers = {whom.controller.name for whom in self._awaited if isinstance(whom, PodKind)}
+        makers = {
+            reservation_key.controller.name for reservation_key in self._awaited if isinstance(reservation_key, PodKind)
+        }
         for pod in pods:
             # Nearly all of 150,000 pods are irrelevant to the plan; skip them with a name lookup.
             if pod.node in self._standing or pod.owner is None or pod.owner.name in makers or pod.nominated_node:
@@ -141,15 +143,15 @@ class PlanInForce:
         """The nodes on which the plan wants pods, whether or not they have arrived."""
         return self._shares.keys()
 
-    def whom(self, pod: Pod) -> PlannedPodKey | None:
+    def reservation_key(self, pod: Pod) -> PlannedPodKey | None:
         """Return the key under which the plan knows a pod (its kind or UID), or None."""
-        whom = pod.uid if pod.owner is None else self._kinds.of(pod)
-        return whom if whom in self._awaited else None
+        reservation_key = pod.uid if pod.owner is None else self._kinds.of(pod)
+        return reservation_key if reservation_key in self._awaited else None
 
     def places(self, pod: Pod) -> Mapping[str, int]:
         """Return how many pods like this one are still to come, by node; nothing where the plan does not place it."""
-        whom = self.whom(pod)
-        return {} if whom is None else self._awaited[whom]
+        reservation_key = self.reservation_key(pod)
+        return {} if reservation_key is None else self._awaited[reservation_key]
 
     def takes(self, pod: Pod, name: str) -> bool:
         """Tell whether a promised node has room for a pod at this moment, beside the victims that still run there."""
@@ -198,18 +200,18 @@ class PlanInForce:
             self._standing[pod.node][pod.uid] = pod
         elif pod.node is None and pod.nominated_node in self._waiting and not pod.ended:
             self._waiting[pod.nominated_node][pod.uid] = pod
-        whom = self.whom(pod)
-        if whom is not None and self.samples.setdefault(whom, pod).constraints.anti_affinity:
-            self.repelling.add(whom)
+        reservation_key = self.reservation_key(pod)
+        if reservation_key is not None and self.samples.setdefault(reservation_key, pod).constraints.anti_affinity:
+            self.repelling.add(reservation_key)
 
     def _recompute(self, name: str) -> bool:
         share, before = self._shares[name], self.promised.get(name)
         now = node_reservations(share, self._nodes.get(name), self._standing[name], leaving=self.leaving)
         now = replace(now, nominated=tuple(self._unpromised(name, now.promises)))
         for promise in share.promises:
-            self._awaited[promise.whom].pop(name, None)
+            self._awaited[promise.reservation_key].pop(name, None)
         for promise in now.promises:
-            self._awaited[promise.whom][name] = promise.count
+            self._awaited[promise.reservation_key][name] = promise.count
         if now.promises:
             self.promised[name] = now
         else:
@@ -218,11 +220,11 @@ class PlanInForce:
 
     def _unpromised(self, name: str, promises: Iterable[Reservation]) -> Iterator[Pod]:
         """Yield the pods nominated to a node that no reservation covers, so that each is counted once."""
-        left = {promise.whom: promise.count for promise in promises}
+        left = {promise.reservation_key: promise.count for promise in promises}
         for pod in self._waiting[name].values():
-            whom = self.whom(pod)
-            if whom is not None and left.get(whom, 0) > 0:
-                left[whom] -= 1
+            reservation_key = self.reservation_key(pod)
+            if reservation_key is not None and left.get(reservation_key, 0) > 0:
+                left[reservation_key] -= 1
             else:
                 yield pod
 
@@ -231,10 +233,10 @@ def _eased(before: NodeReservations | None, after: NodeReservations | None) -> b
     """Tell whether a node gained unreserved capacity or planned places, or a reservation on it ended."""
     if before is None or after is None:
         return before is not after
-    places = {promise.whom: promise.count for promise in before.promises}
-    if any(promise.count > places.get(promise.whom, 0) for promise in after.promises):
+    places = {promise.reservation_key: promise.count for promise in before.promises}
+    if any(promise.count > places.get(promise.reservation_key, 0) for promise in after.promises):
         return True
-    if places.keys() - {promise.whom for promise in after.promises}:
+    if places.keys() - {promise.reservation_key for promise in after.promises}:
         return True  # pods that waited for the last such place may go anywhere now
     left = before.room(_LOWEST).left
     return any(amount > left.get(name, amount) for name, amount in after.room(_LOWEST).left.items())

@@ -51,12 +51,12 @@ def _domains(pod: Pod, force: PlanInForce, nodes: Mapping[str, Node]) -> Mapping
     for name, reserve in force.promised.items():
         node = nodes.get(name)
         for promise in reserve.promises:
-            sample = force.samples.get(promise.whom)
+            sample = force.samples.get(promise.reservation_key)
             if node is None or sample is None or promise.priority < pod.priority:
                 continue
-            if promise.whom not in keys:
-                keys[promise.whom] = tuple(_keys(pod, sample))
-            for key in keys[promise.whom]:
+            if promise.reservation_key not in keys:
+                keys[promise.reservation_key] = tuple(_keys(pod, sample))
+            for key in keys[promise.reservation_key]:
                 if key in node.labels:
                     domains.setdefault(key, set()).add(node.labels[key])
     return domains
@@ -107,7 +107,7 @@ class PodPlanView:
     force: PlanInForce
     claims: Claims
     nodes: Mapping[str, Node] = field(default_factory=dict)
-    whom: PlannedPodKey | None = None
+    reservation_key: PlannedPodKey | None = None
     awaited: Mapping[str, int] = field(default_factory=dict)
     open: Mapping[str, int] = field(default_factory=dict)
     held: bool = False
@@ -126,7 +126,7 @@ class PodPlanView:
     @property
     def kind(self) -> PodKind | None:
         """The (controller, requests) group under which the pod has a place; None if it is unplanned or bare."""
-        return self.whom if self.planned and isinstance(self.whom, PodKind) else None
+        return self.reservation_key if self.planned and isinstance(self.reservation_key, PodKind) else None
 
     @property
     def spare(self) -> bool:
@@ -192,10 +192,14 @@ class PodPlanView:
 
     def claim(self, passed: Container[str], *, now: float) -> PlacementClaim | None:
         """Return the claim that results from approving these nodes for the pod; `now` is monotonic."""
-        node, whom = self.destination(passed), self.whom
+        node, reservation_key = self.destination(passed), self.reservation_key
         if node is not None:
             # A bare pod needs no claim: no other pod can take its place.
-            return claim_place(self.pod, KindOnNode(whom, node), now=now) if isinstance(whom, PodKind) else None
+            return (
+                claim_place(self.pod, KindOnNode(reservation_key, node), now=now)
+                if isinstance(reservation_key, PodKind)
+                else None
+            )
         # Include nodes whose reservations are filled: the pod filling one may be gone before this one is seen bound.
         nodes = [name for name in self.force.nodes if name in passed and not self._counts(name)]
         return claim_room(self.pod, nodes, now=now) if nodes else None
@@ -233,20 +237,20 @@ def pod_plan_view(
     pod: Pod, force: PlanInForce, claims: Claims, *, nodes: Mapping[str, Node], held: bool = False
 ) -> PodPlanView:
     """Build a pod's current view of the plan."""
-    whom, awaited = force.whom(pod), force.places(pod)
-    left = {node: count - _taken(whom, node, claims, beside=pod.uid) for node, count in awaited.items()}
+    reservation_key, awaited = force.reservation_key(pod), force.places(pod)
+    left = {node: count - _taken(reservation_key, node, claims, beside=pod.uid) for node, count in awaited.items()}
     unclaimed = {node: count for node, count in left.items() if count > 0}
     return PodPlanView(
         pod=pod,
         force=force,
         claims=claims,
         nodes=nodes,
-        whom=whom,
+        reservation_key=reservation_key,
         awaited=awaited,
         open=unclaimed,
         held=held and not unclaimed,
     )
 
 
-def _taken(whom: PlannedPodKey | None, node: str, claims: Claims, *, beside: str) -> int:
-    return claims.taken(KindOnNode(whom, node), beside=beside) if isinstance(whom, PodKind) else 0
+def _taken(reservation_key: PlannedPodKey | None, node: str, claims: Claims, *, beside: str) -> int:
+    return claims.taken(KindOnNode(reservation_key, node), beside=beside) if isinstance(reservation_key, PodKind) else 0

@@ -201,7 +201,7 @@ NO_AMOUNTS: Final[Amounts] = {}
 class Reservation:
     """Capacity reserved on a node for `count` pods with these requests each."""
 
-    whom: PlannedPodKey
+    reservation_key: PlannedPodKey
     count: int
     priority: int
     requests: Resources = NOTHING
@@ -301,12 +301,16 @@ def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:
 
 def _of_kind(kind: PodKind, count: int, quota: Quota, ignored: frozenset[str]) -> Reservation:
     requests = kind.requests.without(ignored)
-    return Reservation(whom=kind, count=count, priority=quota.priority, requests=requests, host_ports=quota.host_ports)
+    return Reservation(
+        reservation_key=kind, count=count, priority=quota.priority, requests=requests, host_ports=quota.host_ports
+    )
 
 
 def _of_pod(uid: str, entry: PlanEntry, ignored: frozenset[str]) -> Reservation:
     requests = entry.requests.without(ignored)
-    return Reservation(whom=uid, count=1, priority=entry.priority, requests=requests, host_ports=entry.host_ports)
+    return Reservation(
+        reservation_key=uid, count=1, priority=entry.priority, requests=requests, host_ports=entry.host_ports
+    )
 
 
 def node_reservations(
@@ -323,7 +327,7 @@ def node_reservations(
     """
     staying = {uid: pod for uid, pod in pods.items() if uid not in leaving and not pod.ended}
     room = NOTHING if node is None else node.allocatable
-    promises = (*_quotas_left(share, staying), *(pin for pin in share.pins if pin.whom not in pods))
+    promises = (*_quotas_left(share, staying), *(pin for pin in share.pins if pin.reservation_key not in pods))
     return NodeReservations(
         free=room - total(pod.requests for pod in staying.values()),
         promises=promises,
@@ -332,9 +336,11 @@ def node_reservations(
 
 
 def _quotas_left(share: NodeTargets, staying: Mapping[str, Pod]) -> Iterator[Reservation]:
-    kinds = share.kinds or PlanKinds(quota.whom for quota in share.quotas if isinstance(quota.whom, PodKind))
+    kinds = share.kinds or PlanKinds(
+        quota.reservation_key for quota in share.quotas if isinstance(quota.reservation_key, PodKind)
+    )
     present: Counter[PlannedPodKey | None] = Counter(kinds.of(pod) for pod in staying.values() if live(pod))
     for quota in share.quotas:
-        left = quota.count - present[quota.whom]
+        left = quota.count - present[quota.reservation_key]
         if left > 0:
             yield replace(quota, count=left)

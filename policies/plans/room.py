@@ -189,12 +189,12 @@ class RoomIndex:
                     fitting[name] = free
 
 
-def kept_room(situation: EvictionContext, pods: Iterable[Pod] | None = None) -> KeptRoom:
+def kept_room(context: EvictionContext, pods: Iterable[Pod] | None = None) -> KeptRoom:
     """Return the places in a cluster, or those it would have with these `pods` instead of its own."""
-    cluster = situation.cluster
+    cluster = context.cluster
     counted = cluster.pods.values() if pods is None else pods
-    nodes = (node for name, node in cluster.nodes.items() if name not in situation.view.left_out)
-    policy = situation.policy
+    nodes = (node for name, node in cluster.nodes.items() if name not in context.view.left_out)
+    policy = context.policy
     return RoomIndex(
         policy.plan.keep_room,
         nodes,
@@ -204,51 +204,49 @@ def kept_room(situation: EvictionContext, pods: Iterable[Pod] | None = None) -> 
     ).kept()
 
 
-def newly_unschedulable(situation: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
+def newly_unschedulable(context: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
     """Return a pod in scope that became unschedulable in the last ten minutes, ignoring the workloads `besides`."""
-    scope, cluster = PodScope.of(situation.policy.scope, situation.own_namespace), situation.cluster
+    scope, cluster = PodScope.of(context.policy.scope, context.own_namespace), context.cluster
     for pod in cluster.pods.values():
         if pod.node is not None or pod.ended or pod.terminating or pod.unschedulable_since is None:
             continue
-        recent = situation.now - pod.unschedulable_since < _PENDING_FIRST_FOR
-        served = situation.policy.plan.serves(pod.priority) and scope.exemption(pod) is None
+        recent = context.now - pod.unschedulable_since < _PENDING_FIRST_FOR
+        served = context.policy.plan.serves(pod.priority) and scope.exemption(pod) is None
         if recent and served and cluster.workload_of.get(pod.uid) not in besides:
             return pod
     return None
 
 
-def why_not_quiet(situation: EvictionContext, room: KeptRoom) -> str | None:
+def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
     """Return why a plan for room must wait: a pending pod, or a recent bind on a node that suits a missing place."""
-    if (waiting := newly_unschedulable(situation)) is not None:
+    if (waiting := newly_unschedulable(context)) is not None:
         return f"{waiting} is pending and comes first"
-    quiet_for, cluster = situation.policy.plan.room.quiet_for, situation.cluster
+    quiet_for, cluster = context.policy.plan.room.quiet_for, context.cluster
     short = [
         placeholder(entry, room.node_terms)
         for entry, count in zip(room.entries, room.counts, strict=True)
         if count < entry.count
     ]
     for pod in cluster.pods.values():
-        age = max(0.0, situation.now - (pod.bound_at or pod.created_at))
-        node = None if pod.node in situation.view.left_out else cluster.nodes.get(pod.node or "")
+        age = max(0.0, context.now - (pod.bound_at or pod.created_at))
+        node = None if pod.node in context.view.left_out else cluster.nodes.get(pod.node or "")
         if age < quiet_for and node is not None and any(_suits(node, one) for one in short):
             return f"{pod} was bound to {node.name} {age:.0f} s ago, plan.room.quietFor is {duration_text(quiet_for)}"
     return None
 
 
-def moves_left(situation: EvictionContext) -> int:
+def moves_left(context: EvictionContext) -> int:
     """Return how many pods the next plan for room may move under `plan.room`."""
-    limits = situation.policy.plan.room
-    recent = (record for record in situation.records if record.at > situation.now - DAY)
-    used = sum(record.rule == KEEP_ROOM and situation.counts(record) for record in recent)
+    limits = context.policy.plan.room
+    recent = (record for record in context.records if record.at > context.now - DAY)
+    used = sum(record.rule == KEEP_ROOM and context.counts(record) for record in recent)
     return max(0, min(limits.max_moves, limits.max_moves_per_day - used))
 
 
-def moved_lately(pod: Pod, situation: EvictionContext) -> bool:
+def moved_lately(pod: Pod, context: EvictionContext) -> bool:
     """Tell whether any rule or plan moved a pod of this workload to this pod's node in the last day."""
-    records = situation.view.records_of.get(situation.cluster.workload_of.get(pod.uid), ())
+    records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
     return any(
-        record.counts
-        and record.at > situation.now - DAY
-        and pod.node == (record.verification.node or record.destination)
+        record.counts and record.at > context.now - DAY and pod.node == (record.verification.node or record.destination)
         for record in records
     )

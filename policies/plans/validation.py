@@ -45,75 +45,75 @@ _NEEDED: Final = (cluster.NODES, cluster.PODS)
 
 
 def validate_plan(
-    plan: Plan, situation: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] | None = None
+    plan: Plan, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] | None = None
 ) -> Refusal | None:
     """Return the first reason why a plan must not be carried out, None where it may.
 
-    `situation` is read after every replica of the extender has shown the plan. Drift first, as what has changed is the
+    `context` is read after every replica of the extender has shown the plan. Drift first, as what has changed is the
     cause of what follows from it; then the end state; then the rails, each disruption counting for the next ones.
     """
-    situation = under_plan(situation)
+    context = under_plan(context)
     return (
-        _unreadable(situation.cluster)
-        or _drifted(plan, situation.cluster)
-        or _pointless(plan, situation)
-        or _placeholders_changed(plan, situation)
-        or check_end_state(plan, situation.cluster, scheduler=situation.policy.scheduler)
-        or check_room_plan(plan, situation)
-        or _closed_target(plan.disruptions, situation)
-        or _refused(plan, situation, resting or {})
+        _unreadable(context.cluster)
+        or _drifted(plan, context.cluster)
+        or _pointless(plan, context)
+        or _placeholders_changed(plan, context)
+        or check_end_state(plan, context.cluster, scheduler=context.policy.scheduler)
+        or check_room_plan(plan, context)
+        or _closed_target(plan.disruptions, context)
+        or _refused(plan, context, resting or {})
     )
 
 
-def validate_step(plan: Plan, entry: PlanEntry, situation: EvictionContext) -> Refusal | None:
+def validate_step(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
     """Return why one disruption must not be carried out any more, None where it may.
 
-    `situation` is read after the last step: its records show the plan's evictions so far, and its pods show those
+    `context` is read after the last step: its records show the plan's evictions so far, and its pods show those
     evicted as terminating or gone (a PDB's status counts them already). NO_GAIN says that the plan goes on without it.
     """
-    situation = under_plan(situation)
+    context = under_plan(context)
     return (
-        _unreadable(situation.cluster)
-        or _scaled_away(plan, entry, situation.cluster)
-        or _moved_on(entry, situation.cluster)
-        or _placeholders_changed(plan, situation)
-        or _still_possible(plan, entry, situation)
-        or _room_still_wanted(plan, situation)
-        or _closed_target((entry,), situation)
-        or _still_worth(plan, entry, situation)
-        or first_plan_refusal(_candidate(entry, situation.cluster), situation)
+        _unreadable(context.cluster)
+        or _scaled_away(plan, entry, context.cluster)
+        or _moved_on(entry, context.cluster)
+        or _placeholders_changed(plan, context)
+        or _still_possible(plan, entry, context)
+        or _room_still_wanted(plan, context)
+        or _closed_target((entry,), context)
+        or _still_worth(plan, entry, context)
+        or first_plan_refusal(_candidate(entry, context.cluster), context)
     )
 
 
-def validate_later_steps(plan: Plan, entry: PlanEntry, situation: EvictionContext) -> Refusal | None:
+def validate_later_steps(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
     """Return why a rail would refuse a later step and make this one pointless, or None.
 
     The refusal may have cleared by the time that step is due.
     """
-    situation = under_plan(situation)
-    cluster = situation.cluster
+    context = under_plan(context)
+    cluster = context.cluster
     # A pod whose eviction proceeds in the background (a virtual machine's) is still running.
-    taken = {entry.uid, *(victim.candidate.pod.uid for victim in situation.victims)}
+    taken = {entry.uid, *(victim.candidate.pod.uid for victim in context.victims)}
     left = still_wanted(plan, cluster).disruptions
     later = [step for step in left if step.uid not in taken and victim_is_running(step, cluster)]
-    situation = situation.plus(Victim(candidate=_candidate(entry, cluster), destination=entry.target))
+    context = context.plus(Victim(candidate=_candidate(entry, cluster), destination=entry.target))
     for step in later:
         candidate = _candidate(step, cluster)
-        refusal = first_plan_refusal(candidate, situation) or _closed_target((step,), situation)
+        refusal = first_plan_refusal(candidate, context) or _closed_target((step,), context)
         if refusal is not None:
             return Refusal(DOOMED, f"{step}, whose turn comes later, must stay: {refusal}", refusal.scope)
-        situation = situation.plus(Victim(candidate=candidate, destination=step.target))
+        context = context.plus(Victim(candidate=candidate, destination=step.target))
     return None
 
 
-def _closed_target(steps: tuple[PlanEntry, ...], situation: EvictionContext) -> Refusal | None:
+def _closed_target(steps: tuple[PlanEntry, ...], context: EvictionContext) -> Refusal | None:
     """Refuse a move to a node that has been left out since the plan was solved, or has only just become Ready."""
-    least = situation.policy.eviction.min_pod_age
+    least = context.policy.eviction.min_pod_age
     for step in steps:
-        node = situation.cluster.nodes.get(step.target or "")
-        if node is not None and (why := situation.view.left_out.get(node.name)):
+        node = context.cluster.nodes.get(step.target or "")
+        if node is not None and (why := context.view.left_out.get(node.name)):
             return Refusal(NO_NODE, f"{node.name}, where {step} is to go, is left out ({why})", Scope.NODE)
-        if node is not None and (age := ready_for(node, situation.now)) < least:
+        if node is not None and (age := ready_for(node, context.now)) < least:
             seen = f"{node.name}, where {step} is to go, has been Ready for {age:.0f} s"
             return Refusal(NO_NODE, f"{seen}, plan.eviction.minPodAge is {least:.0f} s", Scope.NODE)
     return None
@@ -234,9 +234,9 @@ def _expected_counts(plan: Plan) -> tuple[Counter[KindOnNode], Counter[PodKind]]
 # ---------------------------------------------------------------------- worth and rails
 
 
-def _pointless(plan: Plan, situation: EvictionContext) -> Refusal | None:
+def _pointless(plan: Plan, context: EvictionContext) -> Refusal | None:
     """Refuse a plan that loses more important pods than it gains, or more pods than it may cost."""
-    policy = situation.policy.plan
+    policy = context.policy.plan
     if len(plan.disruptions) > policy.max_disruptions:
         message = f"disruptions: {len(plan.disruptions)}, plan.maxDisruptions is {policy.max_disruptions}"
         return Refusal(PLAN_SIZE, message, Scope.CLUSTER)
@@ -294,55 +294,55 @@ def _taken(left: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | None:
     return Refusal(DRIFT, text, Scope.WORKLOAD)
 
 
-def _still_worth(plan: Plan, entry: PlanEntry, situation: EvictionContext) -> Refusal | None:
+def _still_worth(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
     """Check again that an eviction without a target is justified: the pod it made room for may be gone."""
     if entry.target is not None:
         return None
-    left = replace(plan, entries=at_stake(plan, entry, situation.cluster))
-    refusal = _lossy(left, evict_for_count=situation.policy.plan.evict_for_count)
+    left = replace(plan, entries=at_stake(plan, entry, context.cluster))
+    refusal = _lossy(left, evict_for_count=context.policy.plan.evict_for_count)
     return None if refusal is None else replace(refusal, rail=WORTH)
 
 
-def _refused(plan: Plan, situation: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
+def _refused(plan: Plan, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
     """Ask every rail about every disruption, in their order, each one as if those before had happened."""
     proposed = frozenset(entry.uid for entry in plan.disruptions)
-    situation = replace(situation, proposed=proposed)
+    context = replace(context, proposed=proposed)
     for entry in plan.disruptions:
-        candidate = _candidate(entry, situation.cluster)
-        refusal = first_plan_refusal(candidate, situation, resting=resting)
+        candidate = _candidate(entry, context.cluster)
+        refusal = first_plan_refusal(candidate, context, resting=resting)
         if refusal is not None:
             return refusal
-        situation = situation.plus(Victim(candidate=candidate, destination=entry.target))
+        context = context.plus(Victim(candidate=candidate, destination=entry.target))
     return None
 
 
-def check_room_plan(plan: Plan, situation: EvictionContext) -> Refusal | None:
+def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
     """Refuse a plan for room that does more than `plan.room` allows, gains no place, or delays a pending pod."""
     if plan.trigger != KEEP_ROOM:
         return None
-    if len(plan.entries) > (left := moves_left(situation)):
+    if len(plan.entries) > (left := moves_left(context)):
         return Refusal(ROOM_LIMITS, f"moves: {len(plan.entries)}, plan.room allows {left} now", Scope.CLUSTER)
     for entry in plan.entries:
         if entry.action is not PlanAction.MOVE:
             return Refusal(ROOM_LIMITS, f"a plan for room only moves pods, and this one would {entry.action} {entry}")
-        if moved_lately(situation.cluster.pods[entry.uid], situation):
+        if moved_lately(context.cluster.pods[entry.uid], context):
             return Refusal(ROOM_LIMITS, f"a pod of {entry.workload} was moved to {entry.source} in the last day")
-    return _room_still_wanted(plan, situation)
+    return _room_still_wanted(plan, context)
 
 
-def _room_still_wanted(plan: Plan, situation: EvictionContext) -> Refusal | None:
+def _room_still_wanted(plan: Plan, context: EvictionContext) -> Refusal | None:
     if plan.trigger != KEEP_ROOM:
         return None
-    evicted = {entry.workload for entry in plan.entries if not victim_is_running(entry, situation.cluster)}
-    return check_room_gain(plan, situation, waiting=newly_unschedulable(situation, besides=evicted))
+    evicted = {entry.workload for entry in plan.entries if not victim_is_running(entry, context.cluster)}
+    return check_room_gain(plan, context, waiting=newly_unschedulable(context, besides=evicted))
 
 
-def check_room_gain(plan: Plan, situation: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:
+def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:
     """Refuse the outstanding moves of a plan if they add no place, or if a `waiting` pod comes first.
 
     They go on in any case while an evicted pod waits for a node that they clear: it may fit nowhere else by now.
     """
-    cluster = situation.cluster
+    cluster = context.cluster
     outstanding = [entry for entry in plan.entries if victim_is_running(entry, cluster)]
     state, names = end_state(plan, cluster), set(map(str, outstanding))
     replacements = [pod for pod in state.coming if str(pod) not in names]
@@ -350,8 +350,8 @@ def check_room_gain(plan: Plan, situation: EvictionContext, *, waiting: Pod | No
         return None
     if waiting is not None:
         return Refusal(PENDING_FIRST, f"{waiting} is pending and comes before kept room", Scope.CLUSTER)
-    stopped = kept_room(situation, (*cluster.pods.values(), *replacements))
-    if kept_room(situation, state.cluster.pods.values()).counts > stopped.counts:
+    stopped = kept_room(context, (*cluster.pods.values(), *replacements))
+    if kept_room(context, state.cluster.pods.values()).counts > stopped.counts:
         return None
     return Refusal(ROOM_GAIN, "the moves would add no room that plan.keepRoom lacks", Scope.CLUSTER)
 

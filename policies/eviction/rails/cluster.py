@@ -10,15 +10,15 @@ from policies.values.evictions import Candidate, Refusal, Scope
 PAUSED: Final = "paused"
 
 
-def check_paused(_candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_paused(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted after `bayplan pause`, or while `eviction.paused` is set; evaluation and reporting continue.
 
     The command takes effect before the next eviction and lasts until `bayplan resume`. The setting takes effect when
     the changed policy has reached the descheduler, in about a minute.
     """
-    if (pause := situation.controls.pause) is not None:
+    if (pause := context.controls.pause) is not None:
         return Refusal(PAUSED, f"{pause}; `bayplan resume` ends it", Scope.CLUSTER)
-    if not situation.policy.eviction.paused:
+    if not context.policy.eviction.paused:
         return None
     return Refusal(PAUSED, "eviction.paused is set in the policy", Scope.CLUSTER)
 
@@ -47,18 +47,18 @@ _ATTACHING: Final = (cluster.CSI_NODES, cluster.CSI_DRIVERS, cluster.VOLUME_ATTA
 _VOLUMES: Final = (cluster.CLAIMS, cluster.VOLUMES, cluster.STORAGE_CLASSES)
 
 
-def check_readable(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """An eviction is refused if it depends on a list that could not be read.
 
     Every eviction depends on nodes, pods, PDBs and eviction records. Controllers, volumes and attach limits (CSINodes,
     CSIDrivers, VolumeAttachments) matter only for the pods that have them. Enforcing also depends on the Leases in
     Bayplan's namespace, which hold the pause.
     """
-    if situation.controls.unreadable is not None and not situation.observing:
-        message = f"leases could not be read, so evictions count as paused: {situation.controls.unreadable}"
+    if context.controls.unreadable is not None and not context.observing:
+        message = f"leases could not be read, so evictions count as paused: {context.controls.unreadable}"
         return Refusal(READABLE, message, Scope.CLUSTER)
     for kind, scope in _needed(candidate):
-        cause = situation.cluster.unreadable.get(kind)
+        cause = context.cluster.unreadable.get(kind)
         if cause is not None:
             return Refusal(READABLE, f"{kind} could not be read, so they are unknown: {cause}", scope)
     return None
@@ -79,17 +79,17 @@ def _needed(candidate: Candidate) -> Iterator[tuple[str, Scope]]:
 LEDGER: Final = "ledger"
 
 
-def check_ledger(_candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_ledger(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted while the ledger holds `eviction.maxRecords` records.
 
     A record is deleted only when no limit window or cool-down needs it, so limits could not be enforced beyond a full
     ledger. Observations about pods of other schedulers count only against further such observations.
     """
-    most = situation.policy.eviction.max_records
-    if len(situation.records) + len(situation.victims) < most:
+    most = context.policy.eviction.max_records
+    if len(context.records) + len(context.victims) < most:
         return None
-    kept = len(situation.records) - (0 if situation.hypothetical else situation.view.hypothetical_records)
-    if kept + len(situation.unrecorded_victims()) < most:
+    kept = len(context.records) - (0 if context.hypothetical else context.view.hypothetical_records)
+    if kept + len(context.unrecorded_victims()) < most:
         return None
     return Refusal(LEDGER, f"{kept} records, eviction.maxRecords allows {most}", Scope.CLUSTER)
 
@@ -97,15 +97,15 @@ def check_ledger(_candidate: Candidate, situation: EvictionContext) -> Refusal |
 UNUSABLE_NODES: Final = "unusable-nodes"
 
 
-def check_unusable_nodes(_candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted while more than `eviction.maxUnusableNodes` of the nodes are unusable.
 
     A node is unusable if it is cordoned, not Ready or being removed. Many such nodes indicate an upgrade or an outage,
     when the remaining capacity is needed and evictions would add churn. Evictions resume when the nodes are back.
     """
-    left_out = len(situation.view.left_out)
-    nodes, unusable = len(situation.cluster.nodes) - left_out, len(situation.view.unusable) - left_out
-    most = situation.policy.eviction.max_unusable_nodes
+    left_out = len(context.view.left_out)
+    nodes, unusable = len(context.cluster.nodes) - left_out, len(context.view.unusable) - left_out
+    most = context.policy.eviction.max_unusable_nodes
     if unusable <= most * nodes + 1e-9:
         return None
     message = f"{unusable} of {nodes} nodes take no pods (cordoned, not Ready or going), at most {most:.0%} may"

@@ -12,16 +12,16 @@ from policies.values.pods import Pod
 RECORDED: Final = "recorded"
 
 
-def check_recorded(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A pod is evicted only once: a record for its UID blocks another attempt, unless that one was refused.
 
     The request of the earlier attempt may still arrive. Observing runs likewise report each pod once.
     """
     uid = candidate.pod.uid
-    if any(victim.candidate.pod.uid == uid for victim in situation.victims):
+    if any(victim.candidate.pod.uid == uid for victim in context.victims):
         return Refusal(RECORDED, f"{candidate.pod} is chosen already in this cycle")
-    for record in situation.view.pod_records(uid):
-        if situation.counts(record) or (situation.observing and record.hypothetical):
+    for record in context.view.pod_records(uid):
+        if context.counts(record) or (context.observing and record.hypothetical):
             return Refusal(RECORDED, f"record {record.name} stands for this pod already: {record.state}")
     return None
 
@@ -31,19 +31,19 @@ _INITIAL_BACKOFF: Final = 60.0  # seconds; arbitrary: longer than a budget or a 
 _DOUBLINGS: Final = 30  # caps the exponent; the longest cool-down is reached much earlier
 
 
-def check_refused_lately(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A refused eviction is retried with back-off: after one minute, doubling up to `eviction.coolDown.max`.
 
     Retrying at once would not fix a missing permission or another system's veto, and would fill the ledger. Meanwhile
     another pod may be evicted.
     """
-    records = situation.view.pod_records(candidate.pod.uid)
+    records = context.view.pod_records(candidate.pod.uid)
     refused = [record for record in records if record.state is RecordState.REFUSED]
     if not refused:
         return None
-    longest = situation.policy.eviction.cool_down.max
+    longest = context.policy.eviction.cool_down.max
     rest = min(longest, _INITIAL_BACKOFF * 2.0 ** min(len(refused) - 1, _DOUBLINGS))
-    left = refused[-1].at + rest - situation.now
+    left = refused[-1].at + rest - context.now
     if left <= 0:
         return None
     times = "once" if len(refused) == 1 else f"{len(refused)} times"
@@ -53,44 +53,44 @@ def check_refused_lately(candidate: Candidate, situation: EvictionContext) -> Re
 IN_FLIGHT: Final = "in-flight"
 
 
-def check_in_flight(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """One eviction per workload is in flight at a time, until its replacement has been Ready for `eviction.readyFor`.
 
     The wait ends after `eviction.landingTimeout` at the latest. Readiness is read from the replacement if it is known,
     so a flapping pod restarts the wait. Plans may have up to `plan.eviction.victimsPerWorkload` evictions in flight.
     """
-    ref = situation.ref(candidate)
-    others = tuple(in_flight(ref, situation))
-    if len(others) < situation.per_workload:
+    ref = context.ref(candidate)
+    others = tuple(in_flight(ref, context))
+    if len(others) < context.per_workload:
         return None
-    most = f", {situation.section}.victimsPerWorkload is {situation.per_workload}" if len(others) > 1 else ""
+    most = f", {context.section}.victimsPerWorkload is {context.per_workload}" if len(others) > 1 else ""
     return Refusal(IN_FLIGHT, f"{others[0]}{most}", Scope.WORKLOAD)
 
 
-def in_flight(ref: WorkloadRef | None, situation: EvictionContext) -> Iterator[str]:
+def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str]:
     """Yield a description of each in-flight eviction of a workload."""
-    for victim in situation.victims:
-        if situation.ref(victim.candidate) == ref and not situation.is_recorded(victim):
+    for victim in context.victims:
+        if context.ref(victim.candidate) == ref and not context.is_recorded(victim):
             yield f"{victim.candidate.pod} of {ref} was chosen in this cycle"
-    for record in situation.view.workload_records(ref):
-        if is_in_flight(record, situation):
-            yield f"{record.pod} of {ref} was evicted {situation.now - record.at:.0f} s ago, not settled"
+    for record in context.view.workload_records(ref):
+        if is_in_flight(record, context):
+            yield f"{record.pod} of {ref} was evicted {context.now - record.at:.0f} s ago, not settled"
 
 
-def is_in_flight(record: EvictionRecord, situation: EvictionContext) -> bool:
+def is_in_flight(record: EvictionRecord, context: EvictionContext) -> bool:
     """Tell whether an eviction still waits for its replacement; an observed one never happened, so it does not."""
-    eviction = situation.policy.eviction
-    if not record.counts or situation.now - record.at >= eviction.landing_timeout:
+    eviction = context.policy.eviction
+    if not record.counts or context.now - record.at >= eviction.landing_timeout:
         return False
     if record.verification.landing in {Landing.SCALED_DOWN, Landing.TIMED_OUT}:
         return False
-    since = _ready_since(record, situation)
-    return since is None or situation.now - since < eviction.ready_for
+    since = _ready_since(record, context)
+    return since is None or context.now - since < eviction.ready_for
 
 
-def _ready_since(record: EvictionRecord, situation: EvictionContext) -> float | None:
+def _ready_since(record: EvictionRecord, context: EvictionContext) -> float | None:
     found = record.verification
-    replacement = situation.cluster.pods.get(found.replacement_uid or "")
+    replacement = context.cluster.pods.get(found.replacement_uid or "")
     if replacement is None:
         return found.ready_at
     return replacement.ready_since if replacement.ready else None
@@ -99,7 +99,7 @@ def _ready_since(record: EvictionRecord, situation: EvictionContext) -> float | 
 STARTING: Final = "starting"
 
 
-def check_starting(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A workload with starting pods is left alone: it is scaling up, rolling out or recovering.
 
     A pod is starting if it is not Ready and was bound (or, if unbound, created) less than `eviction.landingTimeout`
@@ -107,22 +107,22 @@ def check_starting(candidate: Candidate, situation: EvictionContext) -> Refusal 
     still accounts for it. If `plan.eviction.victimsPerWorkload` lets plans evict several pods of a workload, fewer than
     that number may be starting, and unbound pods do not count.
     """
-    starting = starting_siblings(candidate, situation)
-    if len(starting) < situation.per_workload:
+    starting = starting_siblings(candidate, context)
+    if len(starting) < context.per_workload:
         return None
     more = len(starting) - 1
     who = f"{starting[0]} and {more} more" if more else starting[0]
-    message = f"{who} of {situation.ref(candidate)} {'have' if more else 'has'} not become Ready yet"
+    message = f"{who} of {context.ref(candidate)} {'have' if more else 'has'} not become Ready yet"
     return Refusal(STARTING, message, Scope.WORKLOAD)
 
 
-def starting_siblings(candidate: Candidate, situation: EvictionContext) -> list[str]:
+def starting_siblings(candidate: Candidate, context: EvictionContext) -> list[str]:
     """Name the siblings that are starting."""
-    youngest = situation.now - situation.policy.eviction.landing_timeout
-    one_by_one = situation.per_workload == 1
+    youngest = context.now - context.policy.eviction.landing_timeout
+    one_by_one = context.per_workload == 1
     return sorted(
         str(pod)
-        for pod in situation.unready_siblings(candidate)
+        for pod in context.unready_siblings(candidate)
         if _came_at(pod) > youngest and (one_by_one or pod.node is not None)
     )
 
@@ -136,30 +136,30 @@ COOL_DOWN: Final = "cool-down"
 _MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
 
 
-def check_cool_down(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """After an eviction, no other pod of that workload is evicted from the same node until a cool-down has passed.
 
     The first cool-down is `eviction.coolDown.initial`. Each further consecutive move whose replacement came back, found
     no node or did no better multiplies it by `factor`, up to `max`. A move that helped resets it. It is computed from
     the ledger, so it survives restarts, and it applies to the workload, not to a pod name.
     """
-    records = situation.view.workload_records(situation.ref(candidate))
-    together = {victim.candidate.pod.uid for victim in situation.victims}  # one plan's victims don't block each other
+    records = context.view.workload_records(context.ref(candidate))
+    together = {victim.candidate.pod.uid for victim in context.victims}  # one plan's victims don't block each other
     pair = [
         record
         for record in records
-        if record.node == candidate.node and situation.counts(record) and record.pod_uid not in together
+        if record.node == candidate.node and context.counts(record) and record.pod_uid not in together
     ]
     if not pair:
         return None
     streak = unhelpful_streak(pair)
-    rest = cool_down_seconds(situation.policy.eviction.cool_down, times=max(1, streak))
-    left = pair[-1].at + rest - situation.now
+    rest = cool_down_seconds(context.policy.eviction.cool_down, times=max(1, streak))
+    left = pair[-1].at + rest - context.now
     if left <= 0:
         return None
-    ref = situation.ref(candidate)
+    ref = context.ref(candidate)
     why = f", {streak} moves in a row did not help" if streak > 1 else ""
-    rule = f"{situation.section}.coolDown"
+    rule = f"{context.section}.coolDown"
     return Refusal(
         COOL_DOWN, f"{ref} was recently evicted from this node{why}: rests for another {left:.0f} s by {rule}"
     )
@@ -205,20 +205,20 @@ def cool_down_seconds(cool_down: CoolDown, *, times: int) -> float:
 JUST_MOVED: Final = "just-moved"
 
 
-def check_just_moved(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The replacement of an evicted pod is not moved again until a cool-down has passed.
 
     It is `eviction.coolDown.initial` after the first move, multiplied by `factor` for each further move in the ledger,
     up to `max`. This keeps a pod that overloads every node from being passed around.
     """
-    moves = _moves(candidate.pod.uid, situation)
+    moves = _moves(candidate.pod.uid, context)
     if not moves:
         return None
     landed = max(moves[0].at, moves[0].verification.ready_at or 0.0)
-    rest = cool_down_seconds(situation.policy.eviction.cool_down, times=len(moves))
-    if situation.now - landed >= rest:
+    rest = cool_down_seconds(context.policy.eviction.cool_down, times=len(moves))
+    if context.now - landed >= rest:
         return None
-    left = landed + rest - situation.now
+    left = landed + rest - context.now
     return Refusal(JUST_MOVED, f"moved here by {describe_move_count(len(moves))}, rests for another {left:.0f} s")
 
 
@@ -227,10 +227,10 @@ def describe_move_count(moves: int) -> str:
     return "one move" if moves == 1 else f"{moves} moves in a row"
 
 
-def _moves(uid: str, situation: EvictionContext) -> list[EvictionRecord]:
+def _moves(uid: str, context: EvictionContext) -> list[EvictionRecord]:
     """Return the moves that led to a pod, newest first."""
     moves: list[EvictionRecord] = []
-    while (record := situation.view.origin_of(uid)) is not None and record not in moves:
+    while (record := context.view.origin_of(uid)) is not None and record not in moves:
         moves.append(record)
         uid = record.pod_uid
     return moves

@@ -174,10 +174,10 @@ RAILS: Final[tuple[Rail, ...]] = (
 )
 
 
-def first_refusal(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Return the refusal of the first rail that protects the candidate, None where none does."""
     for rail in RAILS:
-        if (refusal := rail.check(candidate, situation)) is not None:
+        if (refusal := rail.check(candidate, context)) is not None:
             return refusal
     return None
 
@@ -211,42 +211,42 @@ def under_plan_rules(policy: Policy) -> Policy:
     return policy.model_copy(update={"eviction": policy.eviction.model_copy(update=changes)})
 
 
-def under_plan(situation: EvictionContext) -> EvictionContext:
+def under_plan(context: EvictionContext) -> EvictionContext:
     """Return the context with the settings of `plan.eviction`, which refusals then name."""
-    most = situation.policy.plan.eviction.victims_per_workload
+    most = context.policy.plan.eviction.victims_per_workload
     return replace(
-        situation,
-        policy=under_plan_rules(situation.policy),
+        context,
+        policy=under_plan_rules(context.policy),
         section="plan.eviction",
         per_workload=math.inf if most == "any" else most,
     )
 
 
 def first_plan_refusal(
-    candidate: Candidate, situation: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] = _NO_COOL_DOWNS
+    candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] = _NO_COOL_DOWNS
 ) -> Refusal | None:
-    """Return why a plan must not disrupt a pod, or None if it may. `situation` comes from `under_plan`.
+    """Return why a plan must not disrupt a pod, or None if it may. `context` comes from `under_plan`.
 
     `resting` maps each (workload, node) pair of a failed plan to the end of its cool-down.
     """
-    refusal = first_refusal(candidate, situation)
-    return refusal or _too_slow(candidate, situation) or _failed_lately(candidate, situation, resting)
+    refusal = first_refusal(candidate, context)
+    return refusal or _too_slow(candidate, context) or _failed_lately(candidate, context, resting)
 
 
-def _too_slow(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def _too_slow(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Refuse pods that take long to end: the whole plan would wait for them, and hold its reservations meanwhile."""
-    grace, most = candidate.pod.grace_seconds, situation.policy.plan.max_grace
+    grace, most = candidate.pod.grace_seconds, context.policy.plan.max_grace
     if grace <= most:
         return None
     return Refusal(MAX_GRACE, f"{candidate.pod} may take {grace:.0f} s to end, plan.maxGrace is {most:.0f} s")
 
 
 def _failed_lately(
-    candidate: Candidate, situation: EvictionContext, resting: Mapping[WorkloadOnNode, float]
+    candidate: Candidate, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
 ) -> Refusal | None:
     """Refuse what the last plans failed with, so that the same plan is not made again and again."""
-    ref = situation.ref(candidate)
-    left = resting.get((ref, candidate.node), situation.now) - situation.now
+    ref = context.ref(candidate)
+    left = resting.get((ref, candidate.node), context.now) - context.now
     if left <= 0:
         return None
     return Refusal(FAILED_PLAN, f"a plan that moved {ref} off {candidate.node} failed: rests for another {left:.0f} s")

@@ -22,7 +22,7 @@ from policies.values.pods import (
 STATIC: Final = "static"
 
 
-def check_static(candidate: Candidate, _situation: EvictionContext) -> Refusal | None:
+def check_static(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """Static pods and their mirrors are never evicted: the kubelet runs them from a file, only there."""
     if not candidate.pod.static:
         return None
@@ -32,9 +32,9 @@ def check_static(candidate: Candidate, _situation: EvictionContext) -> Refusal |
 DAEMON_SET: Final = "daemonset"
 
 
-def check_daemon_set(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_daemon_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods of DaemonSets are never evicted: their controller would put them back on the very same node."""
-    ref = situation.ref(candidate)
+    ref = context.ref(candidate)
     kinds = {candidate.pod.owner.kind if candidate.pod.owner else "", ref.kind if ref else ""}
     if "DaemonSet" not in kinds:
         return None
@@ -44,7 +44,7 @@ def check_daemon_set(candidate: Candidate, situation: EvictionContext) -> Refusa
 CRITICAL: Final = "system-critical"
 
 
-def check_critical(candidate: Candidate, _situation: EvictionContext) -> Refusal | None:
+def check_critical(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """System-critical pods are never evicted.
 
     They have the priority class system-cluster-critical or system-node-critical, or a priority of 2000000000 or more,
@@ -61,19 +61,19 @@ def check_critical(candidate: Candidate, _situation: EvictionContext) -> Refusal
 PROTECTED: Final = "protected-namespace"
 
 
-def check_protected(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_protected(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods of Bayplan's own namespace, the metrics source's and `eviction.protectedNamespaces` are never evicted.
 
     The next decision depends on these pods. The metrics source's namespace is read from `signals.prometheus.url` if
     that names a Service. The list defaults to kube-system and the usual namespaces of Bayplan and of monitoring.
     """
     namespace = candidate.pod.namespace
-    if namespace == situation.own_namespace:
+    if namespace == context.own_namespace:
         return Refusal(PROTECTED, f"{namespace} is Bayplan's own namespace", Scope.NAMESPACE)
-    signals = situation.policy.signals
+    signals = context.policy.signals
     if signals.source == "prometheus" and namespace == signals.prometheus.namespace:
         return Refusal(PROTECTED, f"{namespace} is where signals.prometheus.url leads", Scope.NAMESPACE)
-    if namespace in situation.policy.eviction.protected_namespaces:
+    if namespace in context.policy.eviction.protected_namespaces:
         return Refusal(PROTECTED, f"namespace {namespace} is in eviction.protectedNamespaces", Scope.NAMESPACE)
     return None
 
@@ -81,7 +81,7 @@ def check_protected(candidate: Candidate, situation: EvictionContext) -> Refusal
 SCOPE: Final = "scope"
 
 
-def check_scope(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods outside the policy's `scope` are left alone: by namespace, by label, by scheduler name.
 
     A pod that another scheduler places is out of scope because nothing would keep its replacement off the node it left.
@@ -91,17 +91,17 @@ def check_scope(candidate: Candidate, situation: EvictionContext) -> Refusal | N
     use up no limit of pods in scope, steer nothing and ask for no plan. Under `enforce`, and in plans, this rail
     refuses them.
     """
-    reach = PodScope.of(situation.policy.scope, situation.own_namespace)
-    if situation.observing and situation.hypothetical and reach.only_scheduler_differs(candidate.pod):
+    scope = PodScope.of(context.policy.scope, context.own_namespace)
+    if context.observing and context.hypothetical and scope.only_scheduler_differs(candidate.pod):
         return None
-    why = reach.explained(candidate.pod)
+    why = scope.explained(candidate.pod)
     return None if why is None else Refusal(SCOPE, f"{candidate.pod}: {why}")
 
 
 BARE: Final = "bare"
 
 
-def check_bare(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_bare(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods that no known controller would recreate are never evicted, and do not count as replicas.
 
     Besides pods without a controller, these are pods that name a Deployment directly (Flink's TaskManagers), do not
@@ -111,7 +111,7 @@ def check_bare(candidate: Candidate, situation: EvictionContext) -> Refusal | No
     if pod.owner is None:
         return Refusal(BARE, f"{pod} has no controller, so nobody would create it again")
     # Not the candidate's workload: that is as old as the decision. A terminating pod has a rail of its own.
-    if pod.uid not in situation.cluster.workload_of and not pod.terminating:
+    if pod.uid not in context.cluster.workload_of and not pod.terminating:
         owner = f"{pod.owner.kind} {pod.namespace}/{pod.owner.name}"
         return Refusal(BARE, f"the workload behind {owner} is not known, or would not recreate {pod}")
     return None
@@ -120,7 +120,7 @@ def check_bare(candidate: Candidate, situation: EvictionContext) -> Refusal | No
 POD_GROUP: Final = "pod-group"
 
 
-def check_pod_group(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_pod_group(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Members of a pod group that fails as a whole are never evicted.
 
     Groups of LeaderWorkerSet, JobSet and Kueue, and gangs of scheduler-plugins, Volcano and Koordinator, are recognised
@@ -131,7 +131,7 @@ def check_pod_group(candidate: Candidate, situation: EvictionContext) -> Refusal
     workload. LeaderWorkerSet objects are not read, so one with `restartPolicy: None` is protected too.
     """
     for named in candidate.pod.groups:
-        group = situation.cluster.described(named)
+        group = context.cluster.described(named)
         if group.singly is None:
             return Refusal(
                 POD_GROUP, f"{candidate.pod} belongs to {group}, and what that loses with a pod is not known"
@@ -145,9 +145,9 @@ JOB: Final = "job"
 _JOB_KINDS: Final = frozenset({"Job", "CronJob"})
 
 
-def check_job(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods of Jobs (and so of CronJobs) are never evicted: their work would be lost."""
-    ref, owner = situation.ref(candidate), candidate.pod.owner
+    ref, owner = context.ref(candidate), candidate.pod.owner
     if not _JOB_KINDS & {ref.kind if ref else "", owner.kind if owner else ""}:
         return None
     return Refusal(JOB, f"{candidate.pod} runs a Job and would lose its work", Scope.WORKLOAD)
@@ -156,7 +156,7 @@ def check_job(candidate: Candidate, situation: EvictionContext) -> Refusal | Non
 COMPLETED: Final = "completed"
 
 
-def check_completed(candidate: Candidate, _situation: EvictionContext) -> Refusal | None:
+def check_completed(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """Succeeded and Failed pods are left alone: they hold no resources."""
     if not candidate.pod.ended:
         return None
@@ -166,7 +166,7 @@ def check_completed(candidate: Candidate, _situation: EvictionContext) -> Refusa
 TERMINATING: Final = "terminating"
 
 
-def check_terminating(candidate: Candidate, _situation: EvictionContext) -> Refusal | None:
+def check_terminating(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """Terminating pods are left alone: they have already been evicted or deleted."""
     if not candidate.pod.terminating:
         return None
@@ -176,7 +176,7 @@ def check_terminating(candidate: Candidate, _situation: EvictionContext) -> Refu
 PENDING: Final = "pending"
 
 
-def check_pending(candidate: Candidate, _situation: EvictionContext) -> Refusal | None:
+def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
     """Pods that are not Running are left alone, bound or not, even on a node that is not Ready.
 
     Only Running pods cause contention; this is not a clean-up for stuck pods.
@@ -192,7 +192,7 @@ VETOES: Final = "veto"
 VETO_KEYS: Final = pods.VETOES
 
 
-def check_vetoes(candidate: Candidate, situation: EvictionContext) -> Refusal | None:
+def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Annotations against eviction are respected, Bayplan's own and those of other tools, by their values.
 
     They are read on the pod, on its workload and, where the table says so, on its node. One veto is enough.
@@ -214,10 +214,10 @@ def check_vetoes(candidate: Candidate, situation: EvictionContext) -> Refusal | 
     On the workload they are read from Deployments, StatefulSets and ReplicaSets; workloads of other kinds (an Argo
     Rollout) are not read, so there the annotation belongs in the pod template.
     """
-    workload, node = situation.workload(candidate), situation.cluster.nodes.get(candidate.node)
+    workload, node = context.workload(candidate), context.cluster.nodes.get(candidate.node)
     started = candidate.pod.started_at
     found = _first_veto(
-        VETO_KEYS, candidate.pod.annotations, "the pod", age=0.0 if started is None else situation.now - started
+        VETO_KEYS, candidate.pod.annotations, "the pod", age=0.0 if started is None else context.now - started
     )
     if found is not None:
         return Refusal(VETOES, found)

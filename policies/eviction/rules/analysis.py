@@ -54,7 +54,7 @@ class SignalAnalysis:
 
     cluster: Cluster
     policy: Policy
-    inhabitants: LiveBoundPods
+    bound_pods: LiveBoundPods
     saturation: Saturation
     contention: NodeContention
     evictions: PastEvictions
@@ -68,26 +68,26 @@ def analyse_signals(
     *,
     records: Iterable[EvictionRecord],
     policy: Policy,
-    inhabitants: LiveBoundPods | None = None,
+    bound_pods: LiveBoundPods | None = None,
 ) -> SignalAnalysis:
     """Analyse a history at its newest evaluation. `with_pod_use` adds the pod scores.
 
     The history is trimmed to the policy's span, so that a long-running loop decides as a single run does.
-    `inhabitants` saves indexing the cluster's pods, for a caller that has done so.
+    `bound_pods` saves indexing the cluster's pods, for a caller that has done so.
     """
     seen = trim_history(history, span=policy.history_span)
-    inhabitants = inhabitants or LiveBoundPods.of(cluster)
+    bound_pods = bound_pods or LiveBoundPods.of(cluster)
     evictions = read_ledger(records, cluster)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
     return SignalAnalysis(
         cluster=cluster,
         policy=policy,
-        inhabitants=inhabitants,
+        bound_pods=bound_pods,
         saturation=saturation,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=seen.step)),
         evictions=evictions,
-        objectives=evaluate_objectives(seen, inhabitants, policy=policy, evictions=evictions),
+        objectives=evaluate_objectives(seen, bound_pods, policy=policy, evictions=evictions),
     )
 
 
@@ -120,10 +120,10 @@ def undecided(
     )
 
 
-def nodes_of_concern(world: SignalAnalysis) -> frozenset[str]:
+def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes where a departed pod can change a decision: hot, in trouble, or with a breaching pod."""
-    breaching = (pod.node or "" for objective in world.objectives for pod in objective.breaching())
-    return world.contention.troubled.union(world.contention.hot, breaching)
+    breaching = (pod.node or "" for objective in analysis.objectives for pod in objective.breaching())
+    return analysis.contention.troubled.union(analysis.contention.hot, breaching)
 
 
 def without_departed_load(
@@ -144,12 +144,12 @@ def without_departed_load(
     corrected = replace(saturation, whole=saturation.whole & ~lost[:, None, None])
     changed = _last_notable_departure(left, seen.saturation)
     last = {node: max(at, changed.get(node, at)) for node, at in {**changed, **seen.evictions.last_by_node}.items()}
-    inhabitants, recently = seen.inhabitants, trim_history(history, span=policy.history_span)
+    bound_pods, recently = seen.bound_pods, trim_history(history, span=policy.history_span)
     return replace(
         seen,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=saturation.step)),
         objectives=evaluate_objectives(
-            recently, inhabitants, policy=policy, evictions=replace(seen.evictions, last_by_node=last)
+            recently, bound_pods, policy=policy, evictions=replace(seen.evictions, last_by_node=last)
         ),
     )
 
@@ -194,41 +194,41 @@ def arithmetic(signals: Signals) -> ResourceArithmetic:
     )
 
 
-def troubled_source_nodes(world: SignalAnalysis) -> frozenset[str]:
+def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes that pods may be evicted from: oversubscribed ones and those with a lasting SLO breach."""
-    lasting = (pod for objective in world.objectives for pod in objective.lasting())
-    return frozenset(world.contention.oversubscribed) | {pod.node for pod in lasting if pod.node is not None}
+    lasting = (pod for objective in analysis.objectives for pod in objective.lasting())
+    return frozenset(analysis.contention.oversubscribed) | {pod.node for pod in lasting if pod.node is not None}
 
 
-def resources_to_query(world: SignalAnalysis) -> frozenset[str]:
+def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
     """Name the resources whose pod use the rules need: the contested ones of the sources."""
-    contested = (world.contention.contested_on(node) for node in troubled_source_nodes(world))
-    signals = world.policy.signals
+    contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
+    signals = analysis.policy.signals
     return frozenset(name for name in contested if name is not None and signals.measure_pods(name))
 
 
-def pods_to_compare(world: SignalAnalysis) -> frozenset[str]:
+def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
     """Name the pods whose use the rules compare: all on the sources, by `namespace/name`."""
-    return frozenset(str(pod) for node in troubled_source_nodes(world) for pod in world.inhabitants.on(node))
+    return frozenset(str(pod) for node in troubled_source_nodes(analysis) for pod in analysis.bound_pods.on(node))
 
 
-def with_pod_use(world: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAnalysis:
+def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAnalysis:
     """Return the analysis with pod scores, from the newest usage of each resource."""
-    scores = {name: pod_scores(world, grid, resource=name) for name, grid in use.items()}
-    return replace(world, pod_scores=scores)
+    scores = {name: pod_scores(analysis, grid, resource=name) for name, grid in use.items()}
+    return replace(analysis, pod_scores=scores)
 
 
-def pod_scores(world: SignalAnalysis, grid: Grid, *, resource: str) -> Mapping[str, float]:
+def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mapping[str, float]:
     """Return `R_i` of the pods on known nodes that have a fresh value, by `namespace/name`.
 
     Values of unknown age (no `age` query) give no scores, because pod scores choose victims.
     """
     if not grid.verified or not grid.objects:
         return {}
-    signal = world.policy.signals.resources[resource]
-    scores = _scores(grid, signal, capacities=_capacities(grid, world, resource))
+    signal = analysis.policy.signals.resources[resource]
+    scores = _scores(grid, signal, capacities=_capacities(grid, analysis, resource))
     named = zip(grid.objects, scores.tolist(), strict=True)
-    return {name: score for name, score in named if name in world.inhabitants.by_name and math.isfinite(score)}
+    return {name: score for name, score in named if name in analysis.bound_pods.by_name and math.isfinite(score)}
 
 
 def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats:
@@ -237,31 +237,31 @@ def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats
     return shares_of(newest, capacities, anchors) if signal.pod_per == "allocatable" else normalise(newest, anchors)
 
 
-def _capacities(grid: Grid, world: SignalAnalysis, resource: str) -> Floats:
+def _capacities(grid: Grid, analysis: SignalAnalysis, resource: str) -> Floats:
     """Return the capacity of each pod's node, NaN where pod or node are not known."""
-    pods = (world.inhabitants.by_name.get(name) for name in grid.objects)
-    nodes = (None if pod is None else world.cluster.nodes.get(pod.node or "") for pod in pods)
+    pods = (analysis.bound_pods.by_name.get(name) for name in grid.objects)
+    nodes = (None if pod is None else analysis.cluster.nodes.get(pod.node or "") for pod in pods)
     return np.array([math.nan if node is None else capacity(node.allocatable, resource) for node in nodes])
 
 
-def build_candidate(world: SignalAnalysis, pod: Pod, *, rule: str, reason: str, slack: float | None) -> Candidate:
+def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: str, slack: float | None) -> Candidate:
     """Return a candidate with the known scores of the pod and its node.
 
     `evidence` gets all of the pod's scores; `scores` gets only the additive ones, for evaluating moves.
     """
     node = pod.node or ""
-    known = {name: scores[str(pod)] for name, scores in world.pod_scores.items() if str(pod) in scores}
-    signals = world.policy.signals.resources
+    known = {name: scores[str(pod)] for name, scores in analysis.pod_scores.items() if str(pod) in scores}
+    signals = analysis.policy.signals.resources
     return Candidate(
         pod=pod,
         node=node,
         rule=rule,
         reason=reason,
-        workload=world.inhabitants.workload(pod),
+        workload=analysis.bound_pods.workload(pod),
         evidence=evidence(
-            node=world.contention.scores_on(node),
+            node=analysis.contention.scores_on(node),
             pod=known,
-            headroom=world.contention.headroom_of(node),
+            headroom=analysis.contention.headroom_of(node),
             slack=slack,
         ),
         scores={name: score for name, score in known.items() if signals[name].additive},

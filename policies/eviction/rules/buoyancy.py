@@ -21,17 +21,17 @@ _STEEPEST_PRESSURE: Final = 1.5
 _IDLE_SCORE: Final = 0.005
 
 
-def propose(world: SignalAnalysis) -> tuple[Proposal, ...]:
+def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
     """Return one proposal for each oversubscribed node, by name."""
-    contention = world.contention
+    contention = analysis.contention
     if not contention.remembers:
-        return tuple(_refused(world, node, _no_history(world)) for node in sorted(contention.hot))
+        return tuple(_refused(analysis, node, _no_history(analysis)) for node in sorted(contention.hot))
     nodes = sorted(contention.oversubscribed)
-    thin = _thin_coverage(world) if nodes else None
+    thin = _thin_coverage(analysis) if nodes else None
     if thin is not None:
-        return tuple(_refused(world, node, thin) for node in nodes)
-    slack = slack_by_pod(world.objectives) if nodes else {}
-    return tuple(_proposal(world, node, slack) for node in nodes)
+        return tuple(_refused(analysis, node, thin) for node in nodes)
+    slack = slack_by_pod(analysis.objectives) if nodes else {}
+    return tuple(_proposal(analysis, node, slack) for node in nodes)
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
@@ -41,40 +41,44 @@ def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
     return _thin_coverage(analysis) if analysis.contention.remembers else _no_history(analysis)
 
 
-def _thin_coverage(world: SignalAnalysis) -> Refusal | None:
+def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
-    nodes = map(world.cluster.nodes.__getitem__, world.saturation.nodes)
+    nodes = map(analysis.cluster.nodes.__getitem__, analysis.saturation.nodes)
     names = [node.name for node in nodes if node.ready and not node.terminating]
-    share, wanted = coverage(world.saturation, among=names), world.policy.signals.min_coverage
+    share, wanted = coverage(analysis.saturation, among=names), analysis.policy.signals.min_coverage
     if not below(share, wanted):
         return None
     message = f"{share:.0%} of {len(names)} ready nodes have all signals fresh; allowed is {wanted:.0%} or more"
     return Refusal("coverage", message, Scope.CLUSTER)
 
 
-def _proposal(world: SignalAnalysis, node: str, slack: Mapping[str, float]) -> Proposal:
-    resource = world.contention.contested_on(node) or ""
-    scores = world.pod_scores.get(resource, {})
-    measured = [pod for pod in world.inhabitants.on(node) if str(pod) in scores]
-    refusal = _too_early(world, node, resource) or _no_candidate(node, resource, measured)
+def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -> Proposal:
+    resource = analysis.contention.contested_on(node) or ""
+    scores = analysis.pod_scores.get(resource, {})
+    measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
+    refusal = _too_early(analysis, node, resource) or _no_candidate(node, resource, measured)
     if refusal is not None:
-        return _refused(world, node, refusal)
+        return _refused(analysis, node, refusal)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
-    since = f"{_trouble(world, node)} for {world.policy.buoyancy.deschedule_after:g} s"
+    since = f"{_trouble(analysis, node)} for {analysis.policy.buoyancy.deschedule_after:g} s"
     ranked = {
         pod.uid: build_candidate(
-            world, pod, rule=NAME, reason=f"{since}; {pod} takes {scores[str(pod)]:.3g} of it", slack=slack.get(pod.uid)
+            analysis,
+            pod,
+            rule=NAME,
+            reason=f"{since}; {pod} takes {scores[str(pod)]:.3g} of it",
+            slack=slack.get(pod.uid),
         )
         for pod in measured
     }
-    working = [pod for pod in measured if not _holds_room(world, pod, score=scores[str(pod)])]
-    tried = apply_fall_back(working, fall_back=world.policy.eviction.fall_back)
+    working = [pod for pod in measured if not _holds_room(analysis, pod, score=scores[str(pod)])]
+    tried = apply_fall_back(working, fall_back=analysis.policy.eviction.fall_back)
     return Proposal(
         rule=NAME,
-        trouble=_trouble(world, node),
+        trouble=_trouble(analysis, node),
         node=node,
         candidates=tuple(ranked[pod.uid] for pod in tried),
-        overload=_overload(world, node, resource, tuple(ranked.values())),
+        overload=_overload(analysis, node, resource, tuple(ranked.values())),
     )
 
 
@@ -107,7 +111,7 @@ def _overload(analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[
         pressure=pressure,
         leverage=1.0 + slope,
         pods=ranked,
-        unmeasured=tuple(pod for pod in analysis.inhabitants.on(node) if str(pod) not in scores),
+        unmeasured=tuple(pod for pod in analysis.bound_pods.on(node) if str(pod) not in scores),
     )
 
 
@@ -116,20 +120,20 @@ def _order(pod: Pod, *, score: float, slack: float | None) -> tuple[float, float
     return -round_to_tolerance(score), math.inf if slack is None else slack, str(pod)
 
 
-def _trouble(world: SignalAnalysis, node: str) -> str:
-    resource = world.contention.contested_on(node) or ""
-    room, score = world.contention.headroom_of(node), world.contention.scores_on(node).get(resource)
-    threshold = world.policy.buoyancy.deschedule_below
+def _trouble(analysis: SignalAnalysis, node: str) -> str:
+    resource = analysis.contention.contested_on(node) or ""
+    room, score = analysis.contention.headroom_of(node), analysis.contention.scores_on(node).get(resource)
+    threshold = analysis.policy.buoyancy.deschedule_below
     return f"{node} has headroom {room:.3g}, below {threshold:g}, over {resource} at {score:.3g}"
 
 
-def _refused(world: SignalAnalysis, node: str, refusal: Refusal) -> Proposal:
-    return Proposal(rule=NAME, trouble=_trouble(world, node), node=node, refusal=refusal)
+def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal) -> Proposal:
+    return Proposal(rule=NAME, trouble=_trouble(analysis, node), node=node, refusal=refusal)
 
 
-def _too_early(world: SignalAnalysis, node: str, resource: str) -> Refusal | None:
+def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:
     """Refuse until the node has a sample newer than its last eviction, so that the effect is measured first."""
-    evicted, sampled = world.evictions.last_by_node.get(node), world.contention.sampled_at(node, resource)
+    evicted, sampled = analysis.evictions.last_by_node.get(node), analysis.contention.sampled_at(node, resource)
     if evicted is None or (sampled is not None and sampled > evicted):
         return None
     lag = "of unknown age" if sampled is None else f"{evicted - sampled:.0f} s older than its last eviction"
@@ -143,8 +147,8 @@ def _no_candidate(node: str, resource: str, measured: Sequence[Pod]) -> Refusal 
     return Refusal("no-candidate", message, Scope.NODE)
 
 
-def _no_history(world: SignalAnalysis) -> Refusal:
-    wanted = world.policy.buoyancy.deschedule_after
-    seen = len(world.saturation.times)
+def _no_history(analysis: SignalAnalysis) -> Refusal:
+    wanted = analysis.policy.buoyancy.deschedule_after
+    seen = len(analysis.saturation.times)
     message = f"no history: {seen} evaluations are known; allowed are at least {wanted:g} s of them"
     return Refusal("no-history", message, Scope.CLUSTER)

@@ -138,10 +138,10 @@ class Objective:
 
 
 def evaluate_objectives(
-    history: SignalHistory, inhabitants: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
+    history: SignalHistory, bound_pods: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
 ) -> tuple[Objective, ...]:
     """Return every objective of the policy as the history measures it."""
-    return tuple(_objective(slo, history, inhabitants, policy=policy, evictions=evictions) for slo in policy.slos)
+    return tuple(_objective(slo, history, bound_pods, policy=policy, evictions=evictions) for slo in policy.slos)
 
 
 def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:
@@ -189,11 +189,11 @@ def node_slacks(objectives: Iterable[Objective]) -> NodeSlacks:
 
 
 def _objective(
-    slo: Slo, history: SignalHistory, inhabitants: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
+    slo: Slo, history: SignalHistory, bound_pods: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
 ) -> Objective:
     grid = history.slos.get(slo.name) or Grid.empty(len(history.times))
     measured = _workloads if slo.per == "workload" else _pods
-    subjects = tuple(measured(grid, inhabitants, reached=slo_matcher(slo, policy)))
+    subjects = tuple(measured(grid, bound_pods, reached=slo_matcher(slo, policy)))
     limit = soft_limit(slo, consecutive=policy.eviction.consecutive)
     needed = samples_wanted(limit.window, history.step) + limit.trigger.needed - 1
     return Objective(
@@ -205,25 +205,25 @@ def _objective(
     )
 
 
-def _pods(grid: Grid, inhabitants: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
+def _pods(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
     """Yield one subject for each series of a live pod."""
     matches: dict[tuple[str, int], bool] = {}  # replicas share their labels as one object
     for row, name in enumerate(grid.objects):
-        pod = inhabitants.by_name.get(name)
+        pod = bound_pods.by_name.get(name)
         if pod is None:
             continue
         key = pod.namespace, id(pod.labels)
         if key not in matches:
             matches[key] = reached(pod)
         if matches[key]:
-            yield SloSubject(row, (pod,), inhabitants.workload(pod))
+            yield SloSubject(row, (pod,), bound_pods.workload(pod))
 
 
-def _workloads(grid: Grid, inhabitants: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
+def _workloads(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
     """Yield one subject for each workload with a series and live pods; bare pods have none and are not measured."""
     members: dict[WorkloadRef, list[Pod]] = {}
-    for pod in inhabitants:
-        ref = inhabitants.workload(pod)
+    for pod in bound_pods:
+        ref = bound_pods.workload(pod)
         if ref is not None and reached(pod):
             members.setdefault(ref, []).append(pod)
     for ref, pods in members.items():

@@ -21,10 +21,10 @@ MOST_NAMED: Final = 3
 FEWEST_REPLICAS: Final = 3  # a share of fewer says nothing: one of two is always half of them
 
 
-def propose(world: SignalAnalysis) -> tuple[Proposal, ...]:
+def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
     """Return the proposals of every objective in the policy's order, workload by workload."""
-    verified = (objective for objective in world.objectives if objective.verified)
-    return tuple(proposal for objective in verified for proposal in _of_objective(world, objective))
+    verified = (objective for objective in analysis.objectives if objective.verified)
+    return tuple(proposal for objective in verified for proposal in _of_objective(analysis, objective))
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
@@ -33,29 +33,29 @@ def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
     return next((_no_history(analysis, slo) for slo in short), None)
 
 
-def _of_objective(world: SignalAnalysis, objective: Objective) -> Iterator[Proposal]:
+def _of_objective(analysis: SignalAnalysis, objective: Objective) -> Iterator[Proposal]:
     for owner, readings in objective.breached().items():
-        workload = world.inhabitants.workload(readings[0].pods[0])
+        workload = analysis.bound_pods.workload(readings[0].pods[0])
         empty = Proposal(rule=NAME, trouble=f"{objective.slo.name} of {owner}", workload=workload)
         if not objective.remembers:
-            yield replace(empty, refusal=_no_history(world, objective.slo))
+            yield replace(empty, refusal=_no_history(analysis, objective.slo))
             continue
         lasting = [reading for reading in readings if reading.breaching and reading.trouble]
         if not lasting:
             continue
-        refusal = _whole_workload(world, objective.slo, readings)
+        refusal = _whole_workload(analysis, objective.slo, readings)
         if refusal is not None:
             yield replace(empty, refusal=refusal)
             continue
-        candidates = [candidate for reading in lasting for candidate in _candidates(world, objective.slo, reading)]
-        yield from _guarded(world, empty, candidates)
+        candidates = [candidate for reading in lasting for candidate in _candidates(analysis, objective.slo, reading)]
+        yield from _guarded(analysis, empty, candidates)
 
 
-def _whole_workload(world: SignalAnalysis, slo: Slo, readings: Sequence[SloReading]) -> Refusal | None:
+def _whole_workload(analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloReading]) -> Refusal | None:
     """Refuse if too many replicas breach at once, which points to a cause other than their nodes."""
     measured = [reading.average for reading in readings if reading.average is not None]
     breaching = sum(below(average, slo.evict_below) for average in measured)
-    allowed = world.policy.eviction.max_breached_share
+    allowed = analysis.policy.eviction.max_breached_share
     if slo.per == "workload" or len(measured) < FEWEST_REPLICAS or not above(breaching / len(measured), allowed):
         return None
     message = (
@@ -65,43 +65,43 @@ def _whole_workload(world: SignalAnalysis, slo: Slo, readings: Sequence[SloReadi
     return Refusal(NOT_PLACEMENT, message, Scope.WORKLOAD)
 
 
-def _candidates(world: SignalAnalysis, slo: Slo, reading: SloReading) -> Iterator[Candidate]:
+def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iterator[Candidate]:
     for pod in reading.pods:
-        room = world.contention.headroom_of(pod.node or "")
+        room = analysis.contention.headroom_of(pod.node or "")
         where = f"{pod.node} with {'unknown headroom' if room is None else f'headroom {room:.3g}'}"
         reason = f"{slo.name} has an average slack of {reading.average:.3g}, below {slo.evict_below:g}, on {where}"
-        yield build_candidate(world, pod, rule=NAME, reason=reason, slack=reading.average)
+        yield build_candidate(analysis, pod, rule=NAME, reason=reason, slack=reading.average)
 
 
-def _guarded(world: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]) -> Iterator[Proposal]:
+def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]) -> Iterator[Proposal]:
     """Yield the pods on contended nodes as one proposal, and a refused one for those elsewhere.
 
     A refused proposal carries no candidates, so that none can be chosen from it by mistake; its text names them.
     """
-    limit = world.policy.eviction.only_if_node_below
+    limit = analysis.policy.eviction.only_if_node_below
     if limit == "off":
-        yield _proposal(world, empty, candidates)
+        yield _proposal(analysis, empty, candidates)
         return
-    rooms = {candidate.node: world.contention.headroom_of(candidate.node) for candidate in candidates}
+    rooms = {candidate.node: analysis.contention.headroom_of(candidate.node) for candidate in candidates}
     contended = [one for one in candidates if (room := rooms[one.node]) is not None and below(room, limit)]
     roomy = [one for one in candidates if (room := rooms[one.node]) is not None and not below(room, limit)]
     unknown = [one for one in candidates if rooms[one.node] is None]
     if contended:
-        yield _proposal(world, empty, contended)
+        yield _proposal(analysis, empty, contended)
     if roomy:
         yield replace(empty, refusal=_not_placement(roomy, rooms, limit=limit))
     if unknown:
         yield replace(empty, refusal=_unknown_headroom(unknown))
 
 
-def _proposal(world: SignalAnalysis, empty: Proposal, candidates: Iterable[Candidate]) -> Proposal:
+def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Candidate]) -> Proposal:
     """Order by `s_bar`, lowest first, then by the node with least headroom (unknown last), then by name.
 
     The replicas of one workload-wide reading share their `s_bar`, so that the node decides between them.
     """
     by_pod = {candidate.pod.uid: candidate for candidate in candidates}
     pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_order)]
-    chosen = apply_fall_back(pods, fall_back=world.policy.eviction.fall_back)
+    chosen = apply_fall_back(pods, fall_back=analysis.policy.eviction.fall_back)
     return replace(empty, candidates=tuple(by_pod[pod.uid] for pod in chosen))
 
 
@@ -129,8 +129,8 @@ def _listed(texts: Iterable[str]) -> str:
     return ", ".join(known[:MOST_NAMED]) + (f" and {more} more" if more > 0 else "")
 
 
-def _no_history(world: SignalAnalysis, slo: Slo) -> Refusal:
-    seen, consecutive = len(world.saturation.times), world.policy.eviction.consecutive
+def _no_history(analysis: SignalAnalysis, slo: Slo) -> Refusal:
+    seen, consecutive = len(analysis.saturation.times), analysis.policy.eviction.consecutive
     message = (
         f"no history: {seen} evaluations are known; allowed are enough for a window of {slo.window:g} s "
         f"before each of {consecutive} in a row"

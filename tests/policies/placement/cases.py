@@ -46,7 +46,7 @@ def make_view(*standings: NodeStanding, **changes: Any) -> PlacementView:
     tuned = {name: changes.pop(name) for name in Buoyancy.model_fields if name in changes}
     buoyancy = Buoyancy(**tuned)
     defaults: dict[str, Any] = {
-        "reach": PodScope.of(Scope(), OWN_NAMESPACE),
+        "scope": PodScope.of(Scope(), OWN_NAMESPACE),
         "buoyancy": buoyancy,
         "ratings": make_ratings(standings, filter_below=buoyancy.filter_below),
     }

@@ -16,7 +16,7 @@ RECORD = make_record(evidence={PREEMPTS: -10.0}, alternatives=("n2",))
 def replacement(**changes):
     pod, policy = make_pod(node=None, **({"created_at": NOW} | changes)), make_policy()
     expected = expected_preemption(pod, [RECORD], now=NOW)
-    return pod, PlacementView(reach=PodScope.of(policy.scope, "own"), buoyancy=policy.buoyancy, preemption=expected)
+    return pod, PlacementView(scope=PodScope.of(policy.scope, "own"), buoyancy=policy.buoyancy, preemption=expected)
 
 
 @pytest.mark.parametrize(

@@ -143,7 +143,7 @@ def test_a_bare_pod_is_awaited_by_its_uid() -> None:
     tool = pending("tool", owner=None)
     force = in_force(make_plan(entries=[make_entry(tool, "n1")]), [N1])
 
-    assert force.whom(tool) == tool.uid
+    assert force.reservation_key(tool) == tool.uid
     assert force.places(tool) == {"n1": 1}
 
     force.change(tool, replace(tool, node="n1"))

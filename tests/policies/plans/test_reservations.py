@@ -25,7 +25,7 @@ NOBODY: frozenset[str] = frozenset()
 
 def _promise(*, count: int = 1, priority: int = 0, cpu: int = 1000, ports: tuple[HostPort, ...] = ()) -> Reservation:
     requests = make_resources(cpu=cpu, pods=1)
-    return Reservation(whom=WEB, count=count, priority=priority, requests=requests, host_ports=ports)
+    return Reservation(reservation_key=WEB, count=count, priority=priority, requests=requests, host_ports=ports)
 
 
 def _by_uid(*pods: Pod) -> dict[str, Pod]:
@@ -39,15 +39,17 @@ def test_quotas_and_pins_are_shares_of_their_nodes() -> None:
     found = targets_by_node(plan)
 
     assert {*found} == {"n1", "n2"}
-    assert found["n1"].quotas == (Reservation(whom=WEB, count=2, priority=5, requests=SMALL),)
-    assert found["n1"].pins == (Reservation(whom="uid-tool", count=1, priority=7, requests=tool.requests),)
+    assert found["n1"].quotas == (Reservation(reservation_key=WEB, count=2, priority=5, requests=SMALL),)
+    assert found["n1"].pins == (Reservation(reservation_key="uid-tool", count=1, priority=7, requests=tool.requests),)
     assert found["n1"].promises == found["n1"].quotas + found["n1"].pins
 
 
 def test_what_is_bound_is_promised_no_more() -> None:
     share = NodeTargets(quotas=(_promise(count=3),))
     there = make_pod("a", requests=make_resources(cpu=1000, pods=1))
-    promise = Reservation(whom=kind(controller(), there.requests), count=3, priority=0, requests=there.requests)
+    promise = Reservation(
+        reservation_key=kind(controller(), there.requests), count=3, priority=0, requests=there.requests
+    )
 
     stands = node_reservations(NodeTargets(quotas=(promise,)), make_node(), _by_uid(there), leaving=NOBODY)
 
