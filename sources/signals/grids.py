@@ -175,8 +175,8 @@ class Ages:
 class _Rows:
     """Series sorted by what they measure; `of` has the series of each object, most often a single one."""
 
-    def __init__(self, naming: NameResolver) -> None:
-        self.naming = naming
+    def __init__(self, resolver: NameResolver) -> None:
+        self.resolver = resolver
         self.of: dict[str, list[Series]] = {}
         self.faults: list[str] = []
         self.nameless: list[Series] = []
@@ -189,7 +189,7 @@ class _Rows:
             (self.nameless if name is None else self.foreign).append(series)
             return
         if series.fault is not None:
-            self.faults.append(f"{series} of {self.naming.what} {name} {series.fault}")
+            self.faults.append(f"{series} of {self.resolver.what} {name} {series.fault}")
         self.of.setdefault(name, []).append(series)
 
 
@@ -206,22 +206,22 @@ class ResolvedNames:
 
     _known: list[tuple[NameResolver, Sequence[Labels], _Objects | None]] = field(default_factory=list)
 
-    def distinct(self, labels: Sequence[Labels], naming: NameResolver) -> _Objects | None:
+    def distinct(self, labels: Sequence[Labels], resolver: NameResolver) -> _Objects | None:
         """Return the objects; None if there is none, or a series names none or shares its own."""
-        for resolver, seen, found in self._known:
-            if resolver is naming and seen == labels:
+        for used, seen, found in self._known:
+            if used is resolver and seen == labels:
                 return found
-        names, found = [*map(naming.known, labels)], None
+        names, found = [*map(resolver.known, labels)], None
         known = tuple(filter(None, names))
         if known and None not in names and len(set(known)) == len(known):
             kept = np.fromiter(map(bool, names), np.bool_, len(names))
             found = _Objects(known, np.where(kept, kept.cumsum() - 1, -1))
-        self._known.append((naming, labels, found))
+        self._known.append((resolver, labels, found))
         return found
 
 
 def tabulate(
-    series: Iterable[Series], naming: NameResolver, times: Floats, *, resolved: ResolvedNames | None = None
+    series: Iterable[Series], resolver: NameResolver, times: Floats, *, resolved: ResolvedNames | None = None
 ) -> SampleTable:
     """Sort series by the object they measure and their samples by evaluation time."""
     if isinstance(series, ColumnarSeries) and (columns := series.columns) is not None:
@@ -230,19 +230,19 @@ def tabulate(
     else:
         listed = list(series)
         columns, sound = _columns_of(listed), not any(one.fault for one in listed)
-    objects = (resolved or ResolvedNames()).distinct(columns.labels, naming) if sound else None
+    objects = (resolved or ResolvedNames()).distinct(columns.labels, resolver) if sound else None
     if objects is not None:  # the usual case: one series for each object, and some of objects that are gone
         values, counts = _cells(objects.rows, columns, times=times)
         if counts.max(initial=0) <= 1:
             return SampleTable(objects=objects.names, values=values, present=counts == 1)
-    return _tabulate_irregular(listed, naming, times)
+    return _tabulate_irregular(listed, resolver, times)
 
 
-def _tabulate_irregular(series: Iterable[Series], naming: NameResolver, times: Floats) -> SampleTable:
+def _tabulate_irregular(series: Iterable[Series], resolver: NameResolver, times: Floats) -> SampleTable:
     """Tabulate series of which some name no object, share one, or hold no numbers."""
-    rows = _Rows(naming)
+    rows = _Rows(resolver)
     for one in series:
-        rows.add(naming.known(one.labels), one)
+        rows.add(resolver.known(one.labels), one)
     row_of = np.array([at for at, group in enumerate(rows.of.values()) for _ in group], np.int64)
     values, counts = _cells(row_of, _columns_of([*chain.from_iterable(rows.of.values())]), times=times)
     _note_doubles(rows, counts)
@@ -294,7 +294,7 @@ def _note_doubles(rows: _Rows, counts: Counts) -> None:
     doubled = set(np.nonzero(counts > 1)[0].tolist())
     for at, (name, group) in enumerate(rows.of.items()):
         if at in doubled:
-            rows.faults.append(f"{group[0]} and {group[1]} both mean {rows.naming.what} {name}")
+            rows.faults.append(f"{group[0]} and {group[1]} both mean {rows.resolver.what} {name}")
 
 
 def grid_of(table: SampleTable, ages: Ages | None) -> Grid:
@@ -334,7 +334,7 @@ def align_to_step(at: float, step: float) -> float:
 def _trouble(rows: _Rows) -> str | None:
     """Describe unusable series. Series of unknown nodes are an error only if no series matches a known one."""
     problems = [_counted(rows.faults)] if rows.faults else []
-    what, labels = rows.naming.what, ", ".join(rows.naming.labels)
+    what, labels = rows.resolver.what, ", ".join(rows.resolver.labels)
     if rows.nameless:
         problems.append(
             f"{len(rows.nameless)} of {rows.total} series do not say their {what}, such as {rows.nameless[0]} "

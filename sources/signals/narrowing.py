@@ -99,22 +99,22 @@ class NarrowingReader(PrometheusReader):
     It keeps no sample from one read to the next, so late and corrected ones count as soon as Prometheus has them.
     """
 
-    def _read_history(self, asked: dict[str, str], at: float, span: float) -> QueryRound:
+    def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
         """Read the newest evaluations of all objects, then the whole span of those that they leave undecided."""
         scope, times = self._inventory().history, self._times(at, span)
         if (
             scope is None
             or not self._large
             or len(times) <= scope.slo_evaluations
-            or any(map(_FROM_START.search, asked.values()))
+            or any(map(_FROM_START.search, query_texts.values()))
         ):
-            return super()._read_history(asked, at, span)
-        texts = {name: age_as_timestamp(name, query) for name, query in asked.items()}
+            return super()._read_history(query_texts, at, span)
+        texts = {name: age_as_timestamp(name, query) for name, query in query_texts.items()}
         of_slos, last = (
             {text for name, text in texts.items() if name.startswith("slo/")},
             times[-scope.slo_evaluations :],
         )
-        recent = self._round(asked, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
+        recent = self._round(query_texts, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
         wanted = _by_query(scope.undecided(self._history(recent, workloads=False)), recent.tables)
         for name, node in islice(_witnesses(recent), 1):
@@ -123,11 +123,11 @@ class NarrowingReader(PrometheusReader):
         for name, objects in wanted.items():
             shared = texts[name] in run  # equal queries are sent once, and that answer must serve both
             run[texts[name]] = self._over(times) if shared else self._only(name, objects, self._over(times))
-        older = self._round({name: asked[name] for name in wanted}, times, lambda text: run[text](text))
+        older = self._round({name: query_texts[name] for name in wanted}, times, lambda text: run[text](text))
 
         # A difference means that samples arrived in between, or that the answer depends on range or narrowing.
         if not all(_agree(recent.tables[name], table, wanted[name]) for name, table in older.tables.items()):
-            return super()._read_history(asked, at, span)
+            return super()._read_history(query_texts, at, span)
         failed = {name: older.errors[name] for name in wanted if name not in older.tables}
         tables = {
             name: _extended(table, older.tables.get(name), wanted.get(name, ()), columns=len(times))
@@ -135,16 +135,16 @@ class NarrowingReader(PrometheusReader):
             if name not in failed
         }
         errors = {name: text for name, text in recent.errors.items() if name not in tables or not tables[name].objects}
-        return QueryRound(asked=asked, tables=tables, errors=errors | failed, times=times)
+        return QueryRound(texts=query_texts, tables=tables, errors=errors | failed, times=times)
 
-    def _read_pods(self, asked: dict[str, str], at: float) -> QueryRound:
+    def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
         pods = self._inventory().pods
-        if not (self._large and asked and isinstance(pods, Collection) and 0 < len(pods) <= _MOST_OBJECTS):
-            return super()._read_pods(asked, at)
+        if not (self._large and texts and isinstance(pods, Collection) and 0 < len(pods) <= _MOST_OBJECTS):
+            return super()._read_pods(texts, at)
         whole = self._at(at)
-        narrowed = self._only(next(iter(asked)), pods, whole)
+        narrowed = self._only(next(iter(texts)), pods, whole)
         # Without any match, the whole answer shows whether the policy names the wrong labels.
-        return self._round(asked, np.array([at]), lambda text: narrowed(text) or whole(text))
+        return self._round(texts, np.array([at]), lambda text: narrowed(text) or whole(text))
 
     def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
         """Look up which pods left the nodes in scope, and read the usage of those alone."""

@@ -219,11 +219,11 @@ class _Probing:
         return self._targets.expected.get(key)
 
     def _ask(self, name: str, query: str) -> Probe:
-        naming, times, expected = self._namings.of(name), np.array([self._targets.at]), self._expected(name)
+        resolver, times, expected = self._namings.of(name), np.array([self._targets.at]), self._expected(name)
         found = Probe(
             name=name,
             query=query,
-            kind=naming.what,
+            kind=resolver.what,
             expected=len(expected or ()),
             interval=self._sampling.interval_of(query),
             window=min(map(seconds, fixed_ranges(query)), default=None),
@@ -232,12 +232,14 @@ class _Probing:
             answer = self._source.instant(queries.age_as_timestamp(name, query), self._targets.at)
         except QueryError as problem:
             return replace(found, trouble=str(problem))
-        table = tabulate(answer, naming, times)
+        table = tabulate(answer, resolver, times)
         self._tables[name] = ages_of(table, times) if queries.is_age(name) else table
         found = replace(found, series=len(answer), trouble=table.trouble)
         if table.objects or table.trouble or (expected is not None and not expected):
             return found
-        why = f"no series is of a {naming.what} of this cluster, such as {answer[0]}" if answer else self._empty(query)
+        why = (
+            f"no series is of a {resolver.what} of this cluster, such as {answer[0]}" if answer else self._empty(query)
+        )
         # An indicator is empty while there is no traffic.
         return replace(found, warnings=(why,)) if _of_slo(name) and expected else replace(found, trouble=why)
 

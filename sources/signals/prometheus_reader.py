@@ -74,7 +74,7 @@ class QuerySource(Protocol):
 class QueryRound:
     """One batch of queries, the table or the error of each by name, and the evaluation times."""
 
-    asked: dict[str, str]
+    texts: dict[str, str]
     tables: dict[str, SampleTable]
     errors: dict[str, str]
     times: Floats
@@ -105,8 +105,8 @@ class PrometheusReader:
     def latest(self, at: float) -> SignalHistory:
         """Return one column of nodes and workloads."""
         self._adapt_windows(at)
-        asked = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
-        return self._history(self._reported(self._instant(asked, at)), workloads=True)
+        texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
+        return self._history(self._reported(self._instant(texts, at)), workloads=True)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return node and SLO signals over a span that ends within the last step.
@@ -117,16 +117,16 @@ class PrometheusReader:
         """
         self._adapt_windows(at)
         began = self._clock.monotonic()
-        asked = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
-        found = self._reported(self._read_history(asked, at, span))
+        texts = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
+        found = self._reported(self._read_history(texts, at, span))
         skew = clock_skew(self._source.dated, at=at, began=began)
         return self._history(found if skew is None else self._discard_results(found, skew), workloads=False)
 
     def pods(self, resource: str, at: float) -> Grid:
         """Return what pods take of one resource."""
         self._adapt_windows(at)
-        asked = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
-        return self._grid(self._reported(self._read_pods(asked, at)), f"{resource}.pod")
+        texts = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
+        return self._grid(self._reported(self._read_pods(texts, at)), f"{resource}.pod")
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
         """Return pods' past usage of a resource, and their nodes according to the query's raw series."""
@@ -134,11 +134,11 @@ class PrometheusReader:
         query = self._policy.signals.queries(resource).get("pod")
         return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
 
-    def _read_history(self, asked: dict[str, str], at: float, span: float) -> QueryRound:
-        return self._range(asked, at, span)
+    def _read_history(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
+        return self._range(texts, at, span)
 
-    def _read_pods(self, asked: dict[str, str], at: float) -> QueryRound:
-        return self._instant(asked, at)
+    def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
+        return self._instant(texts, at)
 
     def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
         found = self._reported(self._range({name: query}, at, span))
@@ -167,13 +167,13 @@ class PrometheusReader:
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
         """Return the first node or pod that has series of several clusters, with the label that tells them apart."""
         namings = self._resolvers()
-        asked = {
+        texts = {
             f"{name} {one}": duplicate_objects_query(one, namings.of(name).labels, by=CLUSTER_LABELS)
             for resource in resources
             for name, query in queries.resource_queries(self._policy, _SUMMED, resource=resource).items()
             for one in selectors(query)
         }
-        answers = self._asker.ask(asked, self._at(at))
+        answers = self._asker.ask(texts, self._at(at))
         for name, answer in answers.items():
             query = name.partition(" ")[0]
             if not isinstance(answer, QueryFailure):
@@ -187,8 +187,8 @@ class PrometheusReader:
     def workloads(self, resource: str, at: float) -> Grid:
         """Return what workloads use of one resource."""
         self._adapt_windows(at)
-        asked = queries.resource_queries(self._policy, ("workload",), resource=resource)
-        return self._grid(self._reported(self._instant(asked, at)), f"{resource}.workload")
+        texts = queries.resource_queries(self._policy, ("workload",), resource=resource)
+        return self._grid(self._reported(self._instant(texts, at)), f"{resource}.workload")
 
     def failures(self) -> dict[str, str]:
         """Return the current error of each query."""
@@ -212,12 +212,12 @@ class PrometheusReader:
         if windows != self._windows:
             self._windows, self._policy = windows, with_rate_windows(self._given, windows)
 
-    def _instant(self, asked: dict[str, str], at: float) -> QueryRound:
-        return self._round(asked, np.array([at]), self._at(at))
+    def _instant(self, texts: dict[str, str], at: float) -> QueryRound:
+        return self._round(texts, np.array([at]), self._at(at))
 
-    def _range(self, asked: dict[str, str], at: float, span: float) -> QueryRound:
+    def _range(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
         times = self._times(at, span)
-        return self._instant(asked, at) if len(times) == 1 else self._round(asked, times, self._over(times))
+        return self._instant(texts, at) if len(times) == 1 else self._round(texts, times, self._over(times))
 
     def _times(self, at: float, span: float) -> Floats:
         step = self._policy.signals.step
@@ -230,18 +230,18 @@ class PrometheusReader:
         span = Span(start=float(times[0]), end=float(times[-1]), step=self._policy.signals.step)
         return lambda query: self._source.range(query, span)
 
-    def _round(self, asked: dict[str, str], times: Floats, ask: RunQuery) -> QueryRound:
-        naming = self._resolvers()
-        answers = self._asker.ask({name: queries.age_as_timestamp(name, query) for name, query in asked.items()}, ask)
-        found = QueryRound(asked=asked, tables={}, errors={}, times=times)
+    def _round(self, texts: dict[str, str], times: Floats, ask: RunQuery) -> QueryRound:
+        resolver = self._resolvers()
+        answers = self._asker.ask({name: queries.age_as_timestamp(name, query) for name, query in texts.items()}, ask)
+        found = QueryRound(texts=texts, tables={}, errors={}, times=times)
         resolved = ResolvedNames()
         for name, answer in answers.items():
             if isinstance(answer, QueryFailure):
                 found.errors[name] = answer.words
                 continue
             with COLLECTOR.paused():
-                table = tabulate(answer, naming.of(name), times, resolved=resolved)
-            if table.trouble is None and not table.objects and _expected(name, naming.inventory):
+                table = tabulate(answer, resolver.of(name), times, resolved=resolved)
+            if table.trouble is None and not table.objects and _expected(name, resolver.inventory):
                 found.errors[name] = "gave no series"
             found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
         return found
@@ -249,7 +249,7 @@ class PrometheusReader:
     def _reported(self, found: QueryRound) -> QueryRound:
         """Log the errors of a batch and keep them for `failures`."""
         troubles = {
-            name: found.errors[name] if name in found.errors else found.tables[name].trouble for name in found.asked
+            name: found.errors[name] if name in found.errors else found.tables[name].trouble for name in found.texts
         }
         # Do not repeat the warning for every batch while the source is down.
         said = not found.tables and set(troubles.values()) <= set(self._troubles.now().values())
@@ -262,7 +262,7 @@ class PrometheusReader:
 
     def _history(self, found: QueryRound, *, workloads: bool) -> SignalHistory:
         troubles = self._troubles.now()
-        failures = {name: troubles[name] for name in found.asked if name in troubles}
+        failures = {name: troubles[name] for name in found.texts if name in troubles}
         return SignalHistory(
             times=found.times,
             step=self._policy.signals.step,
@@ -272,7 +272,7 @@ class PrometheusReader:
             slos={
                 slo.name: self._grid(found, queries.slo_name(slo.name))
                 for slo in self._policy.slos
-                if queries.slo_name(slo.name) in found.asked
+                if queries.slo_name(slo.name) in found.texts
             },
             failures=failures,
             lost="" if found.tables else next(iter(failures.values()), ""),
@@ -288,7 +288,7 @@ class PrometheusReader:
         )
 
     def _grid(self, found: QueryRound, name: str) -> Grid:
-        age = queries.age_name(name, found.asked)
+        age = queries.age_name(name, found.texts)
         ages = None
         if age is not None:
             ages = Ages(table=found.tables.get(age), stale_after=self._policy.signals.stale_after)

@@ -157,14 +157,14 @@ def duplicate_objects_query(selector: str, objects: Iterable[str], *, by: Iterab
     return f"{each} and on ({same}) (count by ({same}) ({each}) > 1)"
 
 
-def describe_mixed_clusters(found: Iterable[Series], naming: NameResolver) -> str | None:
+def describe_mixed_clusters(found: Iterable[Series], resolver: NameResolver) -> str | None:
     """Describe an object that has series from several clusters, or return None if there is none.
 
     An absent label is not a difference: one exporter may set it and another not.
     """
     seen: dict[tuple[str, str], set[str]] = {}
     for series in found:
-        name = naming.known(series.labels)
+        name = resolver.known(series.labels)
         for label in CLUSTER_LABELS if name else ():
             if series.labels.get(label):
                 seen.setdefault((str(name), label), set()).add(series.labels[label])
@@ -172,7 +172,8 @@ def describe_mixed_clusters(found: Iterable[Series], naming: NameResolver) -> st
         if len(values) > 1:
             first, second, *_ = sorted(values)
             return (
-                f'{naming.what} {name} has series with {label}="{first}" and with {label}="{second}", which are added '
+                f'{resolver.what} {name} has series with {label}="{first}" and with {label}="{second}", '
+                "which are added "
                 f"up; say in signals.prometheus.selector which {label} is this one, and $selector in each query"
             )
     return None

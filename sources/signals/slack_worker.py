@@ -223,22 +223,22 @@ class SlackAggregator:
         """Return the newest values; indicator and age one after the other, as each fills 150 MB while it is decoded."""
         name = queries.slo_name(slo.name)
         signals = self._signals
-        naming: NameResolver = (
+        resolver: NameResolver = (
             PodNameResolver(columns, namespaces=signals.namespace_label, pods=signals.pod_label)
             if slo.per == "pod"
             else WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
         )
         ages = None
         if slo.age is not None:
-            moments = self._table(f"{name}.age", naming, at, failures)
+            moments = self._table(f"{name}.age", resolver, at, failures)
             told = None if moments is None else ages_of(moments, np.array([at]))
             ages = Ages(table=told, stale_after=self._signals.stale_after)
-        table = self._table(name, naming, at, failures)
+        table = self._table(name, resolver, at, failures)
         return Grid.empty() if table is None else grid_of(table, ages)
 
-    def _table(self, name: str, naming: NameResolver, at: float, failures: dict[str, str]) -> SampleTable | None:
+    def _table(self, name: str, resolver: NameResolver, at: float, failures: dict[str, str]) -> SampleTable | None:
         try:
-            table = tabulate(self._source.instant(self._queries[name], at), naming, np.zeros(1))
+            table = tabulate(self._source.instant(self._queries[name], at), resolver, np.zeros(1))
         except QueryError as problem:
             failures[name] = str(problem)
             return None
