@@ -111,25 +111,25 @@ class Recheck:
     `at` (monotonic seconds) is when the cycle started.
     """
 
-    tools: CycleDependencies
-    scene: CycleState
+    deps: CycleDependencies
+    state: CycleState
     again: Callable[[Cluster, Ledger], CycleState]
     at: float
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Return the victim, or why it must stay."""
         try:
-            fresh = self.tools.clusters.fresh(victim)
+            fresh = self.deps.clusters.fresh(victim)
         except api.ApiError as error:
             return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
-        scales = ScaleReader(self.tools.api, self.tools.clock)
-        fresh = scales.add_to(fresh, self.scene.policy, only=controller_refs(victim.candidate.pod), fresh=True)
+        scales = ScaleReader(self.deps.api, self.deps.clock)
+        fresh = scales.add_to(fresh, self.state.policy, only=controller_refs(victim.candidate.pod), fresh=True)
         cluster, ledger = observing.on_one_clock(fresh, ledger)
         # Take the larger age: the server's clock may have been set back.
-        age = max(cluster.now - self.scene.cluster.now, self.tools.clock.monotonic() - self.at)
-        now = replace(self.scene, cluster=cluster, ledger=ledger)
-        rules = [rule for rule in self.tools.rules if rule.name == victim.candidate.rule]
-        if age > self.scene.policy.signals.stale_after:
+        age = max(cluster.now - self.state.cluster.now, self.deps.clock.monotonic() - self.at)
+        now = replace(self.state, cluster=cluster, ledger=ledger)
+        rules = [rule for rule in self.deps.rules if rule.name == victim.candidate.rule]
+        if age > self.state.policy.signals.stale_after:
             now = self.again(cluster, ledger)
             if not _proposes(now, victim, rules):
                 return Refusal(
@@ -137,16 +137,16 @@ class Recheck:
                 )
         elif not all(rule.needs_signals for rule in rules) and not _proposes(now, victim, rules):
             return Refusal(NO_LONGER_PROPOSED, f"the cluster has changed; {victim.candidate.rule} no longer applies")
-        controls = self.tools.controls.read(now.policy)
-        situation = replace(now.situation(own_namespace=self.tools.own_namespace), victims=done, controls=controls)
-        return choosing.recheck(victim, situation, now.standings, now.troubled) or victim
+        controls = self.deps.controls.read(now.policy)
+        context = replace(now.context(own_namespace=self.deps.own_namespace), victims=done, controls=controls)
+        return choosing.recheck(victim, context, now.standings, now.troubled) or victim
 
 
-def _proposes(scene: CycleState, victim: Victim, rules: Iterable[Rule]) -> bool:
+def _proposes(state: CycleState, victim: Victim, rules: Iterable[Rule]) -> bool:
     """Return whether the rule that chose the victim still proposes it."""
     chosen = victim.candidate
     offered = (
-        candidate for proposal in propose(scene, rules) if proposal.refusal is None for candidate in proposal.candidates
+        candidate for proposal in propose(state, rules) if proposal.refusal is None for candidate in proposal.candidates
     )
     return any((candidate.pod.uid, candidate.rule) == (chosen.pod.uid, chosen.rule) for candidate in offered)
 
@@ -154,169 +154,169 @@ def _proposes(scene: CycleState, victim: Victim, rules: Iterable[Rule]) -> bool:
 class Cycle:
     """Runs descheduling cycles. Between them it keeps only caches and what it has logged."""
 
-    def __init__(self, tools: CycleDependencies) -> None:
-        self._tools = tools
-        self._scales = ScaleReader(tools.api, tools.clock)
-        self._right = EvictionRight(tools.api, tools.clock)
+    def __init__(self, deps: CycleDependencies) -> None:
+        self._deps = deps
+        self._scales = ScaleReader(deps.api, deps.clock)
+        self._right = EvictionRight(deps.api, deps.clock)
         self._decision_log = decisions.DecisionLogger()
-        self._signals = CycleSignals(tools.signals, rules=tools.rules, timed=self._timed)
-        self._rng = random.Random(tools.seed)  # noqa: S311  # jitter against retries in step, not a secret
+        self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
+        self._rng = random.Random(deps.seed)  # noqa: S311  # jitter against retries in step, not a secret
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
         """Run one cycle under this policy and return what it did.
 
         `patience` caps the seconds spent retrying temporarily refused evictions, so that a loop gets to its next cycle.
         """
-        began = self._tools.clock.monotonic()
+        began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
         with COLLECTOR.paused():
-            scene = self._observe(loaded)
+            state = self._observe(loaded)
             with self._timed("verify"):
-                scene, landed = self._verify(scene)
-            scene, outcomes = self._decide(scene, loaded)
+                state, landed = self._verify(state)
+            state, outcomes = self._decide(state, loaded)
         with self._timed("act"):
-            attempts = self._act(outcomes, scene, loaded, at=began, patience=patience)
+            attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
         with self._timed("plans"):
-            self._serve_plans(outcomes, scene, loaded, at=began)
+            self._serve_plans(outcomes, state, loaded, at=began)
         result = CycleResult(
-            at=scene.cluster.now,
+            at=state.cluster.now,
             mode=loaded.policy.eviction.mode,
             policy_hash=loaded.hash,
-            leading=self._tools.leads(),
-            duration=self._tools.clock.monotonic() - began,
+            leading=self._deps.leads(),
+            duration=self._deps.clock.monotonic() - began,
             decisions=decisions.decisions_of(outcomes, attempts),
             landed=landed,
-            troubles=scene.troubles,
-            status=self._status(scene, outcomes, acted=bool(attempts)),
+            troubles=state.troubles,
+            status=self._status(state, outcomes, acted=bool(attempts)),
         )
         with self._timed("tell"):
-            self._report(result, scene)
+            self._report(result, state)
         return result
 
     # ------------------------------------------------------------------ observe
 
     def _observe(self, loaded: LoadedPolicy) -> CycleState:
-        tools = self._tools
+        deps = self._deps
         with self._timed("ledger"):
             ledger = self.settle()
         with self._timed("snapshot"):
-            cluster, known = observing.on_one_clock(tools.clusters.snapshot(), ledger)
+            cluster, known = observing.on_one_clock(deps.clusters.snapshot(), ledger)
             cluster = self._scales.add_to(cluster, loaded.policy)
-            controls = tools.controls.read(loaded.policy)
+            controls = deps.controls.read(loaded.policy)
         return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
 
-    def _decide(self, scene: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
+    def _decide(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
         with self._timed("decide"):
-            proposals = propose(scene, self._tools.rules)
+            proposals = propose(state, self._deps.rules)
         if any(proposal.candidates for proposal in proposals):
-            scene = self._signals.score_destinations(scene, loaded)
+            state = self._signals.score_destinations(state, loaded)
         with self._timed("decide"):
-            return scene, self._check(proposals, scene)
+            return state, self._check(proposals, state)
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger and close what this process left open in it."""
-        keeper = self._tools.keeper
+        keeper = self._deps.keeper
         try:
-            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self._tools.api))
+            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
         except LedgerUnreadable as error:
             return error
 
     # ------------------------------------------------------------------ verify what earlier runs did
 
-    def _verify(self, scene: CycleState) -> tuple[CycleState, Landed]:
+    def _verify(self, state: CycleState) -> tuple[CycleState, Landed]:
         """Record the outcome of earlier evictions, including other processes'; only the leader writes."""
-        if not self._tools.leads():
-            return scene, ()
-        news = verifying.verify(scene.ledger.records, scene.cluster, LandingTimes.of(scene.policy))
+        if not self._deps.leads():
+            return state, ()
+        news = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
         written = [
-            (record, seen) for record, seen in (*news, *measure_landed(scene)) if self._tools.keeper.land(record, seen)
+            (record, seen) for record, seen in (*news, *measure_landed(state)) if self._deps.keeper.land(record, seen)
         ]
-        scene = scene.with_records(tuple(replace(record, verification=seen) for record, seen in written))
+        state = state.with_records(tuple(replace(record, verification=seen) for record, seen in written))
         changed = {record.name for record, _ in written}  # their versions are outdated, so deleting them would fail
-        deletable = ledger.deletable_records(scene.ledger.records, scene.cluster, scene.policy)
-        self._tools.keeper.forget(tuple(record for record in deletable if record.name not in changed))
+        deletable = ledger.deletable_records(state.ledger.records, state.cluster, state.policy)
+        self._deps.keeper.forget(tuple(record for record in deletable if record.name not in changed))
         closed = (pair for pair in written if ledger.is_open(pair[0]))
-        return scene, tuple(
+        return state, tuple(
             (record, seen) for record, seen in closed if seen.landing is not record.verification.landing
         )
 
     # ------------------------------------------------------------------ check, re-validate, act
 
-    def _check(self, proposals: tuple[Proposal, ...], scene: CycleState) -> tuple[Outcome, ...]:
-        situation = scene.situation(own_namespace=self._tools.own_namespace)
-        return choosing.choose(proposals, situation, scene.standings, scene.troubled)
+    def _check(self, proposals: tuple[Proposal, ...], state: CycleState) -> tuple[Outcome, ...]:
+        context = state.context(own_namespace=self._deps.own_namespace)
+        return choosing.choose(proposals, context, state.standings, state.troubled)
 
     def _act(
-        self, outcomes: tuple[Outcome, ...], scene: CycleState, loaded: LoadedPolicy, *, at: float, patience: float
+        self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float, patience: float
     ) -> tuple[EvictionAttempt, ...]:
-        tools = self._tools
+        deps = self._deps
         victims = [outcome.victim for outcome in outcomes if outcome.victim is not None]
 
         def outdated() -> bool:
-            return tools.policy().hash != loaded.hash
+            return deps.policy().hash != loaded.hash
 
         def halted(pod: Pod) -> Refusal | None:
             candidate = next(victim.candidate for victim in victims if victim.candidate.pod.uid == pod.uid)
-            return tools.controls.check(candidate, scene.policy)
+            return deps.controls.check(candidate, state.policy)
 
-        barred = last_check_for(leads=tools.leads, stopping=tools.stopping, outdated=outdated)
-        door = ApiEvictor(tools.api, barred=barred, halted=halted)
-        orders = EvictionOptions(
-            observing=scene.observing,
-            evictor=RecordingEvictor(tools.api) if scene.observing else door,
-            retry_for=min(scene.policy.eviction.retry_for, patience),
-            good_for=scene.policy.signals.stale_after,
+        barred = last_check_for(leads=deps.leads, stopping=deps.stopping, outdated=outdated)
+        door = ApiEvictor(deps.api, barred=barred, halted=halted)
+        options = EvictionOptions(
+            observing=state.observing,
+            evictor=RecordingEvictor(deps.api) if state.observing else door,
+            retry_for=min(state.policy.eviction.retry_for, patience),
+            good_for=state.policy.signals.stale_after,
             draft=lambda victim: evicting.draft_record(victim, policy_hash=loaded.hash),
         )
-        hands = EvictionDependencies(
-            keeper=tools.keeper,
-            leads=tools.leads,
-            stopping=tools.stopping,
+        eviction_deps = EvictionDependencies(
+            keeper=deps.keeper,
+            leads=deps.leads,
+            stopping=deps.stopping,
             outdated=outdated,
-            pause=tools.pause,
-            clock=tools.clock,
+            pause=deps.pause,
+            clock=deps.clock,
             rng=self._rng,
         )
 
         def again(cluster: Cluster, known: Ledger) -> CycleState:
             return self._signals.score_destinations(self._signals.evaluate(cluster, known, loaded), loaded)
 
-        with tools.gate.single(wait=self._gate_wait(scene) if victims else lambda: False) as refusal:
+        with deps.gate.single(wait=self._gate_wait(state) if victims else lambda: False) as refusal:
             if refusal is not None:
                 return tuple(EvictionAttempt(victim=victim, refusal=refusal) for victim in victims)
-            revalidate = Recheck(tools, scene, again, at=at)
-            return evicting.evict_victims(victims, orders=orders, hands=hands, revalidate=revalidate)
+            revalidate = Recheck(deps, state, again, at=at)
+            return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
 
-    def _gate_wait(self, scene: CycleState) -> Callable[[], bool]:
+    def _gate_wait(self, state: CycleState) -> Callable[[], bool]:
         """Return a `wait` callback for the gate that gives up when the next cycle is due."""
-        ends = self._tools.clock.monotonic() + scene.policy.signals.step
+        ends = self._deps.clock.monotonic() + state.policy.signals.step
 
         def wait() -> bool:
-            return self._tools.clock.monotonic() < ends and not self._tools.pause(_GATE_POLL_SECONDS)
+            return self._deps.clock.monotonic() < ends and not self._deps.pause(_GATE_POLL_SECONDS)
 
         return wait
 
     # ------------------------------------------------------------------ relief by a plan
 
     def _serve_plans(
-        self, outcomes: tuple[Outcome, ...], scene: CycleState, loaded: LoadedPolicy, *, at: float
+        self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
     ) -> None:
         """Pass node measurements to the planner, and request relief for candidates without a destination.
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
-        plan = scene.policy.plan
-        if not plan.active or scene.world is None:
+        plan = state.policy.plan
+        if not plan.active or state.analysis is None:
             return
-        workloads = self._signals.workload_use(scene, loaded)
-        known = scene if scene.standings else scene.with_standings(workloads)
+        workloads = self._signals.workload_use(state, loaded)
+        known = state if state.standings else state.with_standings(workloads)
         if plan.trigger != "off" or plan.keep_room:
-            self._tools.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
+            self._deps.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
         candidates = [uids for outcome in outcomes if (uids := without_destination(outcome))]
         if candidates and plan.relief:
             pods = self._signals.additive_use(known, loaded)
-            self._tools.ask(
+            self._deps.ask(
                 relief_request(candidates, collect_measurements(known, pods=pods, workloads=workloads), at=at)
             )
 
@@ -324,28 +324,28 @@ class Cycle:
 
     def _status(self, state: CycleState, outcomes: tuple[Outcome, ...], *, acted: bool) -> Status:
         if acted:  # which may have taken minutes, or been halted
-            state = replace(state, controls=self._tools.controls.read(state.policy))
-        context = state.situation(own_namespace=self._tools.own_namespace)
+            state = replace(state, controls=self._deps.controls.read(state.policy))
+        context = state.context(own_namespace=self._deps.own_namespace)
         return status_of(state, context, outcomes, denied=self._right.check(context))
 
     def report_blind(self, cause: str) -> None:
         """Report that there was no whole cycle, so that the last one's state does not stay."""
-        deps, status = self._tools, Status({State.BLIND: cause})
+        deps, status = self._deps, Status({State.BLIND: cause})
         deps.metrics.show_state(status.state)
         if deps.leads():
             deps.reporter.write_status(status)
 
-    def _report(self, result: CycleResult, scene: CycleState) -> None:
-        tools = self._tools
+    def _report(self, result: CycleResult, state: CycleState) -> None:
+        deps = self._deps
         self._decision_log.log(result)
-        tools.events.tell(decisions.notices(result, scene.cluster))
-        situation = scene.situation(own_namespace=tools.own_namespace)
-        metrics.record_cycle(tools.metrics, scene, result, situation=situation)
-        if tools.leads():
-            tools.reporter.write(result)
+        deps.events.tell(decisions.notices(result, state.cluster))
+        context = state.context(own_namespace=deps.own_namespace)
+        metrics.record_cycle(deps.metrics, state, result, context=context)
+        if deps.leads():
+            deps.reporter.write(result)
 
     @contextmanager
     def _timed(self, step: str) -> Iterator[None]:
-        began = self._tools.clock.monotonic()
+        began = self._deps.clock.monotonic()
         yield
-        self._tools.metrics.cycle_seconds.labels(step).observe(self._tools.clock.monotonic() - began)
+        self._deps.metrics.cycle_seconds.labels(step).observe(self._deps.clock.monotonic() - began)

@@ -43,7 +43,7 @@ class CycleSignals:
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
-            state = observing.evaluate(cluster, ledger, history, policy, inhabitants=self._index(cluster)[0])
+            state = observing.evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
         state = self._without_gone(state, loaded)
         with self._timed("signals"):
             use = self._pod_use(state, loaded)
@@ -117,6 +117,6 @@ class CycleSignals:
         """Index the pods, once per snapshot."""
         known = self._indexed
         if known is None or known[0] is not cluster.pods or known[1].workload_of is not cluster.workload_of:
-            inhabitants = LiveBoundPods.of(cluster)
-            known = self._indexed = cluster.pods, inhabitants, inventory_of(cluster, inhabitants)
+            bound_pods = LiveBoundPods.of(cluster)
+            known = self._indexed = cluster.pods, bound_pods, inventory_of(cluster, bound_pods)
         return known[1:]

@@ -47,11 +47,11 @@ class RetryBackoff:
     longest: float = 30.0
     jitter: float = 0.5
 
-    def after(self, failures: int, *, asked: float | None, rng: random.Random) -> float:
-        """Return the pause after so many failures (from 1 on), at least what the server `asked` for."""
+    def after(self, failures: int, *, retry_after: float | None, rng: random.Random) -> float:
+        """Return the pause after so many failures (from 1 on), at least what the server's `retry_after`."""
         # The exponent is capped: 2.0**1100 would overflow long after the pause stopped growing.
         grown = min(self.longest, self.first * self.factor ** min(failures - 1, 64))
-        return max(grown, asked or 0.0) * (1.0 + self.jitter * rng.random())
+        return max(grown, retry_after or 0.0) * (1.0 + self.jitter * rng.random())
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -113,23 +113,23 @@ class EvictionDependencies:
 
 
 def evict_victims(
-    victims: Iterable[Victim], *, orders: EvictionOptions, hands: EvictionDependencies, revalidate: Revalidate
+    victims: Iterable[Victim], *, options: EvictionOptions, deps: EvictionDependencies, revalidate: Revalidate
 ) -> tuple[EvictionAttempt, ...]:
     """Try to evict every victim, counting each eviction against the following ones.
 
     Victims are first tried in order. One that is temporarily refused is retried after a backoff, without delaying the
     others.
     """
-    ends = hands.clock.monotonic() + orders.good_for
+    ends = deps.clock.monotonic() + options.good_for
     trials = [
-        _PendingEviction(victim, orders=orders, hands=hands, revalidate=revalidate, good_until=ends)
+        _PendingEviction(victim, options=options, deps=deps, revalidate=revalidate, good_until=ends)
         for victim in victims
     ]
     while waiting := [trial for trial in trials if trial.attempt is None]:
         trial = min(waiting, key=lambda each: each.due)
-        pause = trial.due - hands.clock.monotonic()
+        pause = trial.due - deps.clock.monotonic()
         if pause > 0:
-            hands.pause(pause)
+            deps.pause(pause)
         done = tuple(each.attempt.victim for each in trials if each.attempt is not None and each.attempt.happened)
         trial.run(done)
     return tuple(trial.attempt for trial in trials if trial.attempt is not None)
@@ -145,16 +145,16 @@ class _PendingEviction:
         self,
         victim: Victim,
         *,
-        orders: EvictionOptions,
-        hands: EvictionDependencies,
+        options: EvictionOptions,
+        deps: EvictionDependencies,
         revalidate: Revalidate,
         good_until: float,
     ) -> None:
         self.attempt: EvictionAttempt | None = None
         self.due = -math.inf
         self._victim = victim
-        self._options = orders
-        self._deps = hands
+        self._options = options
+        self._deps = deps
         self._revalidate = revalidate
         self._good_until = good_until
         self._record: EvictionRecord | None = None
@@ -180,7 +180,7 @@ class _PendingEviction:
     def _schedule_retry(self, answer: EvictionAnswer, *, since: float) -> EvictionAnswer | None:
         """Schedule a retry, or return a GIVEN_UP answer if it would come after `retry_for`."""
         self._failures += 1
-        pause = self._deps.pauses.after(self._failures, asked=answer.retry_after, rng=self._deps.rng)
+        pause = self._deps.pauses.after(self._failures, retry_after=answer.retry_after, rng=self._deps.rng)
         now = self._deps.clock.monotonic()
         if now - since + pause > self._options.retry_for:
             text = f"{self._failures} tries in {now - since:.0f} s, the last answer was {answer}"

@@ -34,12 +34,12 @@ def take_live_snapshot(
     reader = open_signals(policy, lambda: inventory)
     try:
         history = reader.history(cluster.now, span=policy.history_span)
-        scene = observing.evaluate(cluster, ledger, history, policy)
-        seen, standings = _measure(scene, reader)
+        state = observing.evaluate(cluster, ledger, history, policy)
+        seen, standings = _measure(state, reader)
     finally:
         reader.close()
     snapshot = Snapshot(cluster=cluster, records=ledger.records, standings=standings, use=_use(seen, cluster, policy))
-    return snapshot, scene.troubles
+    return snapshot, state.troubles
 
 
 def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnreadable:
@@ -50,13 +50,13 @@ def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnread
         return Ledger(records=(), now=0.0) if isinstance(error.__cause__, NotFound) else error
 
 
-def _measure(scene: CycleState, reader: SignalReader) -> tuple[LoadMeasurements, Mapping[str, NodeStanding]]:
-    at = scene.cluster.now
-    additive = {name: one for name, one in scene.policy.signals.resources.items() if one.additive}
+def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements, Mapping[str, NodeStanding]]:
+    at = state.cluster.now
+    additive = {name: one for name, one in state.policy.signals.resources.items() if one.additive}
     workloads = {name: reader.workloads(name, at) for name, one in additive.items() if one.workload is not None}
     pods = {name: reader.pods(name, at) for name, one in additive.items() if one.pod is not None}
-    scene = scene.with_standings(workloads)
-    return collect_measurements(scene, pods=pods, workloads=workloads), dict(scene.standings)
+    state = state.with_standings(workloads)
+    return collect_measurements(state, pods=pods, workloads=workloads), dict(state.standings)
 
 
 def _use(seen: LoadMeasurements, cluster: Cluster, policy: Policy) -> Use:

@@ -102,13 +102,13 @@ class Metrics:
         return generate_latest(self.registry)
 
 
-def record_cycle(metrics: Metrics, scene: CycleState, result: CycleResult, *, situation: EvictionContext) -> None:
+def record_cycle(metrics: Metrics, state: CycleState, result: CycleResult, *, context: EvictionContext) -> None:
     """Bring every series up to date after a cycle."""
     _count(metrics, result)
-    _record_inputs(metrics, scene)
-    _budgets(metrics, situation)
-    paused = scene.policy.eviction.paused or scene.controls.pause is not None
-    metrics.enforcing.set(float(not scene.observing and not paused))
+    _record_inputs(metrics, state)
+    _budgets(metrics, context)
+    paused = state.policy.eviction.paused or state.controls.pause is not None
+    metrics.enforcing.set(float(not state.observing and not paused))
     metrics.show_state(None if result.status is None else result.status.state)
     metrics.policy.clear()
     metrics.policy.labels(result.policy_hash).set(1)
@@ -131,21 +131,25 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
     metrics.evictable.set(result.evictable)
 
 
-def _record_inputs(metrics: Metrics, scene: CycleState) -> None:
+def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
     metrics.signal_failed.clear()
-    for query in scene.history.failures:
+    for query in cycle_state.history.failures:
         metrics.signal_failed.labels(query).set(1)
-    left_out = set() if scene.world is None else scene.cluster.nodes.keys() - scene.world.saturation.row.keys()
-    for name, grid in grids(scene.history):
+    left_out = (
+        set()
+        if cycle_state.analysis is None
+        else cycle_state.cluster.nodes.keys() - cycle_state.analysis.saturation.row.keys()
+    )
+    for name, grid in grids(cycle_state.history):
         rows = [row for one, row in grid.row.items() if one not in left_out] if left_out else slice(None)
         states, ages = grid.states[rows, -1:], grid.ages[rows, -1:]
         counted = {state: int(np.count_nonzero(states == state)) for state in Freshness}
         known = ages[np.isfinite(ages)]
         metrics.saw_signal(name, counted, float(known.max()) if known.size else None)
     metrics.unreadable.clear()
-    for kind in scene.cluster.unreadable:
+    for kind in cycle_state.cluster.unreadable:
         metrics.unreadable.labels(kind).set(1)
-    states_seen = collections.Counter(record.state for record in scene.ledger.records)
+    states_seen = collections.Counter(record.state for record in cycle_state.ledger.records)
     for state in RecordState:
         metrics.records.labels(state).set(states_seen[state])
 
@@ -159,13 +163,13 @@ def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
     yield from ((f"slo/{name}", grid) for name, grid in history.slos.items())
 
 
-def _budgets(metrics: Metrics, situation: EvictionContext) -> None:
+def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """Export each limit's highest usage within its scope, so the series do not grow with the cluster."""
     metrics.budget_used.clear()
     metrics.budget_max.clear()
-    counted = [record for record in situation.records if situation.counts(record)]
-    for limit in situation.policy.eviction.limits:
-        usage = limit_usage(limit, counted, now=situation.now)
+    counted = [record for record in context.records if context.counts(record)]
+    for limit in context.policy.eviction.limits:
+        usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"
         metrics.budget_used.labels(limit.scope, window).set(max(map(len, usage.values()), default=0))
         metrics.budget_max.labels(limit.scope, window).set(limit.max)

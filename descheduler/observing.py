@@ -43,7 +43,7 @@ _RELIEF_TRIES: Final = 3  # each is a solve of its own; arbitrary
 class CycleState:
     """The inputs of one cycle and what was computed from them.
 
-    `world` is the signal analysis, None if the history is empty. `troubles` has a message for each input that could not
+    `analysis` is None if the history is empty. `troubles` has a message for each input that could not
     be read. `mixed` is a message if the signals include series of other clusters.
     """
 
@@ -51,7 +51,7 @@ class CycleState:
     ledger: Ledger
     policy: Policy
     history: SignalHistory
-    world: SignalAnalysis | None = None
+    analysis: SignalAnalysis | None = None
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     coverage: float | None = None
     troubles: Mapping[str, str] = field(default_factory=dict)
@@ -67,19 +67,19 @@ class CycleState:
     @property
     def troubled(self) -> frozenset[str]:
         """Name the nodes in trouble, which are no destinations."""
-        return frozenset() if self.world is None else self.world.contention.troubled
+        return frozenset() if self.analysis is None else self.analysis.contention.troubled
 
     @property
     def wanted(self) -> tuple[str, ...]:
         """Name the resources whose pod use the rules need."""
-        return () if self.world is None else tuple(sorted(analysis.resources_to_query(self.world)))
+        return () if self.analysis is None else tuple(sorted(analysis.resources_to_query(self.analysis)))
 
     @property
     def compared(self) -> frozenset[str]:
         """Name the pods whose use the rules need."""
-        return frozenset() if self.world is None else analysis.pods_to_compare(self.world)
+        return frozenset() if self.analysis is None else analysis.pods_to_compare(self.analysis)
 
-    def situation(self, *, own_namespace: str) -> EvictionContext:
+    def context(self, *, own_namespace: str) -> EvictionContext:
         """Return the context that the rails check candidates against."""
         return EvictionContext(
             cluster=self.cluster,
@@ -87,7 +87,7 @@ class CycleState:
             observing=self.observing,
             records=self.ledger.records,
             own_namespace=own_namespace,
-            measured=() if self.world is None else self.world.saturation.row,
+            measured=() if self.analysis is None else self.analysis.saturation.row,
             controls=self.controls,
             idle=self.idle,
         )
@@ -96,25 +96,27 @@ class CycleState:
     def leavers(self) -> Inventory:
         """Return the inventory for reading the samples of pods that left recently."""
         since = self.cluster.now - self.policy.debounce - self.policy.signals.step
-        if self.world is None:
+        if self.analysis is None:
             return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
-        return Inventory(nodes=self.cluster.nodes, pods=departures.DepartedSince(self.world.inhabitants.by_name, since))
+        return Inventory(
+            nodes=self.cluster.nodes, pods=departures.DepartedSince(self.analysis.bound_pods.by_name, since)
+        )
 
     @property
     def trace_scope(self) -> TraceScope:
         """Return the departures that matter: from nodes that the rules judge or that `measure_landed` measures."""
         nodes = _nodes_of(_unmeasured(self))
-        if self.world is not None:
-            nodes |= analysis.nodes_of_concern(self.world)
+        if self.analysis is not None:
+            nodes |= analysis.nodes_of_concern(self.analysis)
         return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
 
     def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
         """Return the state analysed without the traced load of pods that left on their own."""
-        if self.world is None:
+        if self.analysis is None:
             return self
         lost = {f"signal/{name}.pod": _UNTRACED for name, found in traces.items() if found is None}
-        judged = analysis.without_departed_load(self.world, self.history, traces)
-        return replace(self, world=judged, troubles={**self.troubles, **lost})
+        judged = analysis.without_departed_load(self.analysis, self.history, traces)
+        return replace(self, analysis=judged, troubles={**self.troubles, **lost})
 
     def with_failures(self, failures: Mapping[str, str], asked: Iterable[str]) -> "CycleState":
         """Return the state with the failures of the `asked` queries added to `troubles`; existing entries win."""
@@ -123,19 +125,19 @@ class CycleState:
 
     def with_pod_use(self, use: Mapping[str, Grid]) -> "CycleState":
         """Return the state with per-pod usage of the wanted resources."""
-        return self if self.world is None else replace(self, world=analysis.with_pod_use(self.world, use))
+        return self if self.analysis is None else replace(self, analysis=analysis.with_pod_use(self.analysis, use))
 
     def with_standings(self, workloads: Mapping[str, Grid]) -> "CycleState":
         """Return the state with node scores, including assumed load, for choosing destinations.
 
         `workloads` is the usage of each additive resource by workload, where the policy has a query for it.
         """
-        if self.world is None:
+        if self.analysis is None:
             return self
         resources = {
             name: replace(readings, workload=workloads.get(name)) for name, readings in self.history.resources.items()
         }
-        standings = _standings(self.world, replace(self.history, resources=resources))
+        standings = _standings(self.analysis, replace(self.history, resources=resources))
         return replace(self, standings=standings, idle=idle_workloads(workloads.get(CPU)))
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
@@ -151,18 +153,18 @@ def evaluate(
     history: SignalHistory,
     policy: Policy,
     *,
-    inhabitants: LiveBoundPods | None = None,
+    bound_pods: LiveBoundPods | None = None,
 ) -> CycleState:
     """Analyse the signals and return the cycle's state; pod usage and node scores are added when needed."""
     policy = with_rate_windows(policy, history.rate_windows)
-    scene = CycleState(
+    state = CycleState(
         cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
     )
     if not len(history.times):
-        return scene
-    seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, inhabitants=inhabitants)
+        return state
+    seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, bound_pods=bound_pods)
     ready = [name for name in seen.saturation.nodes if cluster.nodes[name].ready]
-    return replace(scene, world=seen, coverage=coverage(seen.saturation, among=ready))
+    return replace(state, analysis=seen, coverage=coverage(seen.saturation, among=ready))
 
 
 def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[Cluster, Ledger]:
@@ -177,7 +179,7 @@ def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[C
 
 
 def _standings(seen: SignalAnalysis, history: SignalHistory) -> Mapping[str, NodeStanding]:
-    signals, pods = seen.policy.signals, tuple(seen.inhabitants)
+    signals, pods = seen.policy.signals, tuple(seen.bound_pods)
     since = (
         seen.cluster.now - signals.stale_after - max((one.rate_window for one in signals.resources.values()), default=0)
     )
@@ -229,9 +231,9 @@ def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:
     return troubles
 
 
-def inventory_of(cluster: Cluster, inhabitants: LiveBoundPods | None = None) -> Inventory:
+def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> Inventory:
     """Return the objects whose series are read: the cluster's nodes and live pods."""
-    bound = (inhabitants or LiveBoundPods.of(cluster)).by_name
+    bound = (bound_pods or LiveBoundPods.of(cluster)).by_name
     waiting = live_pods([pod for pod in cluster.pods.values() if pod.node is None])
     return Inventory(nodes=cluster.nodes, pods={*bound, *map(str, waiting)})
 
@@ -244,31 +246,31 @@ def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistorySc
     )
 
 
-def propose(scene: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal, ...]:
+def propose(state: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal, ...]:
     """Return the proposals of the rules, in their order; all refused if signals mix clusters."""
-    given = RuleInput(scene.cluster, scene.policy, scene.world)
+    given = RuleInput(state.cluster, state.policy, state.analysis)
     proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
-    if scene.mixed is None:
+    if state.mixed is None:
         return proposals
-    refusal = Refusal(SEVERAL_CLUSTERS, scene.mixed, Scope.CLUSTER)
+    refusal = Refusal(SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
     return tuple(replace(one, candidates=(), refusal=one.refusal or refusal) for one in proposals)
 
 
-def measure_landed(scene: CycleState) -> Landed:
+def measure_landed(state: CycleState) -> Landed:
     """Return the landed records that are due for measurement, with the headroom and slack after the move."""
-    waiting = _unmeasured(scene)
-    if scene.world is None or not waiting:
+    waiting = _unmeasured(state)
+    if state.analysis is None or not waiting:
         return ()
-    rooms = {node: scene.world.contention.headroom_of(node) for node in _nodes_of(waiting)}
+    rooms = {node: state.analysis.contention.headroom_of(node) for node in _nodes_of(waiting)}
     figures = verifying.HeadroomAndSlack(
         headroom={node: room for node, room in rooms.items() if room is not None},
-        slack=objectives.slack_by_pod(scene.world.objectives),
+        slack=objectives.slack_by_pod(state.analysis.objectives),
     )
     return verifying.measure(waiting, figures)
 
 
-def _unmeasured(scene: CycleState) -> Sequence[EvictionRecord]:
-    return verifying.unmeasured(scene.ledger.records, now=scene.cluster.now, settled_after=settling_time(scene.policy))
+def _unmeasured(state: CycleState) -> Sequence[EvictionRecord]:
+    return verifying.unmeasured(state.ledger.records, now=state.cluster.now, settled_after=settling_time(state.policy))
 
 
 def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:

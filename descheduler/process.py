@@ -254,7 +254,7 @@ class Process:
         if crd_is_missing(api, self.setting.namespace):
             return self._run_uninstalled()
         plans = self._planning(None) if self.setting.policy.current.policy.plan.active else None
-        runner = self._runner(ListedClusters(api, clock), plans.desk if plans else PlanRequestQueue())
+        runner = self._runner(ListedClusters(api, clock), plans.queue if plans else PlanRequestQueue())
         ended = threading.Event()
         # A single run reloads the policy too: an operator may pause evictions while it waits for a budget.
         tasks = [
@@ -281,7 +281,7 @@ class Process:
         self.installed = False
         self._keeper = EmptyLedgerKeeper(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
         plans = self._planning(None) if loaded.policy.plan.active else None
-        runner = self._runner(ListedClusters(setting.api, setting.clock), plans.desk if plans else PlanRequestQueue())
+        runner = self._runner(ListedClusters(setting.api, setting.clock), plans.queue if plans else PlanRequestQueue())
         try:
             result = runner.cycle.run(loaded)
             self.planned = plans.once() if plans else None
@@ -323,7 +323,7 @@ class Process:
         settings = WatchSettings(health=self.health, clock=clock, seed=self.setting.seed)
         watch = self._watch = ClusterWatch(api, settings=settings, on_change=self._on_change)
         plans = self._plans = self._planning(watch)
-        return LoopComponents(watch=watch, plans=plans, runner=self._runner(WatchedClusters(watch), plans.desk))
+        return LoopComponents(watch=watch, plans=plans, runner=self._runner(WatchedClusters(watch), plans.queue))
 
     def _renewing(self, plans: PlanService | None, *, until: threading.Event) -> list[threading.Thread]:
         """Return the threads that keep Lease and slot, not started yet."""
@@ -366,9 +366,9 @@ class Process:
             self._plans.measure()
         return self.metrics.text()
 
-    def _runner(self, clusters: ClusterSource, desk: PlanRequestQueue) -> CycleRunner:
+    def _runner(self, clusters: ClusterSource, queue: PlanRequestQueue) -> CycleRunner:
         setting = self.setting
-        tools = CycleDependencies(
+        deps = CycleDependencies(
             api=setting.api,
             clusters=clusters,
             signals=self._signals,
@@ -386,12 +386,12 @@ class Process:
             own_namespace=setting.namespace,
             seed=setting.seed,
             gate=self._gate,
-            ask=desk.ask,
-            tell_plans=desk.tell,
+            ask=queue.ask,
+            tell_plans=queue.tell,
             rejection=lambda: setting.policy.trouble,
         )
         return CycleRunner(
-            cycle=Cycle(tools),
+            cycle=Cycle(deps),
             keeper=self._keeper,
             elector=self.elector,
             policy=lambda: setting.policy.current,
@@ -406,7 +406,7 @@ class Process:
         from descheduler.plans import cluster_view, service  # noqa: PLC0415  # a single run without plans needs neither
 
         setting = self.setting
-        sight = (
+        reader = (
             cluster_view.ListingClusterReader(setting.api, setting.clock)
             if watch is None
             else cluster_view.WatchingClusterReader(watch, setting.api, setting.clock)
@@ -417,8 +417,8 @@ class Process:
             holder=setting.holder,
             policy=lambda: setting.policy.current,
             leads=self.elector.leads,
-            sight=cluster_view.ScalableOwnersReader(
-                sight, ScaleReader(setting.api, setting.clock), lambda: setting.policy.current.policy
+            reader=cluster_view.ScalableOwnersReader(
+                reader, ScaleReader(setting.api, setting.clock), lambda: setting.policy.current.policy
             ),
             pods=dict if watch is None else partial(watch.values, cluster.PODS),
             registry=self.metrics.registry,

@@ -62,7 +62,7 @@ def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
 
 def _blind_spots(state: CycleState) -> Iterator[str]:
     """Yield what the cycle could not see, the gravest first."""
-    policy, analysis = state.policy, state.world
+    policy, analysis = state.policy, state.analysis
     if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
         yield state.troubles["signals"]
     yield from (f"{kind} could not be read: {cause}" for kind, cause in state.cluster.unreadable.items())

@@ -277,14 +277,14 @@ class ScalableOwnersReader:
     The owners in a running plan are read even while they have no pods, and never from the cache before an eviction.
     """
 
-    sight: ClusterReader
+    reader: ClusterReader
     scales: ScaleReader
     policy: Callable[[], Policy]
     _planned: frozenset[WorkloadRef] | None = field(default=None, init=False)
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
         """Return the cluster as last seen."""
-        return self.scales.add_to(self.sight.snapshot(since=since), self.policy())
+        return self.scales.add_to(self.reader.snapshot(since=since), self.policy())
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:
@@ -300,7 +300,7 @@ class ScalableOwnersReader:
                 last = seen, whole
             return last[1]
 
-        with self.sight.following(plan) as inner:
+        with self.reader.following(plan) as inner:
             self._planned = planned
             try:
                 yield look
@@ -309,7 +309,7 @@ class ScalableOwnersReader:
 
     def heard(self, change: ObjectChange) -> None:
         """Pass a change on."""
-        self.sight.heard(change)
+        self.reader.heard(change)
 
     def fresh(self, victim: Victim) -> Cluster:
         """Return the cluster with all that this eviction rests on as it is now.
@@ -317,7 +317,7 @@ class ScalableOwnersReader:
         Raises:
             ApiError: something of it could not be read.
         """
-        return self._current(self.sight.fresh(victim), controller_refs(victim.candidate.pod))
+        return self._current(self.reader.fresh(victim), controller_refs(victim.candidate.pod))
 
     def consistent(self) -> Cluster:
         """List the whole cluster.
@@ -325,11 +325,11 @@ class ScalableOwnersReader:
         Raises:
             ApiError: nothing at all can be read.
         """
-        return self._current(self.sight.consistent(), ())
+        return self._current(self.reader.consistent(), ())
 
     def now(self) -> float:
         """Return the API server's time."""
-        return self.sight.now()
+        return self.reader.now()
 
     def _current(self, cluster: Cluster, owners: tuple[WorkloadRef, ...]) -> Cluster:
         policy, planned = self.policy(), self._planned

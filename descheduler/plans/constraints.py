@@ -62,7 +62,7 @@ def eligibility(layout: ProblemLayout, demand: ResourceDemand) -> Eligibility:
     """
     shelf, known = _SiteSets(), dict[Hashable, Mask]()
     numbers = []
-    settled = ~layout.rows.named(newly_ready(layout.cluster, layout.situation.policy.eviction.min_pod_age))
+    settled = ~layout.rows.named(newly_ready(layout.cluster, layout.context.policy.eviction.min_pod_age))
     for at, pod in enumerate(layout.pods):
         key = _eligibility_key(pod)
         if key not in known:
@@ -85,7 +85,7 @@ def _eligibility_key(pod: Pod) -> Hashable:
 
 def _mask(pod: Pod, layout: ProblemLayout) -> Mask:
     open_ = np.ones(len(layout.rows.nodes), np.bool_)
-    for predicates, occupancy in ((_NODE_PREDICATES, layout.everybody), (_FIXED_POD_PREDICATES, layout.ground)):
+    for predicates, occupancy in ((_NODE_PREDICATES, layout.occupancy), (_FIXED_POD_PREDICATES, layout.ground)):
         for predicate in predicates:
             for closure in predicate.closures(pod, occupancy):
                 open_ &= ~closure.rows
@@ -172,9 +172,9 @@ def affinity_constraints(layout: ProblemLayout) -> tuple[PodAffinity, ...]:
     wanting = ((at, pod) for at, pod in enumerate(layout.pods) if pod.constraints.affinity)
     groups = grouped(((pod.constraints.affinity, _matches_itself(pod, layout)), at) for at, pod in wanting)
     return tuple(
-        attraction
+        affinity
         for (terms, founds), carriers in groups.items()
-        for attraction in _affinities_of(terms, carriers, layout, founds=founds)
+        for affinity in _affinities_of(terms, carriers, layout, founds=founds)
     )
 
 
@@ -249,7 +249,7 @@ class _Areas:
     numbers: dict[bytes, int] = field(default_factory=dict)
 
     def number(self, pod: Pod, constraint: SpreadConstraint, layout: ProblemLayout) -> int:
-        counts = eligible_nodes(pod, constraint, layout.everybody)
+        counts = eligible_nodes(pod, constraint, layout.occupancy)
         domains = np.where(counts, layout.rows.codes(constraint.topology_key), -1)
         key = domains.tobytes()
         if key not in self.numbers:
@@ -314,11 +314,11 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
 
 def most_disruptions(layout: ProblemLayout) -> int:
     """Return how many pods the plan may disrupt in all: by its own limit, the cluster's, and the ledger's room."""
-    policy = layout.situation.policy
-    most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.situation.records)]
+    policy = layout.context.policy
+    most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.records)]
     nobody = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")
     limits = [limit for limit in policy.eviction.limits if limit.scope == "cluster"]
-    most += [limit.max - len(evictions_in_window(nobody, limit, layout.situation)) for limit in limits]
+    most += [limit.max - len(evictions_in_window(nobody, limit, layout.context)) for limit in limits]
     return max(0, min(most))
 
 
@@ -330,7 +330,7 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
     chosen = (
         (pdb, at)
         for at, pod in _running(layout)
-        for pdb in budgets_of(pod, layout.situation)
+        for pdb in budgets_of(pod, layout.context)
         if not exempt_from_pdb(pod, pdb)
     )
     by_name = {str(pdb): pdb for pdb in layout.cluster.pdbs}
@@ -340,7 +340,7 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
 
 
 def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
-    refs, most = layout.cluster.workload_of, layout.situation.per_workload
+    refs, most = layout.cluster.workload_of, layout.context.per_workload
     for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
         if most == 1 or ref.kind == _ONE_BY_ONE or _sizes_differ(members, layout):
             yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
@@ -359,27 +359,27 @@ def _sizes_differ(members: tuple[int, ...], layout: ProblemLayout) -> bool:
 
 def _free(members: tuple[int, ...], layout: ProblemLayout) -> int:
     """Return how many pods of a workload may still go beside those that are on their way or starting."""
-    situation, candidate = layout.situation, _candidate(layout.pods[members[0]])
-    moving = sum(1 for _ in history.in_flight(situation.ref(candidate), situation))
-    return max(0, int(situation.per_workload) - max(moving, len(history.starting_siblings(candidate, situation))))
+    context, candidate = layout.context, _candidate(layout.pods[members[0]])
+    moving = sum(1 for _ in history.in_flight(context.ref(candidate), context))
+    return max(0, int(context.per_workload) - max(moving, len(history.starting_siblings(candidate, context))))
 
 
 def _above_floor(ref: WorkloadRef, layout: ProblemLayout) -> int:
-    ready = len(layout.situation.view.ready_of.get(ref, ()))
-    return max(0, ready - layout.situation.policy.eviction.min_ready_replicas)
+    ready = len(layout.context.view.ready_of.get(ref, ()))
+    return max(0, ready - layout.context.policy.eviction.min_ready_replicas)
 
 
 def _limits(layout: ProblemLayout) -> Iterator[Budget]:
-    scopes = {"node", "namespace"} | ({"workload"} if layout.situation.per_workload > 1 else set())
-    for limit in layout.situation.policy.eviction.limits:
+    scopes = {"node", "namespace"} | ({"workload"} if layout.context.per_workload > 1 else set())
+    for limit in layout.context.policy.eviction.limits:
         if limit.scope not in scopes:
             continue
         members = grouped(
-            (str(limit_key_of(_candidate(pod), limit, layout.situation)), at) for at, pod in _running(layout)
+            (str(limit_key_of(_candidate(pod), limit, layout.context)), at) for at, pod in _running(layout)
         )
         for name, group in members.items():
             candidate = _candidate(layout.pods[group[0]])
-            left = limit.max - len(evictions_in_window(candidate, limit, layout.situation))
+            left = limit.max - len(evictions_in_window(candidate, limit, layout.context))
             yield Budget(name=f"{limit.scope} limit of {name}", members=group, allowed=max(0, left))
 
 

@@ -119,7 +119,7 @@ class PlanDependencies:
 
     api: KubeApi
     namespace: str
-    sight: ClusterReader
+    reader: ClusterReader
     store: PlanStore
     slot: SlotKeeper
     replicas: Replicas

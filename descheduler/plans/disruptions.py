@@ -64,39 +64,39 @@ class PlanProgressMonitor:
 
     def end(self, progress: Progress, late: str) -> PlanEnd | None:
         """Return how a waiting plan must end, or None to keep waiting. `late` is the message for a timeout."""
-        stay = overtaken(progress) or self._stop_reason()
-        if stay is not None:
-            return aborted(stay)
+        stop_reason = overtaken(progress) or self._stop_reason()
+        if stop_reason is not None:
+            return aborted(stop_reason)
         within = self.loaded.policy.plan.realise_within
         ends = deadline(self.guard.plan, self.evicted_at, since=self.since, realise_within=within)
-        if self.guard.tools.clock.monotonic() < ends:
+        if self.guard.deps.clock.monotonic() < ends:
             return None
-        sampled = self.guard.tools.replicas.sampled(self.guard.plan.version)
+        sampled = self.guard.deps.replicas.sampled(self.guard.plan.version)
         return PlanEnd(phase=PlanPhase.TIMED_OUT, word="timed-out", reason="; ".join(filter(None, (late, sampled))))
 
     def _stop_reason(self) -> StopReason | None:
         """Return why a waiting plan must stop. A policy change is no reason: all evictions are done."""
-        tools = self.guard.tools
-        if tools.stopping():
+        deps = self.guard.deps
+        if deps.stopping():
             return StopReason(word="stopping", reason="the descheduler is ending")
-        if not tools.leads():
+        if not deps.leads():
             return StopReason(word="lease", reason="this process does not hold the lease")
-        stay = self._abort_watcher.stay()
-        if stay is not None:
-            return stay
-        lost = tools.replicas.lost(self.guard.plan.version)
+        stop_reason = self._abort_watcher.poll()
+        if stop_reason is not None:
+            return stop_reason
+        lost = deps.replicas.lost(self.guard.plan.version)
         return None if lost is None else StopReason(word="replicas", reason=lost)
 
 
 class DisruptionRunner:
     """Executes a plan's disruptions in order."""
 
-    def __init__(self, watch: PlanProgressMonitor, journal: PlanStatusWriter) -> None:
+    def __init__(self, watch: PlanProgressMonitor, status: PlanStatusWriter) -> None:
         self._watch = watch
-        self._journal = journal
-        self._tools = watch.guard.tools
+        self._status = status
+        self._deps = watch.guard.deps
         self._evictions = PlanEvictions(
-            self._tools,
+            self._deps,
             watch.guard.plan,
             watch.loaded,
             guard=watch.guard,
@@ -107,33 +107,33 @@ class DisruptionRunner:
         """Evict the pods one by one and return the first failure; steps that no longer gain anything are skipped."""
         steps = self._watch.guard.plan.disruptions
         for step in steps:
-            stay = retry_transient(self._tools, partial(self._evict, step))
-            if stay is not None and stay.word == NO_GAIN:
-                _LOG.info("plan %s goes on without a step: %s", self._watch.guard.plan.name, stay.reason)
+            stop_reason = retry_transient(self._deps, partial(self._evict, step))
+            if stop_reason is not None and stop_reason.word == NO_GAIN:
+                _LOG.info("plan %s goes on without a step: %s", self._watch.guard.plan.name, stop_reason.reason)
                 continue
-            if stay is None:
+            if stop_reason is None:
                 progress = self._until_seen(step)
-                self._journal.show(progress)
+                self._status.show(progress)
                 unseen = step in progress.standing and step is not steps[-1]
-                stay = retry_transient(self._tools, partial(self._stale_watch, step)) if unseen else None
-            if stay is not None:
-                return stay
+                stop_reason = retry_transient(self._deps, partial(self._stale_watch, step)) if unseen else None
+            if stop_reason is not None:
+                return stop_reason
         return None
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
         self._let_newcomers_renew()
         cluster, progress = self._watch.look()
         # Asked before anything is written for the step, and once more right before the call.
-        stay = (
+        stop_reason = (
             overtaken(progress)
-            or self._watch.guard.asked()
+            or self._watch.guard.check_all()
             or self._scaled_away(step, cluster)
             or self._evictions.evict(step, cluster.pods.get(step.uid))
         )
-        if stay is None:
-            self._watch.evicted_at[step.uid] = self._tools.clock.monotonic()
-            self._tools.metrics.evicted(step.action)
-        return stay
+        if stop_reason is None:
+            self._watch.evicted_at[step.uid] = self._deps.clock.monotonic()
+            self._deps.metrics.evicted(step.action)
+        return stop_reason
 
     def _scaled_away(self, step: PlanEntry, cluster: Cluster) -> StopReason | None:
         if not left_by_itself(self._watch.guard.plan, step, cluster):
@@ -142,19 +142,19 @@ class DisruptionRunner:
 
     def _let_newcomers_renew(self) -> None:
         """Wait for newly started replicas to renew their Leases, which proves that they are alive."""
-        ends = self._tools.clock.monotonic() + _NEWCOMERS
-        while self._tools.replicas.unsure() and self._tools.clock.monotonic() < ends:
-            if self._tools.pause(_STEP_POLL):
+        ends = self._deps.clock.monotonic() + _NEWCOMERS
+        while self._deps.replicas.unsure() and self._deps.clock.monotonic() < ends:
+            if self._deps.pause(_STEP_POLL):
                 return
-            self._tools.replicas.look()
+            self._deps.replicas.look()
 
     def _until_seen(self, step: PlanEntry) -> Progress:
         """Wait until the eviction shows, so that the next step does not count its pod as standing."""
-        ends = self._tools.clock.monotonic() + _SEEN_WITHIN
+        ends = self._deps.clock.monotonic() + _SEEN_WITHIN
         while True:
             _, progress = self._watch.look()
-            late = self._tools.clock.monotonic() >= ends
-            if late or step not in progress.standing or self._tools.pause(_STEP_POLL / 5):
+            late = self._deps.clock.monotonic() >= ends
+            if late or step not in progress.standing or self._deps.pause(_STEP_POLL / 5):
                 return progress
 
     def _stale_watch(self, step: PlanEntry) -> StopReason | None:
@@ -165,7 +165,7 @@ class DisruptionRunner:
         if step not in self._watch.look()[1].standing:
             return None
         try:
-            happened = step not in self._watch.progress(self._tools.sight.consistent()).standing
+            happened = step not in self._watch.progress(self._deps.reader.consistent()).standing
         except api.ApiError as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         text = f"the watch of pods does not show the eviction of {step} after {_SEEN_WITHIN:.0f} s"

@@ -63,28 +63,26 @@ class DryRunner:
     def attempt(self, stop: Stop, *, price: Price | None = None) -> ComputedPlan:
         """Return what the solver finds, at the policy's price or at another one."""
         policy = self.policy if price is None else _at_price(self.policy, price)
-        return self._computer.compute(self._question(policy), replace(_TEMPLATE, hold=policy.plan.hold), stop)
+        return self._solver.compute(self._question(policy), replace(_TEMPLATE, hold=policy.plan.hold), stop)
 
     def attempt_room(self, stop: Stop) -> RoomDryRun | None:
         """Return the plan for room alone, as if the cluster were quiet; None without `plan.keepRoom`."""
         if not self.policy.plan.keep_room:
             return None
         question = replace(self._question(self.policy), for_room=True, only_if_quiet=False)
-        computed = self._computer.compute(question, replace(_TEMPLATE, trigger=KEEP_ROOM), stop)
-        situation, plan = question.situation, computed.plan
-        now = kept_room(situation)
+        computed = self._solver.compute(question, replace(_TEMPLATE, trigger=KEEP_ROOM), stop)
+        context, plan = question.context, computed.plan
+        now = kept_room(context)
         return RoomDryRun(
             now=now,
-            after=now
-            if plan is None
-            else kept_room(situation, end_state(plan, situation.cluster).cluster.pods.values()),
+            after=now if plan is None else kept_room(context, end_state(plan, context.cluster).cluster.pods.values()),
             computed=computed,
-            moves_left=moves_left(situation),
-            waits=None if plan is None else why_not_quiet(situation, now),
+            moves_left=moves_left(context),
+            waits=None if plan is None else why_not_quiet(context, now),
         )
 
     def _question(self, policy: Policy) -> SolveInput:
-        situation = EvictionContext(
+        context = EvictionContext(
             cluster=self.snapshot.cluster,
             policy=policy,
             observing=False,  # observed evictions must not count against limits
@@ -93,14 +91,14 @@ class DryRunner:
             measured=self.snapshot.standings,
         )
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
-        return SolveInput(situation=situation, time_limit=policy.plan.time_limit, measured=measured)
+        return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)
 
     def explain(self, computed: ComputedPlan, stop: Stop) -> PendingExplanation | None:
         """Return why pods stay pending after an attempt, searching for at most one more time limit."""
-        return explain(computed, self._computer, stop)
+        return explain(computed, self._solver, stop)
 
     @property
-    def _computer(self) -> PlanSolver:
+    def _solver(self) -> PlanSolver:
         return PlanSolver(solver=lambda: self.solver, clock=self.clock, seed=self.seed)
 
     def curve(self, first: ComputedPlan, stop: Stop) -> Iterator[PricePoint]:

@@ -61,7 +61,7 @@ class PlanExecutor:
         resting: Mapping[WorkloadOnNode, float] | None = None,
         repair: Repair | None = None,
     ) -> None:
-        self._tools = guard.tools
+        self._deps = guard.deps
         self._loaded = loaded
         self._resting = resting
         self._repair = repair
@@ -70,9 +70,9 @@ class PlanExecutor:
     def _begin_revision(self, guard: PlanGuard) -> None:
         self._guard = guard
         self._outdated_by: EvictionContext | None = None
-        self._journal = PlanStatusWriter(guard.tools, guard.plan)
-        self._watch = PlanProgressMonitor(guard, self._loaded, guard.tools.sight.snapshot)
-        self._nominator = Nominator(guard.tools.api, guard.plan)
+        self._status = PlanStatusWriter(guard.deps, guard.plan)
+        self._watch = PlanProgressMonitor(guard, self._loaded, guard.deps.reader.snapshot)
+        self._nominator = Nominator(guard.deps.api, guard.plan)
         self._end = FAILED
 
     def run(self) -> ExecutionResult:
@@ -82,14 +82,14 @@ class PlanExecutor:
             while self._revise():
                 self._run_revision()
         finally:
-            self._journal.close(self._end)
+            self._status.close(self._end)
         return self.carried
 
     def _run_revision(self) -> None:
-        with self._tools.sight.following(self._guard.plan) as self._watch.surroundings:
+        with self._deps.reader.following(self._guard.plan) as self._watch.surroundings:
             self._end = self._stages()
             if self.carried.for_nothing:  # marked as not validated, so that no cool-down follows
-                self._journal.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
+                self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
             if self._end.phase is not PlanPhase.COMPLETED:
                 self._nominator.take_back(self._watch.look()[0])
 
@@ -98,32 +98,32 @@ class PlanExecutor:
 
         Nothing was evicted yet, and the revision inherits no trust: it is acknowledged and validated like the first.
         """
-        guard, tools = self._guard, self._tools
+        guard, deps = self._guard, self._deps
         if self._repair is None or self._outdated_by is None or guard.plan.revision > self._loaded.policy.plan.repairs:
             return False
         stop = RepairStop(AbortWatcher(guard))
         plan = self._repair(guard.plan, self._outdated_by, stop)
-        stay = stop.reason or retry_transient(tools, lambda: guard.going() or guard.meant())
-        if stay is not None:
-            self._end = aborted(stay)
-        if stay is not None or plan is None:
+        stop_reason = stop.reason or retry_transient(deps, lambda: guard.check_process() or guard.check_still_active())
+        if stop_reason is not None:
+            self._end = aborted(stop_reason)
+        if stop_reason is not None or plan is None:
             return False
         try:
-            stored = tools.store.fill(plan)
+            stored = deps.store.fill(plan)
         except (api.ApiError, MalformedObject) as error:
             self._end = aborted(StopReason(word="plan", reason=f"the repaired plan could not be written: {error}"))
             return False
-        report_repair(tools, guard.plan, stored, cause=self._end.reason)
+        report_repair(deps, guard.plan, stored, cause=self._end.reason)
         self._begin_revision(replace(guard, plan=stored))
         return True
 
     @property
     def carried(self) -> ExecutionResult:
         """Return how it ended."""
-        journal = self._journal
-        evicted = tuple(step for step in journal.plan.disruptions if step.uid in self._watch.evicted_at)
+        status = self._status
+        evicted = tuple(step for step in status.plan.disruptions if step.uid in self._watch.evicted_at)
         return ExecutionResult(
-            plan=journal.plan, end=self._end, evicted=evicted, written=journal.written, ours=journal.ours
+            plan=status.plan, end=self._end, evicted=evicted, written=status.written, ours=status.ours
         )
 
     def _stages(self) -> PlanEnd:
@@ -140,92 +140,94 @@ class PlanExecutor:
         return self._realise()
 
     def _install(self) -> PlanEnd | None:
-        stay = install(self._guard)
-        if stay is not None:
-            self._journal.unmet("Installed", stay)
-            return aborted(stay)
-        self._journal.met("Installed", "Acknowledged", "every live replica of the extender shows it")
-        self._tools.pause(APPROVALS_IN_FLIGHT)  # for pods that were approved before the replicas knew of the plan
+        stop_reason = install(self._guard)
+        if stop_reason is not None:
+            self._status.unmet("Installed", stop_reason)
+            return aborted(stop_reason)
+        self._status.met("Installed", "Acknowledged", "every live replica of the extender shows it")
+        self._deps.pause(APPROVALS_IN_FLIGHT)  # for pods that were approved before the replicas knew of the plan
         return None
 
     def _validate(self) -> PlanEnd | None:
         """Look at the whole cluster as it is now, which is newer than every acknowledgement."""
-        stay = retry_transient(self._tools, lambda: self._guard.going() or self._guard.meant() or self._invalid())
-        self._watch.since = self._tools.clock.monotonic()
-        if stay is not None:
-            self._journal.unmet(VALIDATED, stay)
-            return aborted(stay)
-        self._journal.met(VALIDATED, "Valid", "it holds on the cluster as it is now")
+        stop_reason = retry_transient(
+            self._deps, lambda: self._guard.check_process() or self._guard.check_still_active() or self._invalid()
+        )
+        self._watch.since = self._deps.clock.monotonic()
+        if stop_reason is not None:
+            self._status.unmet(VALIDATED, stop_reason)
+            return aborted(stop_reason)
+        self._status.met(VALIDATED, "Valid", "it holds on the cluster as it is now")
         return None
 
     def _invalid(self) -> StopReason | None:
         try:
-            cluster = self._tools.sight.consistent()
-            ledger = self._tools.keeper.read()
+            cluster = self._deps.reader.consistent()
+            ledger = self._deps.keeper.read()
         except (api.ApiError, LedgerUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster
-        situation = self._situation(cluster, ledger.records)
-        refusal = validation.validate_plan(self._guard.plan, situation, resting=self._resting)
+        context = self._context(cluster, ledger.records)
+        refusal = validation.validate_plan(self._guard.plan, context, resting=self._resting)
         if refusal is None:
             return None
         unread = refusal.rail in {validation.UNREADABLE, READABLE}
-        plan, scheduler = self._guard.plan, situation.policy.scheduler
+        plan, scheduler = self._guard.plan, context.policy.scheduler
         if not unread and (
             refusal.rail == validation.DRIFT or end_state.check_end_state(plan, cluster, scheduler=scheduler)
         ):
-            self._outdated_by = situation
+            self._outdated_by = context
         reason = f"not valid any more: {refusal}"
         return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)
 
-    def _situation(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> EvictionContext:
+    def _context(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> EvictionContext:
         return EvictionContext(
             cluster=cluster,
             policy=self._loaded.policy,
             observing=False,
             records=records,
-            own_namespace=self._tools.namespace,
-            measured=self._tools.measured_nodes(),
+            own_namespace=self._deps.namespace,
+            measured=self._deps.measured_nodes(),
         )
 
     def _evict(self) -> PlanEnd | None:
         if not self._guard.plan.disruptions:
             return None
-        seen = self._journal.enter(PlanPhase.EVICTING, tries=_PHASE_WRITE_TRIES)
-        stay = DisruptionRunner(self._watch, self._journal).take() if seen else _PHASE_UNWRITTEN
-        if stay is None:
+        seen = self._status.enter(PlanPhase.EVICTING, tries=_PHASE_WRITE_TRIES)
+        stop_reason = DisruptionRunner(self._watch, self._status).take() if seen else _PHASE_UNWRITTEN
+        if stop_reason is None:
             return None
-        self._journal.unmet("Evicted", stay)
-        return aborted(stay)
+        self._status.unmet("Evicted", stop_reason)
+        return aborted(stop_reason)
 
     def _await_termination(self) -> PlanEnd | None:
         """Wait until every victim is gone."""
         while self._watch.evicted_at:
             _, progress = self._watch.look()
-            self._journal.show(progress)
+            self._status.show(progress)
             left = (*progress.standing, *progress.ending)
             if not left:
-                self._journal.met("Evicted", "Gone", "every victim is gone")
+                self._status.met("Evicted", "Gone", "every victim is gone")
                 break
             end = self._watch.end(progress, f"still terminating: {', '.join(map(str, left))}")
             if end is not None:
                 return end
-            self._tools.pause(POLL)
+            self._deps.pause(POLL)
         return None
 
     def _realise(self) -> PlanEnd:
         """Wait until all wanted pods are bound."""
-        self._journal.enter(PlanPhase.REALISING)
-        self._watch.since = self._tools.clock.monotonic()
+        self._status.enter(PlanPhase.REALISING)
+        self._watch.since = self._deps.clock.monotonic()
         while True:
             cluster, progress = self._watch.look()
-            self._journal.show(progress)
+            self._status.show(progress)
             if progress.done:
-                self._journal.met("Realised", "Bound", _BOUND)
+                self._status.met("Realised", "Bound", _BOUND)
                 return PlanEnd(phase=PlanPhase.COMPLETED, reason=_BOUND)
             end = self._watch.end(progress, f"not in time: {progress.missing}")
             if end is not None:
                 return end
             if self._loaded.policy.plan.nominate:
                 self._nominator.nominate(cluster)
-            self._tools.pause(POLL)
+            self._deps.pause(POLL)

@@ -97,25 +97,25 @@ def _ranks(problem: Problem, assignment: Assignment, stepping: set[int]) -> list
     ranks = [0] * len(problem.items)
     for _ in range(len(problem.attractions)):
         before = list(ranks)
-        for attraction in problem.attractions:
-            _follow(attraction, assignment, stepping, ranks)
+        for affinity in problem.attractions:
+            _follow(affinity, assignment, stepping, ranks)
         if ranks == before:
             break
     return ranks
 
 
-def _follow(attraction: PodAffinity, assignment: Assignment, stepping: set[int], ranks: list[int]) -> None:
+def _follow(affinity: PodAffinity, assignment: Assignment, stepping: set[int], ranks: list[int]) -> None:
     """Rank a term's carriers after the first matching pod in their domain, unless one is already there."""
-    domains, matching = attraction.domains, set(attraction.matching)
+    domains, matching = affinity.domains, set(affinity.matching)
     first: dict[int, int] = {}
-    for at in attraction.matching:
+    for at in affinity.matching:
         place = assignment[at]
         if place is not None and domains[place] >= 0:
             rank = ranks[at] if at in stepping else -1
             first[domains[place]] = min(first.get(domains[place], rank), rank)
-    for at in attraction.carriers:
+    for at in affinity.carriers:
         place = assignment[at]
-        if at not in stepping or at in matching or place is None or domains[place] in attraction.fixed:
+        if at not in stepping or at in matching or place is None or domains[place] in affinity.fixed:
             continue
         ranks[at] = max(ranks[at], first.get(domains[place], -1) + 1)
 
@@ -196,7 +196,7 @@ def quotas_and_headcounts(
     bound. Terminating pods are not counted.
     """
     chosen, places = set(kinds), _places(built, assignment)
-    cluster, items = built.situation.cluster, {pod.uid: pod for pod in built.pods}
+    cluster, items = built.context.cluster, {pod.uid: pod for pod in built.pods}
     live = [pod for pod, _ in PlanKinds(chosen).among(cluster.pods.values()) if not (pod.ended or pod.terminating)]
     arriving = {
         pod.uid: _on_arrival(items[pod.uid], built) for pod in live if places.get(pod.uid, pod.node) != pod.node
@@ -246,7 +246,7 @@ def _quotas(kind: PodKind, count: _Count) -> Iterator[Quota]:
 
 
 def _headcount(kind: PodKind, count: _Count, built: BuiltProblem, *, or_smaller: bool) -> Headcount:
-    cluster = built.situation.cluster
+    cluster = built.context.cluster
     ref = cluster.workload_of.get(count.sample.uid)
     workload = None if ref is None else cluster.workloads.get(ref)
     replicas = None if workload is None else workload.wanted
@@ -266,7 +266,7 @@ def to_plan(built: BuiltProblem, solution: Solution, template: Plan) -> Plan | R
     large for one object the last placements are left to another one; where that does not help it is refused.
     """
     plan = _plan(built, solution.assignment, replace(template, vector=dict(solution.vector)))
-    too_large = oversize(plan, built.situation.own_namespace)
+    too_large = oversize(plan, built.context.own_namespace)
     return plan if too_large is None else _cut(built, solution, template, too_large)
 
 
@@ -297,7 +297,7 @@ def _cut(built: BuiltProblem, solution: Solution, template: Plan, too_large: str
         shorter = _without(solution.assignment, tuple(placements[room:]))
         vector = _vector(built, shorter)
         plan = None if vector is None else _plan(built, shorter, replace(template, vector=vector))
-        if plan is not None and oversize(plan, built.situation.own_namespace) is None:
+        if plan is not None and oversize(plan, built.context.own_namespace) is None:
             return plan
         room = min(room, len(placements)) * 3 // 4
     return Refusal(PLAN_SIZE, f"the plan is too large for one object: {too_large}", Scope.CLUSTER)
@@ -310,7 +310,7 @@ def _without(assignment: Assignment, items: tuple[int, ...]) -> Assignment:
 
 def _vector(built: BuiltProblem, assignment: Assignment) -> dict[str, int] | None:
     """Return the vector of an assignment, None where it is not valid."""
-    options = options_of(built.situation.policy.plan)
+    options = options_of(built.context.policy.plan)
     if check(built.problem, assignment, options):
         return None
     return solution.vector_of(built.problem, assignment, options)
@@ -323,7 +323,7 @@ def _entries(built: BuiltProblem, assignment: Assignment) -> Iterator[PlanEntry]
         action = PlanAction.EVICT if assignment[at] is None else PlanAction.MOVE
         yield _entry(built, assignment, at, action=action, reason=reasons.of_disruption(at))
     for at in order.placements:
-        if built.pods[at].uid in built.situation.cluster.pods:  # not a placeholder for kept room
+        if built.pods[at].uid in built.context.cluster.pods:  # not a placeholder for kept room
             yield _entry(built, assignment, at, action=PlanAction.PLACE, reason=reasons.of_placement(at))
 
 
@@ -337,7 +337,7 @@ def _entry(built: BuiltProblem, assignment: Assignment, at: int, *, action: Plan
         uid=pod.uid,
         source=pod.node,
         target=None if target is None else built.nodes[target],
-        workload=built.situation.cluster.workload_of.get(pod.uid),
+        workload=built.context.cluster.workload_of.get(pod.uid),
         controller=None if owner is None else WorkloadRef(owner.kind, pod.namespace, owner.name),
         requests=pod.requests,
         host_ports=pod.constraints.host_ports,

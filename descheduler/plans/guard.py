@@ -55,61 +55,63 @@ class PlanGuard:
     behind it become stale.
     """
 
-    tools: PlanDependencies
+    deps: PlanDependencies
     plan: Plan
     policy_hash: str
     good_until: float = math.inf
 
-    def asked(self) -> StopReason | None:
+    def check_all(self) -> StopReason | None:
         """Run all checks, after renewing the slot and rereading the replicas' Leases and the plan."""
-        if not self.tools.slot.renew():
-            return self.lost() or StopReason(word="slot", reason="the slot could not be renewed", passing=True)
-        problem = self.tools.replicas.look()
+        if not self.deps.slot.renew():
+            return self.check_slot_held() or StopReason(
+                word="slot", reason="the slot could not be renewed", passing=True
+            )
+        problem = self.deps.replicas.look()
         if problem is not None:
             return StopReason(word="replicas", reason=problem, passing=True)
-        return self.wanted() or self.known()
+        return self.check_not_aborted() or self.check_cached()
 
-    def known(self) -> StopReason | None:
+    def check_cached(self) -> StopReason | None:
         """Check the process, the slot and the replicas from cached state, without API calls."""
-        stay = self.going() or self.lost()
-        if stay is not None:
-            return stay
-        age = self.tools.slot.renewed_for()
+        stop_reason = self.check_process() or self.check_slot_held()
+        if stop_reason is not None:
+            return stop_reason
+        age = self.deps.slot.renewed_for()
         if age >= RENEWED_WITHIN:
             text = f"the slot was renewed {age:.1f} s ago, allowed are {RENEWED_WITHIN:.0f} s"
             return StopReason(word="slot", reason=text, passing=True)
-        silent = self.tools.replicas.silent(self.plan.version)
+        silent = self.deps.replicas.silent(self.plan.version)
         return None if silent is None else StopReason(word="replicas", reason=silent)
 
-    def going(self) -> StopReason | None:
+    def check_process(self) -> StopReason | None:
         """Check for shutdown, a lost lease, a changed or rejected policy and stale signals."""
-        if self.tools.stopping():
+        if self.deps.stopping():
             return StopReason(word="stopping", reason="the descheduler is ending")
-        if not self.tools.leads():
+        if not self.deps.leads():
             return StopReason(word="lease", reason="this process does not hold the lease")
-        if self.tools.policy().hash != self.policy_hash:
+        if self.deps.policy().hash != self.policy_hash:
             return StopReason(word="policy-changed", reason="another policy has come into force")
-        if (rejection := self.tools.rejection()) is not None:
+        if (rejection := self.deps.rejection()) is not None:
             return StopReason(word=POLICY_REJECTED, reason=f"the newest policy was rejected: {rejection}")
-        if self.tools.clock.monotonic() > self.good_until:
-            old = self.tools.policy().policy.signals.stale_after
+        if self.deps.clock.monotonic() > self.good_until:
+            old = self.deps.policy().policy.signals.stale_after
             return StopReason(word=STALE, reason=f"the nodes to relieve were measured more than {old:.0f} s ago")
         return None
 
-    def lost(self) -> StopReason | None:
+    def check_slot_held(self) -> StopReason | None:
         """Check that the slot, as last seen, still names the plan."""
-        slot = self.tools.slot
+        slot = self.deps.slot
         return None if slot.held is not None else StopReason(word="slot", reason=slot.lost or "the slot was freed")
 
-    def meant(self) -> StopReason | None:
+    def check_still_active(self) -> StopReason | None:
         """Reread the slot and the plan, and check that the plan is still in force."""
-        self.tools.slot.look()
-        return self.lost() or self.wanted()
+        self.deps.slot.look()
+        return self.check_slot_held() or self.check_not_aborted()
 
-    def wanted(self) -> StopReason | None:
+    def check_not_aborted(self) -> StopReason | None:
         """Reread the plan and check that it was not aborted, closed, deleted or edited."""
         try:
-            seen = self.tools.store.read(self.plan.name)
+            seen = self.deps.store.read(self.plan.name)
         except (api.ApiError, MalformedObject) as error:
             return StopReason(word="unreadable", reason=f"the plan cannot be read: {error}", passing=True)
         if seen is None or seen.uid != self.plan.uid:
@@ -146,14 +148,14 @@ class AbortWatcher:
     guard: PlanGuard
     _read_at: float = -math.inf
 
-    def stay(self) -> StopReason | None:
+    def poll(self) -> StopReason | None:
         """Return why the plan must stop, or None."""
-        now = self.guard.tools.clock.monotonic()
+        now = self.guard.deps.clock.monotonic()
         if now - self._read_at < _READ_EVERY:
-            return self.guard.lost()
+            return self.guard.check_slot_held()
         self._read_at = now
-        stay = self.guard.meant()
-        return None if stay is None or stay.passing else stay
+        stop_reason = self.guard.check_still_active()
+        return None if stop_reason is None or stop_reason.passing else stop_reason
 
 
 @dataclass(slots=True)
@@ -165,7 +167,7 @@ class RepairStop:
 
     def is_set(self) -> bool:
         """Return whether the solve is to end now."""
-        self.reason = self.reason or self.watcher.guard.going() or self.watcher.stay()
+        self.reason = self.reason or self.watcher.guard.check_process() or self.watcher.poll()
         return self.reason is not None
 
 
@@ -173,22 +175,26 @@ class RepairStop:
 class BlockingSolveStop:
     """The stop signal of a blocking solve: set when the request is cancelled or the plan must stop."""
 
-    asked: Stop
-    hearing: AbortWatcher
+    cancelled: Stop
+    abort_watcher: AbortWatcher
 
     def is_set(self) -> bool:
         """Return whether the solve is to end now."""
-        return self.asked.is_set() or self.hearing.guard.going() is not None or self.hearing.stay() is not None
+        return (
+            self.cancelled.is_set()
+            or self.abort_watcher.guard.check_process() is not None
+            or self.abort_watcher.poll() is not None
+        )
 
 
-def retry_transient(tools: PlanDependencies, attempt: Callable[[], StopReason | None]) -> StopReason | None:
+def retry_transient(deps: PlanDependencies, attempt: Callable[[], StopReason | None]) -> StopReason | None:
     """Call `attempt`, retrying for up to 5 s while it returns a transient stop reason; once more at shutdown."""
-    ends = tools.clock.monotonic() + _TRANSIENT_TIMEOUT
+    ends = deps.clock.monotonic() + _TRANSIENT_TIMEOUT
     while True:
-        stay = attempt()
-        if stay is None or not stay.passing or tools.clock.monotonic() >= ends:
-            return stay
-        if tools.pause(_TRANSIENT_PAUSE):  # the process is ending, so no later pause would last
+        stop_reason = attempt()
+        if stop_reason is None or not stop_reason.passing or deps.clock.monotonic() >= ends:
+            return stop_reason
+        if deps.pause(_TRANSIENT_PAUSE):  # the process is ending, so no later pause would last
             return attempt()
 
 
@@ -196,36 +202,38 @@ def retry_transient(tools: PlanDependencies, attempt: Callable[[], StopReason | 
 class GuardedEvictor:
     """An evictor that runs the guard's full checks before reading the pod, and its cached checks after.
 
-    `stay` is the reason why the guard stopped the last eviction, if it did.
+    `stop_reason` is the reason why the guard stopped the last eviction, if it did.
     """
 
     guard: PlanGuard
-    stay: StopReason | None = None
+    stop_reason: StopReason | None = None
 
     def evict(self, pod: Pod) -> EvictionAnswer:
         """Evict the pod if the guard allows it; a refusal is returned as an answer."""
-        self.stay = self.guard.asked()
-        if self.stay is not None:
-            kind = AnswerKind.NOT_REACHED if self.stay.passing else AnswerKind.NOT_CALLED
-            return EvictionAnswer(kind, self.stay.reason)
-        return self._retryable(ApiEvictor(self.guard.tools.api, barred=self._barred, halted=self._halted).evict(pod))
+        self.stop_reason = self.guard.check_all()
+        if self.stop_reason is not None:
+            kind = AnswerKind.NOT_REACHED if self.stop_reason.passing else AnswerKind.NOT_CALLED
+            return EvictionAnswer(kind, self.stop_reason.reason)
+        return self._retryable(ApiEvictor(self.guard.deps.api, barred=self._barred, halted=self._halted).evict(pod))
 
     def _retryable(self, answer: EvictionAnswer) -> EvictionAnswer:
         """Make the answer retryable if the call was withheld only because reading the pod was slow."""
-        slow = self.stay is not None and self.stay.passing
+        slow = self.stop_reason is not None and self.stop_reason.passing
         return replace(answer, kind=AnswerKind.NOT_REACHED) if slow else answer
 
     def _halted(self, pod: Pod) -> Refusal | None:
-        deps = self.guard.tools
+        deps = self.guard.deps
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
         refusal = deps.controls.check(candidate, deps.policy().policy)
         if refusal is not None:
-            self.stay = StopReason(word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT_RAILS)
+            self.stop_reason = StopReason(
+                word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT_RAILS
+            )
         return refusal
 
     def _barred(self) -> str | None:
-        self.stay = self.guard.known()
-        return None if self.stay is None else self.stay.reason
+        self.stop_reason = self.guard.check_cached()
+        return None if self.stop_reason is None else self.stop_reason.reason
 
 
 class PlanEvictions:
@@ -237,14 +245,14 @@ class PlanEvictions:
 
     def __init__(
         self,
-        tools: PlanDependencies,
+        deps: PlanDependencies,
         plan: Plan,
         loaded: LoadedPolicy,
         *,
         guard: PlanGuard | None,
         overtaken: Callable[[], StopReason | None] = lambda: None,
     ) -> None:
-        self._tools = tools
+        self._deps = deps
         self._plan = plan
         self._loaded = loaded
         self._guard = guard
@@ -255,32 +263,32 @@ class PlanEvictions:
 
     def evict(self, step: PlanEntry, pod: Pod | None) -> StopReason | None:
         """Evict a step's pod; return a stop reason unless the eviction is certain."""
-        tools = self._tools
+        deps = self._deps
         if pod is None:
             return StopReason(word=_GONE, reason=f"{step} not evicted: it is gone")
         victim = victim_of(step, pod, rule=rule_of(self._plan))
         guarded = self._guarded = None if self._guard is None else GuardedEvictor(self._guard)
-        orders = EvictionOptions(
+        options = EvictionOptions(
             observing=self._guard is None,
-            evictor=guarded or RecordingEvictor(tools.api),
+            evictor=guarded or RecordingEvictor(deps.api),
             retry_for=_RETRY_FOR,
             waited_for=_TRANSIENT_RAILS,
             good_for=float("inf"),
             draft=lambda chosen: evicting.draft_record(chosen, policy_hash=self._loaded.hash),
         )
-        hands = EvictionDependencies(
-            keeper=tools.keeper,
-            leads=tools.leads,
-            stopping=tools.stopping,
-            outdated=lambda: tools.policy().hash != self._loaded.hash,
-            pause=tools.pause,
-            clock=tools.clock,
-            rng=tools.rng,
+        eviction_deps = EvictionDependencies(
+            keeper=deps.keeper,
+            leads=deps.leads,
+            stopping=deps.stopping,
+            outdated=lambda: deps.policy().hash != self._loaded.hash,
+            pause=deps.pause,
+            clock=deps.clock,
+            rng=deps.rng,
         )
-        (attempt,) = evicting.evict_victims([victim], orders=orders, hands=hands, revalidate=self._revalidate)
-        stay = None if guarded is None else guarded.stay
-        if stay is not None:
-            return StopReason(word=stay.word, reason=f"{step} not evicted: {stay.reason}")
+        (attempt,) = evicting.evict_victims([victim], options=options, deps=eviction_deps, revalidate=self._revalidate)
+        stop_reason = None if guarded is None else guarded.stop_reason
+        if stop_reason is not None:
+            return StopReason(word=stop_reason.word, reason=f"{step} not evicted: {stop_reason.reason}")
         return self._judged(step, attempt)
 
     def _judged(self, step: PlanEntry, attempt: EvictionAttempt) -> StopReason | None:
@@ -293,7 +301,7 @@ class PlanEvictions:
             return StopReason(word="eviction-refused", reason=f"{step} not evicted: {answer}")
         if answer.kind is AnswerKind.DENIED:
             return StopReason(word="eviction-refused", reason=f"{step}: {answer}")
-        if answer.kind is AnswerKind.UNKNOWN and still_runs(self._tools.api, attempt.victim.candidate.pod) is not False:
+        if answer.kind is AnswerKind.UNKNOWN and still_runs(self._deps.api, attempt.victim.candidate.pod) is not False:
             return StopReason(
                 word="eviction-unknown", reason=f"{step}: nobody can tell whether it was evicted: {answer}"
             )
@@ -303,37 +311,37 @@ class PlanEvictions:
     def _revalidate(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:  # noqa: ARG002  # this plan's own are kept here
         """Revalidate the step against the current cluster and ledger."""
         if self._guarded is not None:
-            self._guarded.stay = None  # of the last try
-        stay = self._overtaken()
-        if stay is not None:
-            return Refusal(stay.word, stay.reason, Scope.CLUSTER)
+            self._guarded.stop_reason = None  # of the last try
+        stop_reason = self._overtaken()
+        if stop_reason is not None:
+            return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)
         try:
-            fresh = self._tools.sight.fresh(victim)
+            fresh = self._deps.reader.fresh(victim)
         except api.ApiError as error:
             return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
         cluster, ledger = on_one_clock(fresh, ledger)
         step = self._steps[victim.candidate.pod.uid]
-        situation = self._situation(cluster, ledger)
+        context = self._context(cluster, ledger)
         refusal = (
-            validation.validate_step(self._plan, step, situation)
+            validation.validate_step(self._plan, step, context)
             or gains.check_absent_pods(self._plan, cluster)
-            or validation.validate_later_steps(self._plan, step, situation)
+            or validation.validate_later_steps(self._plan, step, context)
         )
         pod = cluster.pods.get(victim.candidate.pod.uid)
         if refusal is not None or pod is None:
             return refusal or Refusal(_GONE, f"{victim.candidate.pod} is gone")
         return replace(victim, candidate=replace(victim.candidate, pod=pod))
 
-    def _situation(self, cluster: Cluster, ledger: Ledger) -> EvictionContext:
+    def _context(self, cluster: Cluster, ledger: Ledger) -> EvictionContext:
         return EvictionContext(
             cluster=cluster,
             policy=self._loaded.policy,
             observing=self._guard is None,
             records=ledger.records,
             victims=tuple(self._done),
-            own_namespace=self._tools.namespace,
-            measured=self._tools.measured_nodes(),
-            controls=self._tools.controls.read(self._loaded.policy),
+            own_namespace=self._deps.namespace,
+            measured=self._deps.measured_nodes(),
+            controls=self._deps.controls.read(self._loaded.policy),
         )
 
 

@@ -20,37 +20,37 @@ _INSTALL_RETRY_SECONDS: Final = 0.5
 _INSTALL_POLL: Final = 0.25
 
 
-def enter_gate(tools: PlanDependencies, name: str) -> bool:
+def enter_gate(deps: PlanDependencies, name: str) -> bool:
     """Enter the gate, waiting a little for a cycle that is evicting."""
-    ends = tools.clock.monotonic() + _GATE_WITHIN
-    while not tools.gate.enter(name):
-        if tools.clock.monotonic() >= ends or tools.pause(_INSTALL_POLL):
+    ends = deps.clock.monotonic() + _GATE_WITHIN
+    while not deps.gate.enter(name):
+        if deps.clock.monotonic() >= ends or deps.pause(_INSTALL_POLL):
             return False
     return True
 
 
-def await_replica_liveness(tools: PlanDependencies) -> None:
+def await_replica_liveness(deps: PlanDependencies) -> None:
     """Wait, for at most 8 s, until every extender replica is known to be either alive or dead."""
-    ends = tools.clock.monotonic() + _SHOWN_WITHIN
-    while tools.replicas.look() is None and tools.replicas.unsure() and tools.clock.monotonic() < ends:
-        if tools.pause(_INSTALL_POLL):
+    ends = deps.clock.monotonic() + _SHOWN_WITHIN
+    while deps.replicas.look() is None and deps.replicas.unsure() and deps.clock.monotonic() < ends:
+        if deps.pause(_INSTALL_POLL):
             return
 
 
 def install(guard: PlanGuard) -> StopReason | None:
     """Take the slot and wait for every live replica to acknowledge the plan; return the reason on failure."""
-    return guard.going() or take_slot(guard.tools, guard.plan) or await_acknowledgement(guard)
+    return guard.check_process() or take_slot(guard.deps, guard.plan) or await_acknowledgement(guard)
 
 
-def take_slot(tools: PlanDependencies, plan: Plan) -> StopReason | None:
+def take_slot(deps: PlanDependencies, plan: Plan) -> StopReason | None:
     """Put a plan into the slot, retrying API errors; return the reason on failure."""
     for left in reversed(range(_INSTALL_TRIES)):
         try:
-            tools.slot.take(plan)
+            deps.slot.take(plan)
         except SlotTaken as taken:
             return StopReason(word="slot", reason=str(taken))
         except api.ApiError as error:
-            if not left or tools.pause(_INSTALL_RETRY_SECONDS):
+            if not left or deps.pause(_INSTALL_RETRY_SECONDS):
                 return StopReason(word="slot", reason=f"the slot could not be taken: {error}")
         else:
             break
@@ -59,14 +59,14 @@ def take_slot(tools: PlanDependencies, plan: Plan) -> StopReason | None:
 
 def await_acknowledgement(guard: PlanGuard) -> StopReason | None:
     """Wait up to 5 s for every live replica to acknowledge the plan; return the reason on failure."""
-    tools, hearing = guard.tools, AbortWatcher(guard)
-    ends = tools.clock.monotonic() + ACKNOWLEDGED_WITHIN
+    deps, abort_watcher = guard.deps, AbortWatcher(guard)
+    ends = deps.clock.monotonic() + ACKNOWLEDGED_WITHIN
     while True:
-        lacking = tools.replicas.look() or tools.replicas.lacking(guard.plan.version)
-        stay = guard.going() or hearing.stay()
-        if stay is not None or lacking is None:
-            return stay
-        if tools.clock.monotonic() >= ends:
+        lacking = deps.replicas.look() or deps.replicas.lacking(guard.plan.version)
+        stop_reason = guard.check_process() or abort_watcher.poll()
+        if stop_reason is not None or lacking is None:
+            return stop_reason
+        if deps.clock.monotonic() >= ends:
             late = f"not acknowledged within {ACKNOWLEDGED_WITHIN:.0f} s: {lacking}"
             return StopReason(word="not-acknowledged", reason=late)
-        tools.pause(_ACKNOWLEDGEMENT_POLL)
+        deps.pause(_ACKNOWLEDGEMENT_POLL)

@@ -73,16 +73,16 @@ class PodPartition:
 
 
 def partition_pods(
-    situation: EvictionContext, *, relief: Collection[str] = (), resting: Mapping[WorkloadOnNode, float] | None = None
+    context: EvictionContext, *, relief: Collection[str] = (), resting: Mapping[WorkloadOnNode, float] | None = None
 ) -> PodPartition:
     """Partition the live pods under the plan's rails; `relief` are the UIDs of pods that must leave their nodes."""
-    reach = PodScope.of(situation.policy.scope, situation.own_namespace)
-    live = sorted((pod for pod in situation.cluster.pods.values() if not pod.ended), key=str)
+    scope = PodScope.of(context.policy.scope, context.own_namespace)
+    live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
-    fixed = {pod.uid: why for pod in bound if (why := _held(pod, situation, resting or {})) is not None}
-    fixed = _mistakable(bound, waiting, situation.cluster) | fixed
-    left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, situation, reach)) is not None}
+    fixed = {pod.uid: why for pod in bound if (why := _held(pod, context, resting or {})) is not None}
+    fixed = _mistakable(bound, waiting, context.cluster) | fixed
+    left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
     movable = [pod for pod in bound if pod.uid not in fixed]
     standing = [pod for pod in bound if pod.uid in fixed]
     standing += [replace(pod, node=pod.nominated_node) for pod in waiting if pod.nominated_node is not None]
@@ -90,17 +90,17 @@ def partition_pods(
         movable=tuple(pod for pod in movable if pod.uid not in relief),
         leaving=tuple(pod for pod in movable if pod.uid in relief),
         pending=tuple(pod for pod in waiting if pod.uid not in left_out),
-        standing=(*standing, *_expected(situation)),
+        standing=(*standing, *_expected(context)),
         fixed=fixed,
         left_out=left_out,
     )
 
 
-def _held(pod: Pod, situation: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
+def _held(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
     """Return why a bound pod stays: a rail, or a volume that it has together with another pod."""
     candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="")
-    refusal = first_plan_refusal(candidate, situation, resting=resting)
-    return refusal or next(_shared_volumes(pod, situation, others=lambda _pod: True), None)
+    refusal = first_plan_refusal(candidate, context, resting=resting)
+    return refusal or next(_shared_volumes(pod, context, others=lambda _pod: True), None)
 
 
 def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) -> dict[str, Refusal]:
@@ -116,23 +116,21 @@ def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) 
     }
 
 
-def _unplaceable(pod: Pod, situation: EvictionContext, reach: PodScope) -> Refusal | None:
+def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal | None:
     """Return why a pending pod is not placed by a plan."""
-    why = _state(pod, situation.now) or reach.explained(pod)
+    why = _state(pod, context.now) or scope.explained(pod)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
-    if not situation.policy.plan.serves(pod.priority):
+    if not context.policy.plan.serves(pod.priority):
         return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is meant to wait (plan.forNegativePriority)")
     if pod.devices:
         return Refusal(
             NOT_PLACED, f"{pod}: claims devices, and where such are free is not read: {', '.join(pod.devices)}"
         )
-    why = why_attach_limits_unknown(situation.cluster)
-    if why is not None and attachments(pod, situation.cluster):
+    why = why_attach_limits_unknown(context.cluster)
+    if why is not None and attachments(pod, context.cluster):
         return Refusal(NOT_PLACED, f"{pod}: {why}")
-    return next(
-        _shared_volumes(pod, situation, others=lambda other: other.node is None and str(other) < str(pod)), None
-    )
+    return next(_shared_volumes(pod, context, others=lambda other: other.node is None and str(other) < str(pod)), None)
 
 
 def _state(pod: Pod, now: float) -> str | None:
@@ -149,30 +147,30 @@ def _state(pod: Pod, now: float) -> str | None:
     return None
 
 
-def _shared_volumes(pod: Pod, situation: EvictionContext, *, others: Callable[[Pod], bool]) -> Iterator[Refusal]:
+def _shared_volumes(pod: Pod, context: EvictionContext, *, others: Callable[[Pod], bool]) -> Iterator[Refusal]:
     """Yield a refusal for each of the `others` that shares a single-node volume with the pod."""
     for name in pod.claims:
-        claim = situation.cluster.claims.get(f"{pod.namespace}/{name}")
-        for user in () if claim is None or claim.shared else _users(claim, situation):
+        claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
+        for user in () if claim is None or claim.shared else _users(claim, context):
             if user.uid != pod.uid and others(user):
                 yield Refusal(SHARED_VOLUME, f"claim {name} is used by {user} too, and by one node at a time")
 
 
-def _users(claim: Claim, situation: EvictionContext) -> tuple[Pod, ...]:
-    return situation.view.users_of.get(f"{claim.namespace}/{claim.name}", ())
+def _users(claim: Claim, context: EvictionContext) -> tuple[Pod, ...]:
+    return context.view.users_of.get(f"{claim.namespace}/{claim.name}", ())
 
 
-def _expected(situation: EvictionContext) -> Iterator[Pod]:
+def _expected(context: EvictionContext) -> Iterator[Pod]:
     """Yield the pods that earlier evictions are expected to bring, where none of their workload waits already."""
     waiting = Counter(
-        situation.cluster.workload_of.get(pod.uid) for pod in situation.cluster.pods.values() if pod.node is None
+        context.cluster.workload_of.get(pod.uid) for pod in context.cluster.pods.values() if pod.node is None
     )
-    replacements = Replacements(situation.cluster)
-    for record in awaiting_replacement(situation):
-        pod = representative_pod(record, situation)
+    replacements = Replacements(context.cluster)
+    for record in awaiting_replacement(context):
+        pod = representative_pod(record, context)
         if waiting[record.workload] > 0:
             waiting[record.workload] -= 1
-        elif pod is not None and record.destination in situation.cluster.nodes:
+        elif pod is not None and record.destination in context.cluster.nodes:
             yield replace(replacements.of(pod), uid=f"{record.name}+", node=record.destination, terminating=False)
 
 
@@ -184,23 +182,23 @@ class ProblemLayout:
     by UID what a replacement will request, where that is more.
     """
 
-    situation: EvictionContext
-    fates: PodPartition
+    context: EvictionContext
+    partition: PodPartition
     pods: tuple[Pod, ...]
     arriving: Mapping[str, Resources] = field(default_factory=dict)
 
     @staticmethod
-    def of(situation: EvictionContext, fates: PodPartition) -> "ProblemLayout":
+    def of(context: EvictionContext, partition: PodPartition) -> "ProblemLayout":
         """Return the layout of all pods that may be placed or moved."""
-        replacements = Replacements(situation.cluster, situation.policy.scheduler)
+        replacements = Replacements(context.cluster, context.policy.scheduler)
         pods, arriving = [], {}
-        for pod in (*fates.movable, *fates.leaving, *fates.pending):
-            coming = replacements.of(pod) if pod.uid in situation.cluster.pods else pod  # else a placeholder
+        for pod in (*partition.movable, *partition.leaving, *partition.pending):
+            coming = replacements.of(pod) if pod.uid in context.cluster.pods else pod  # else a placeholder
             if coming is not pod and coming.requests != pod.requests:
                 arriving[pod.uid] = coming.requests
                 coming = replace(coming, requests=pod.requests)
             pods.append(coming)
-        return ProblemLayout(situation=situation, fates=fates, pods=tuple(pods), arriving=arriving)
+        return ProblemLayout(context=context, partition=partition, pods=tuple(pods), arriving=arriving)
 
     def requests_on_arrival(self, pod: Pod) -> Resources:
         """Return what an item takes on the node that it is moved to."""
@@ -214,29 +212,29 @@ class ProblemLayout:
     @property
     def cluster(self) -> Cluster:
         """The underlying cluster snapshot."""
-        return self.situation.cluster
+        return self.context.cluster
 
     @cached_property
-    def everybody(self) -> Occupancy:
+    def occupancy(self) -> Occupancy:
         """The nodes' current occupancy, items included."""
-        return Occupancy(self.situation.view, ignored=ignored_resources(self.cluster, self.situation.policy.scheduler))
+        return Occupancy(self.context.view, ignored=ignored_resources(self.cluster, self.context.policy.scheduler))
 
     @cached_property
     def ground(self) -> Occupancy:
         """The nodes' occupancy without the items."""
-        standing = {pod.uid: pod for pod in self.fates.standing}
+        standing = {pod.uid: pod for pod in self.partition.standing}
         left = attachments_unused_by(self.cluster, self.pods)
         return Occupancy(ClusterIndex(replace(self.cluster, pods=standing, volume_attachments=left), ()))
 
     @property
     def rows(self) -> NodeRows:
         """The nodes in the order of the problem's sites."""
-        return self.everybody.rows
+        return self.occupancy.rows
 
     @cached_property
     def must_leave(self) -> frozenset[str]:
         """The UIDs of the victims of a relief."""
-        return frozenset(pod.uid for pod in self.fates.leaving)
+        return frozenset(pod.uid for pod in self.partition.leaving)
 
     @cached_property
     def crowd(self) -> PodIndex:
@@ -331,7 +329,7 @@ def requested(layout: ProblemLayout) -> Amounts:
     This includes pod slots and extended resources, except those that kube-scheduler ignores.
     """
     names = {name for pod in layout.pods for name, amount in pod.requests.amounts.items() if amount > 0}
-    resources = (*_ALWAYS, *sorted(names - set(_ALWAYS) - layout.everybody.ignored))
+    resources = (*_ALWAYS, *sorted(names - set(_ALWAYS) - layout.occupancy.ignored))
     nodes = layout.rows.nodes
     taken = [total(pod.requests for pod in layout.ground.on(node.name)) for node in nodes]
     return Amounts(
@@ -353,7 +351,7 @@ def replacement_amounts(layout: ProblemLayout) -> Amounts:
     """
     larger = [pod for pod in layout.pods if pod.uid in layout.arriving]
     grown = {name for pod in larger for name in layout.arriving[pod.uid].lacking(pod.requests)}
-    names = sorted(grown - layout.everybody.ignored)
+    names = sorted(grown - layout.occupancy.ignored)
     residents = grouped((pod.node, at) for at, pod in enumerate(layout.pods))
     room = []
     for node in layout.rows.nodes:

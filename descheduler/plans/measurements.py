@@ -45,38 +45,38 @@ NOTHING_MEASURED: Final = LoadMeasurements()
 
 
 def collect_measurements(
-    scene: CycleState, *, pods: Mapping[str, Grid], workloads: Mapping[str, Grid]
+    state: CycleState, *, pods: Mapping[str, Grid], workloads: Mapping[str, Grid]
 ) -> LoadMeasurements:
     """Collect the node scores of a cycle and the pod and workload usage of each additive resource."""
-    if scene.world is None:
+    if state.analysis is None:
         return NOTHING_MEASURED
     return LoadMeasurements(
-        standings=scene.standings,
-        use={name: _use(scene.world, name, grid) for name, grid in pods.items()},
-        ratios=_ratios(scene, workloads),
+        standings=state.standings,
+        use={name: _use(state.analysis, name, grid) for name, grid in pods.items()},
+        ratios=_ratios(state, workloads),
         idle=idle_workloads(workloads.get(CPU)),
     )
 
 
-def _use(world: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
+def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
     """Return what measured pods use, by UID: their score times what a score of 1 stands for on their node."""
-    signal, found = world.policy.signals.resources[resource], dict[str, float]()
+    signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
     anchors = Anchors(signal.zero, signal.full)
-    for name, score in pod_scores(world, grid, resource=resource).items():
-        pod = world.inhabitants.by_name[name]
-        use = score * full_capacity(world.cluster.nodes.get(pod.node or ""), resource, anchors)
+    for name, score in pod_scores(analysis, grid, resource=resource).items():
+        pod = analysis.bound_pods.by_name[name]
+        use = score * full_capacity(analysis.cluster.nodes.get(pod.node or ""), resource, anchors)
         if use >= 0:  # NaN where the node declares none
             found[pod.uid] = use
     return found
 
 
-def _ratios(scene: CycleState, workloads: Mapping[str, Grid]) -> Ratios:
-    history = scene.history
+def _ratios(state: CycleState, workloads: Mapping[str, Grid]) -> Ratios:
+    history = state.history
     resources = {name: replace(readings, workload=workloads.get(name)) for name, readings in history.resources.items()}
-    bound = [pod for pod in scene.cluster.pods.values() if pod.node is not None and not pod.ended]
+    bound = [pod for pod in state.cluster.pods.values() if pod.node is not None and not pod.ended]
     return use_ratios(
         replace(history, resources=resources),
-        signals=scene.policy.signals,
+        signals=state.policy.signals,
         requested=_requested(bound),
         turns=[PodTransition(pod.bound_at, pod, workload_of(pod)) for pod in bound if pod.bound_at is not None],
     )

@@ -80,9 +80,11 @@ class ExecutionResult:
 FAILED = PlanEnd(phase=PlanPhase.ABORTED, word="failed", reason="the descheduler failed while it carried out the plan")
 
 
-def aborted(stay: StopReason) -> PlanEnd:
+def aborted(stop_reason: StopReason) -> PlanEnd:
     """Return the end of a plan that goes no further."""
-    return PlanEnd(phase=PlanPhase.ABORTED, word=stay.word, reason=stay.reason, overtaken=stay.overtaken)
+    return PlanEnd(
+        phase=PlanPhase.ABORTED, word=stop_reason.word, reason=stop_reason.reason, overtaken=stop_reason.overtaken
+    )
 
 
 def overtaken(progress: Progress) -> StopReason | None:
@@ -93,35 +95,35 @@ def overtaken(progress: Progress) -> StopReason | None:
 class PlanStatusWriter:
     """Holds a running plan's phase, progress and conditions, and writes them to its status."""
 
-    def __init__(self, tools: PlanDependencies, plan: Plan) -> None:
+    def __init__(self, deps: PlanDependencies, plan: Plan) -> None:
         self.plan = plan
         self.written = False
         self.ours = True
-        self._tools = tools
+        self._deps = deps
 
     def enter(self, phase: PlanPhase, *, tries: int = 1) -> bool:
         """Enter a phase; False if it could not be written."""
         self.plan = replace(self.plan, phase=phase)
         for left in reversed(range(tries)):
-            if self._tools.store.write(self.plan):
+            if self._deps.store.write(self.plan):
                 return True
             if left:
-                self._tools.pause(_AGAIN)
+                self._deps.pause(_AGAIN)
         return False
 
     def show(self, progress: Progress) -> None:
         """Show how many pods are placed, moved and evicted."""
         self.plan = replace(self.plan, progress=progress.counts)
-        self._tools.store.progress(self.plan)
+        self._deps.store.progress(self.plan)
 
     def met(self, kind: str, word: str, message: str) -> None:
         """Set a condition to true."""
-        self._mark(PlanCondition(kind=kind, met=True, reason=word, message=message, at=self._tools.sight.now()))
+        self._mark(PlanCondition(kind=kind, met=True, reason=word, message=message, at=self._deps.reader.now()))
 
-    def unmet(self, kind: str, stay: StopReason) -> None:
+    def unmet(self, kind: str, stop_reason: StopReason) -> None:
         """Set a condition to false, with the reason."""
-        at = self._tools.sight.now()
-        self._mark(PlanCondition(kind=kind, met=False, reason=stay.word, message=stay.reason, at=at))
+        at = self._deps.reader.now()
+        self._mark(PlanCondition(kind=kind, met=False, reason=stop_reason.word, message=stop_reason.reason, at=at))
 
     def close(self, end: PlanEnd) -> None:
         """Write the final status and free the slot; either alone makes the extender release all reservations.
@@ -129,14 +131,14 @@ class PlanStatusWriter:
         Afterwards `written` is whether the status was stored, and `ours` whether this process, not the next leader,
         reports the result.
         """
-        wanted = closed(self.plan, end.phase, end.reason, at=self._tools.sight.now())
+        wanted = closed(self.plan, end.phase, end.reason, at=self._deps.reader.now())
         self.plan = wanted
-        found, freed = self._tools.store.close(wanted), self._tools.slot.free()
+        found, freed = self._deps.store.close(wanted), self._deps.slot.free()
         for _ in range(_CLOSE_TRIES):
             if found is None or not freed:
-                self._tools.pause(_AGAIN)
-                found, freed = found or self._tools.store.close(wanted), freed or self._tools.slot.free()
-        self.written, self.ours = found is not None, found is wanted or self._tools.leads()
+                self._deps.pause(_AGAIN)
+                found, freed = found or self._deps.store.close(wanted), freed or self._deps.slot.free()
+        self.written, self.ours = found is not None, found is wanted or self._deps.leads()
         self.plan = wanted if found is None else replace(found, reason=found.reason or wanted.reason)
         _LOG.info("plan %s: %s %s", self.plan.name, self.plan.phase, self.plan.reason)
 
@@ -166,20 +168,20 @@ def start_events(plan: Plan, namespace: str) -> Iterator[Notice]:
         yield _about_pod(entry, plan, "WouldPlan" if plan.observing else "Planned", _describe_entry(entry, plan))
 
 
-def report_repair(tools: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:
+def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:
     """Count and log a repair, and write events for the plan and for the pods whose entries changed."""
     words = f"revision {after.revision} replaces one that is {cause}"
     _LOG.info("plan %s: %s", after.name, words)
     log_entries(after)
-    tools.metrics.repairs.inc()
+    deps.metrics.repairs.inc()
     old, planned = {(entry.uid, entry.target) for entry in before.entries}, {entry.uid for entry in after.entries}
     news = [(entry, _describe_entry(entry, after)) for entry in after.entries if (entry.uid, entry.target) not in old]
     news += [
         (entry, f"{entry} is no longer in plan {after.name}") for entry in before.entries if entry.uid not in planned
     ]
-    notices = [_about_plan(after, tools.namespace, "PlanRepaired", words)]
+    notices = [_about_plan(after, deps.namespace, "PlanRepaired", words)]
     notices += [_about_pod(entry, after, "PlanRepaired", text) for entry, text in news]
-    tools.events.tell(replace(notice, key=after.version) for notice in notices)
+    deps.events.tell(replace(notice, key=after.version) for notice in notices)
 
 
 def end_events(plan: Plan, namespace: str, evicted: Iterable[PlanEntry] = ()) -> Iterator[Notice]:

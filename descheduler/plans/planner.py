@@ -64,9 +64,9 @@ class PlanRun:
     inquiry: RequestSolver
 
     @property
-    def tools(self) -> PlanDependencies:
+    def deps(self) -> PlanDependencies:
         """The planner's dependencies."""
-        return self.inquiry.tools
+        return self.inquiry.deps
 
     @property
     def memory(self) -> PlannerState:
@@ -74,9 +74,9 @@ class PlanRun:
         return self.inquiry.memory
 
     @property
-    def asked(self) -> PlanRequest:
+    def request(self) -> PlanRequest:
         """The request being served."""
-        return self.inquiry.asked
+        return self.inquiry.request
 
     @property
     def loaded(self) -> LoadedPolicy:
@@ -96,46 +96,46 @@ class PlanRun:
 
     def blocking(self) -> PlanningResult:
         """Solve while holding every pod in scope, for at most `block_for`; hold none if there is nothing to solve."""
-        tools, template = self.tools, self._template(revision=0, phase=PlanPhase.COMPUTING)
+        deps, template = self.deps, self._template(revision=0, phase=PlanPhase.COMPUTING)
         idle = self.inquiry.idle(template)
         if idle is not None:
             return idle
-        installation.await_replica_liveness(tools)
-        if not installation.enter_gate(tools, "a blocking run"):
+        installation.await_replica_liveness(deps)
+        if not installation.enter_gate(deps, "a blocking run"):
             return PlanningResult(outcome=BUSY, detail="a cycle is evicting")
         try:
             return self._holding(template)
         finally:
-            tools.gate.leave()
+            deps.gate.leave()
 
     def _holding(self, template: Plan) -> PlanningResult:
-        tools = self.tools
-        if not tools.leads():
+        deps = self.deps
+        if not deps.leads():
             return PlanningResult(outcome=STANDBY)
         try:
-            empty = tools.store.create(template)
+            empty = deps.store.create(template)
         except api.ApiError as error:
             return self._lost(template, error)
-        self.memory.succession.doubt()  # an exception below would leave the plan open
+        self.memory.recovery.schedule_scan()  # an exception below would leave the plan open
         try:
             return self._blocked(empty)
         finally:
-            tools.slot.free()
+            deps.slot.free()
 
     def _blocked(self, empty: Plan) -> PlanningResult:
-        tools = self.tools
+        deps = self.deps
         guard = self._guard(empty)
-        stay = installation.install(guard)
-        if stay is not None:
-            return self._dropped(empty, stay)
-        tools.pause(_LANDS_WITHIN)
+        stop_reason = installation.install(guard)
+        if stop_reason is not None:
+            return self._dropped(empty, stop_reason)
+        deps.pause(_LANDS_WITHIN)
         within = empty.block_for - _LANDS_WITHIN - _IN_FORCE_WITHIN
         computed = self.inquiry.first_plan(
-            empty, within=within, stop=BlockingSolveStop(self.inquiry.desk, AbortWatcher(guard))
+            empty, within=within, stop=BlockingSolveStop(self.inquiry.queue, AbortWatcher(guard))
         )
-        stay = guard.meant()
-        if stay is not None and not stay.passing:
-            return self._dropped(empty, stay)
+        stop_reason = guard.check_still_active()
+        if stop_reason is not None and not stop_reason.passing:
+            return self._dropped(empty, stop_reason)
         if isinstance(computed, PlanningResult):
             self._forget(empty)
             return computed
@@ -144,26 +144,26 @@ class PlanRun:
             self._forget(empty)
             return plan
         try:
-            filled = tools.store.fill(replace(plan, revision=1, phase=PlanPhase.INSTALLING))
+            filled = deps.store.fill(replace(plan, revision=1, phase=PlanPhase.INSTALLING))
         except api.ApiError as error:
             return self._dropped(empty, StopReason(word="plan", reason=f"the plan could not be written: {error}"))
         return self._carry(filled, computed)
 
     def _template(self, *, revision: int, phase: PlanPhase) -> Plan:
-        tools, section = self.tools, self.loaded.policy.plan
-        at = tools.sight.now()
-        may_hold = self.asked.trigger != KEEP_ROOM  # no pod waits for the sake of kept room
+        deps, section = self.deps, self.loaded.policy.plan
+        at = deps.reader.now()
+        may_hold = self.request.trigger != KEEP_ROOM  # no pod waits for the sake of kept room
         stamp = datetime.fromtimestamp(at, UTC).strftime("%Y%m%d-%H%M%S")
         return Plan(
-            name=f"plan-{stamp}-{tools.rng.randrange(16**4):04x}",
+            name=f"plan-{stamp}-{deps.rng.randrange(16**4):04x}",
             revision=revision,
             phase=phase,
-            trigger=self.asked.trigger,
+            trigger=self.request.trigger,
             hold=section.hold if may_hold else "reservations",
             blocking=section.blocking and may_hold,
             block_for=section.block_for,
             observing=not self.loaded.policy.carries_out_plans,
-            writer=tools.slot.holder,
+            writer=deps.slot.holder,
             policy_hash=self.loaded.hash,
             started_at=at,
         )
@@ -172,49 +172,49 @@ class PlanRun:
 
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
         """Record what would be done: an already completed plan, and records of observed evictions."""
-        tools = self.tools
-        plan = closed(found, PlanPhase.COMPLETED, "observed, not carried out", at=tools.sight.now())
-        if tools.leads():
+        deps = self.deps
+        plan = closed(found, PlanPhase.COMPLETED, "observed, not carried out", at=deps.reader.now())
+        if deps.leads():
             try:
-                plan = tools.store.create(plan)
-                self.memory.succession.remember(plan, self.loaded)
-                tools.reporter.write_plan(plan, outcome=OBSERVED)
+                plan = deps.store.create(plan)
+                self.memory.recovery.remember(plan, self.loaded)
+                deps.reporter.write_plan(plan, outcome=OBSERVED)
             except api.ApiError as error:
                 _LOG.warning("the observed plan %s was not written: %s", plan.name, error)
-        seen = tools.sight.snapshot()
-        evictions = PlanEvictions(tools, plan, self.loaded, guard=None)
+        seen = deps.reader.snapshot()
+        evictions = PlanEvictions(deps, plan, self.loaded, guard=None)
         for step in plan.disruptions:
-            stay = evictions.evict(step, seen.pods.get(step.uid))
-            if stay is not None:
-                _LOG.info("observed plan %s: %s", plan.name, stay.reason)
+            stop_reason = evictions.evict(step, seen.pods.get(step.uid))
+            if stop_reason is not None:
+                _LOG.info("observed plan %s: %s", plan.name, stop_reason.reason)
         outcome.log_entries(plan)
-        tools.events.tell(outcome.start_events(plan, tools.namespace))
-        tools.metrics.plans.labels(plan.trigger, OBSERVED).inc()
+        deps.events.tell(outcome.start_events(plan, deps.namespace))
+        deps.metrics.plans.labels(plan.trigger, OBSERVED).inc()
         return PlanningResult(outcome=OBSERVED, plan=plan, computed=computed)
 
     def _install(self, plan: Plan, computed: ComputedPlan) -> PlanningResult:
-        tools = self.tools
-        installation.await_replica_liveness(tools)
-        if not installation.enter_gate(tools, plan.name):
+        deps = self.deps
+        installation.await_replica_liveness(deps)
+        if not installation.enter_gate(deps, plan.name):
             return PlanningResult(outcome=BUSY, detail="a cycle is evicting", computed=computed)
         try:
-            if not tools.leads():
+            if not deps.leads():
                 return PlanningResult(outcome=STANDBY, computed=computed)
             try:
-                created = tools.store.create(plan)
+                created = deps.store.create(plan)
             except api.ApiError as error:
                 return replace(self._lost(plan, error), computed=computed)
             return self._carry(created, computed)
         finally:
-            tools.gate.leave()
+            deps.gate.leave()
 
     def _carry(self, plan: Plan, computed: ComputedPlan) -> PlanningResult:
-        memory, tools = self.memory, self.tools
+        memory, deps = self.memory, self.deps
         memory.current = plan
         outcome.log_entries(plan)
-        tools.events.tell(outcome.start_events(plan, tools.namespace))
-        resting = memory.succession.resting(self.loaded, tools.sight.now())
-        memory.succession.doubt()  # should this break down, the plan may stay open
+        deps.events.tell(outcome.start_events(plan, deps.namespace))
+        resting = memory.recovery.resting(self.loaded, deps.reader.now())
+        memory.recovery.schedule_scan()  # should this break down, the plan may stay open
         # A plan for room needs a quiet cluster, so it is not repaired.
         first = computed.question
         repair = None if first is None or first.for_room else partial(self.inquiry.repair, first)
@@ -233,155 +233,155 @@ class PlanRun:
             for_nothing=carried.for_nothing,
         )
 
-    def _dropped(self, empty: Plan, stay: StopReason) -> PlanningResult:
+    def _dropped(self, empty: Plan, stop_reason: StopReason) -> PlanningResult:
         """Abort a blocking run's plan before it has entries."""
-        tools = self.tools
-        ended = closed(empty, PlanPhase.ABORTED, stay.reason, at=tools.sight.now())
-        found = tools.store.close(ended)
+        deps = self.deps
+        ended = closed(empty, PlanPhase.ABORTED, stop_reason.reason, at=deps.reader.now())
+        found = deps.store.close(ended)
         carried = ExecutionResult(
             plan=found or ended,
-            end=aborted(stay),
+            end=aborted(stop_reason),
             written=found is not None,
-            ours=found is ended or tools.leads(),
+            ours=found is ended or deps.leads(),
         )
         self.memory.finished(carried, self.loaded)
-        return PlanningResult(outcome=str(carried.plan.phase), detail=stay.reason, plan=carried.plan)
+        return PlanningResult(outcome=str(carried.plan.phase), detail=stop_reason.reason, plan=carried.plan)
 
     def _forget(self, empty: Plan) -> None:
         """Delete a plan that held pods for nothing."""
-        tools = self.tools
-        if not tools.store.delete(empty):
-            ended = closed(empty, PlanPhase.ABORTED, "nothing better was found", at=tools.sight.now())
-            self.memory.succession.owe(UnwrittenResult(plan=ended, word="", counted=True))
+        deps = self.deps
+        if not deps.store.delete(empty):
+            ended = closed(empty, PlanPhase.ABORTED, "nothing better was found", at=deps.reader.now())
+            self.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="", counted=True))
 
     def _lost(self, plan: Plan, error: api.ApiError) -> PlanningResult:
         """Handle a failed create. The object may still appear, so recovery is given the reason to close it with."""
         detail = f"the plan could not be created: {error}"
-        ended = closed(plan, PlanPhase.ABORTED, detail, at=self.tools.sight.now())
-        self.memory.succession.owe(UnwrittenResult(plan=ended, word="unconfirmed"), for_=SETTLES_AFTER)
+        ended = closed(plan, PlanPhase.ABORTED, detail, at=self.deps.reader.now())
+        self.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="unconfirmed"), for_=SETTLES_AFTER)
         return PlanningResult(outcome=UNREADABLE, detail=detail)
 
     def _guard(self, plan: Plan) -> PlanGuard:
         """Return a plan's guard; only a relief plan expires with its measurements."""
-        until = good_until(self.asked, self.loaded.policy) if self.asked.trigger == RELIEF else math.inf
-        return PlanGuard(self.tools, plan, self.loaded.hash, good_until=until)
+        until = good_until(self.request, self.loaded.policy) if self.request.trigger == RELIEF else math.inf
+        return PlanGuard(self.deps, plan, self.loaded.hash, good_until=until)
 
 
 @dataclass(slots=True)
 class Planner:
     """Runs planning attempts one at a time and keeps state between them."""
 
-    tools: PlanDependencies
-    computer: PlanSolver
+    deps: PlanDependencies
+    solver: PlanSolver
     memory: PlannerState = field(init=False)
     _explains_from: float = field(default=-math.inf, init=False)
     _unplanned: tuple[Pod, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
         """Start with empty state."""
-        self.memory = PlannerState(self.tools)
+        self.memory = PlannerState(self.deps)
 
-    def attempt(self, asked: PlanRequest, loaded: LoadedPolicy, desk: PlanRequestQueue) -> PlanningResult:
+    def attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Compute a plan and carry it out, as the policy says; the result says what came of it."""
-        result = self._too_late(asked, loaded.policy) or self._attempt(asked, loaded, desk)
-        return self._noted(self._explained(result, desk), asked)
+        result = self._too_late(request, loaded.policy) or self._attempt(request, loaded, queue)
+        return self._noted(self._explained(result, queue), request)
 
-    def _explained(self, result: PlanningResult, desk: PlanRequestQueue) -> PlanningResult:
+    def _explained(self, result: PlanningResult, queue: PlanRequestQueue) -> PlanningResult:
         """Add why pods stay pending if no plan was found; a new request interrupts the search."""
         if result.computed is None or result.outcome not in _NOTHING:
             return result
         # The last solve of a state is always explained: no other may follow.
         state, proven = result.computed.state, result.computed.proven
         another_follows = self.memory.solved.after(state, proven=proven).due(state)
-        if another_follows and self.tools.clock.monotonic() < self._explains_from:
+        if another_follows and self.deps.clock.monotonic() < self._explains_from:
             return result
-        desk.done()  # so that the next request need not wait for this
-        stop = StopOnRequest(desk)
-        verdict = explain(result.computed, self.computer, stop)
+        queue.done()  # so that the next request need not wait for this
+        stop = StopOnRequest(queue)
+        verdict = explain(result.computed, self.solver, stop)
         if not proven and not stop.is_set():
-            self._explains_from = self.tools.clock.monotonic() + _EXPLAIN_BACKOFF
+            self._explains_from = self.deps.clock.monotonic() + _EXPLAIN_BACKOFF
         return result if verdict is None else replace(result, detail=str(verdict), verdict=verdict)
 
-    def _attempt(self, asked: PlanRequest, loaded: LoadedPolicy, desk: PlanRequestQueue) -> PlanningResult:
+    def _attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         observing = not loaded.policy.carries_out_plans
         # Where evictions are enforced, cycles measure only in the process that leads; plans that are shown follow them.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
         if (halted := self._check_controls(loaded.policy)) is not None:
             return halted
-        if not observing and self.memory.succession.stopped_by_hand(self.tools.sight.now()):
+        if not observing and self.memory.recovery.stopped_by_hand(self.deps.reader.now()):
             return PlanningResult(outcome=RESTING, detail="a person has ended a plan less than five minutes ago")
-        if asked.trigger == KEEP_ROOM and self.memory.succession.room_plan_failed(self.tools.sight.now()):
+        if request.trigger == KEEP_ROOM and self.memory.recovery.room_plan_failed(self.deps.reader.now()):
             return PlanningResult(outcome=RESTING, detail="a plan for room failed less than five minutes ago")
         ledger = self._ledger()
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
         inquiry = RequestSolver(
-            tools=self.tools,
-            computer=self.computer,
+            deps=self.deps,
+            solver=self.solver,
             memory=self.memory,
-            asked=asked,
+            request=request,
             loaded=loaded,
             ledger=ledger,
-            desk=desk,
+            queue=queue,
         )
         attempt = PlanRun(inquiry)
-        blocks = loaded.policy.plan.blocking and not observing and asked.trigger != KEEP_ROOM
+        blocks = loaded.policy.plan.blocking and not observing and request.trigger != KEEP_ROOM
         return attempt.blocking() if blocks else attempt.plain()
 
     def _check_controls(self, policy: Policy) -> PlanningResult | None:
         """Make no plan during a pause or under a rejected policy: it would hold pods back, and then abort."""
-        controls = self.tools.controls.read(policy)
+        controls = self.deps.controls.read(policy)
         if controls.pause is not None:
             return PlanningResult(outcome=PAUSED, detail=str(controls.pause))
         if controls.rejection is not None:
             return PlanningResult(outcome=POLICY_REJECTED, detail=controls.rejection)
         return None
 
-    def _too_late(self, asked: PlanRequest, policy: Policy) -> PlanningResult | None:
+    def _too_late(self, request: PlanRequest, policy: Policy) -> PlanningResult | None:
         """Reject a queued request whose trigger is now off or whose relief measurements are stale."""
         switches = {RELIEF: policy.plan.relief, KEEP_ROOM: bool(policy.plan.keep_room)}
-        if not switches.get(asked.trigger, policy.plan.trigger != "off"):
-            return PlanningResult(outcome=UNWANTED, detail=f"{asked.trigger} was asked for, and is switched off now")
-        if asked.trigger == RELIEF and self.tools.clock.monotonic() > good_until(asked, policy):
+        if not switches.get(request.trigger, policy.plan.trigger != "off"):
+            return PlanningResult(outcome=UNWANTED, detail=f"{request.trigger} was asked for, and is switched off now")
+        if request.trigger == RELIEF and self.deps.clock.monotonic() > good_until(request, policy):
             return PlanningResult(outcome=OUTDATED, detail="the nodes to relieve were measured too long ago")
         return None
 
     def ready(self) -> bool:
         """Return whether this process leads and has closed what its predecessor, or a failure, left open."""
-        return self.memory.succession.ready()
+        return self.memory.recovery.ready()
 
     def settle(self) -> bool:
         """Settle unanswered eviction calls where possible; True once none is open."""
-        keeper = self.tools.keeper
+        keeper = self.deps.keeper
         if keeper.open_calls:
             self._ledger()
         return not keeper.open_calls
 
     def _ledger(self) -> Ledger | LedgerUnreadable:
         try:
-            keeper = self.tools.keeper
-            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self.tools.api))
+            keeper = self.deps.keeper
+            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self.deps.api))
         except LedgerUnreadable as error:
             return error
 
-    def _noted(self, result: PlanningResult, asked: PlanRequest) -> PlanningResult:
+    def _noted(self, result: PlanningResult, request: PlanRequest) -> PlanningResult:
         if result.computed is not None:
             # A plan that was found and not carried out may be tried again; an observed one would be found for ever.
             missed = result.computed.plan is not None and result.outcome != OBSERVED
             self.memory.learn(result.computed, again=missed or result.outcome == CANCELLED)
         if result.plan is None:
-            self.tools.metrics.skipped.labels(result.outcome).inc()
+            self.deps.metrics.skipped.labels(result.outcome).inc()
         words = f": {result.detail}" if result.detail else ""
         told = result.plan is not None or result.verdict is not None
         _PLANNER_LOG.log(logging.INFO if told else logging.DEBUG, "plan attempt: %s%s", result.outcome, words)
-        if asked.trigger != KEEP_ROOM:
-            self._report_no_plan(result, asked)
+        if request.trigger != KEEP_ROOM:
+            self._report_no_plan(result, request)
         return result
 
-    def _report_no_plan(self, result: PlanningResult, asked: PlanRequest) -> None:
+    def _report_no_plan(self, result: PlanningResult, request: PlanRequest) -> None:
         """Publish why there is no plan, in events and the report; the reason stays until it is outdated."""
-        tools = self.tools
+        deps = self.deps
         if result.outcome == NOTHING_PENDING:
             self._withdraw_no_plan()
         if result.plan is not None:
@@ -389,9 +389,9 @@ class Planner:
         if result.verdict is None or result.computed is None:
             return
         self.memory.why_none, self._unplanned = result.detail, tuple(waiting(result.computed))
-        if tools.leads():
-            tools.events.tell(outcome.no_plan_events(self._unplanned, result.detail))
-            tools.reporter.write_no_plan(result.detail, trigger=asked.trigger, at=tools.sight.now())
+        if deps.leads():
+            deps.events.tell(outcome.no_plan_events(self._unplanned, result.detail))
+            deps.reporter.write_no_plan(result.detail, trigger=request.trigger, at=deps.reader.now())
 
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
         """Withdraw why there is no plan once all its pods are bound or gone; no trigger asks for an attempt then."""
@@ -399,6 +399,6 @@ class Planner:
             self._withdraw_no_plan()
 
     def _withdraw_no_plan(self) -> None:
-        if self.memory.why_none and self.tools.leads():
-            self.tools.reporter.withdraw_no_plan()
+        if self.memory.why_none and self.deps.leads():
+            self.deps.reporter.withdraw_no_plan()
         self.memory.why_none = ""

@@ -75,13 +75,13 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
     """Return whether each site accepts pods; it does not if its buoyancy is below the filter's threshold."""
-    least = layout.situation.policy.buoyancy.filter_below
+    least = layout.context.policy.buoyancy.filter_below
     standings = (measured.standings.get(node.name) for node in layout.rows.nodes)
     return tuple(standing is None or rate_node(standing, filter_below=least).below is None for standing in standings)
 
 
 def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
-    for resource, signal in layout.situation.policy.signals.resources.items():
+    for resource, signal in layout.context.policy.signals.resources.items():
         anchors = Anchors(signal.zero, signal.full)
         capacity = {node.name: _capacity(node, resource, anchors) for node in layout.rows.nodes}
         loads = {name: load for name in capacity if (load := _load(name, resource, measured)) is not None}
@@ -113,7 +113,7 @@ def _row(
     for pod, use in zip(layout.pods, uses, strict=True):
         if pod.node is not None:
             present[pod.node] += use
-    share, everything = 1 - layout.situation.policy.buoyancy.filter_below, sum(uses)
+    share, everything = 1 - layout.context.policy.buoyancy.filter_below, sum(uses)
     room = []
     for name, full in capacity.items():
         if name not in loads or full == 0:
@@ -133,7 +133,7 @@ class BuiltProblem:
     `ProblemLayout`, `preempts_up_to` as in `Plan`.
     """
 
-    situation: EvictionContext
+    context: EvictionContext
     problem: Problem
     pods: tuple[Pod, ...]
     nodes: tuple[str, ...]
@@ -146,7 +146,7 @@ class BuiltProblem:
 
 
 def build(
-    situation: EvictionContext,
+    context: EvictionContext,
     *,
     measured: LoadMeasurements = NOTHING_MEASURED,
     relief: Collection[str] = (),
@@ -158,23 +158,23 @@ def build(
     `relief` are the UIDs of pods that must leave their nodes, `resting` the pairs cooling down after a failed plan.
     `placeholders` for kept room are placed instead of the pending pods; those that have a node stay there.
     """
-    fates = partition_pods(situation, relief=relief, resting=resting)
+    partition = partition_pods(context, relief=relief, resting=resting)
     if placeholders:
-        fates = replace(
-            fates,
+        partition = replace(
+            partition,
             pending=tuple(pod for pod in placeholders if pod.node is None),
-            standing=(*fates.standing, *(pod for pod in placeholders if pod.node is not None)),
+            standing=(*partition.standing, *(pod for pod in placeholders if pod.node is not None)),
             left_out={},
         )
-    spare = find_placeholders(situation, is_idle=measured.is_idle)
+    spare = find_placeholders(context, is_idle=measured.is_idle)
     # The pods that stand for kept room are assumed to preempt.
-    incoming = fates.leaving if placeholders else (*fates.leaving, *fates.pending)
+    incoming = partition.leaving if placeholders else (*partition.leaving, *partition.pending)
     highest = max((pod.priority for pod in spare), default=None)
     if highest is not None and all(pod.preempts and pod.priority > highest for pod in incoming):
-        fates = _without_requests_of(spare, fates)
+        partition = _without_requests_of(spare, partition)
     else:
         highest = None
-    layout = ProblemLayout.of(situation, fates)
+    layout = ProblemLayout.of(context, partition)
     demand = ResourceDemand.of(layout)
     eligible = eligibility(layout, demand)
     unplaceable = _too_large(layout, demand.amounts, eligible)
@@ -187,14 +187,14 @@ def build(
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
     return BuiltProblem(
-        situation=situation,
+        context=context,
         problem=_problem(layout, amounts, eligible, accepting(layout, measured)),
         pods=layout.pods,
         nodes=tuple(node.name for node in layout.rows.nodes),
         priorities=tuple(_priorities(layout)),
-        fixed=fates.fixed,
-        left_out={**fates.left_out, **unplaceable},
-        ignored_resources=layout.everybody.ignored,
+        fixed=partition.fixed,
+        left_out={**partition.left_out, **unplaceable},
+        ignored_resources=layout.occupancy.ignored,
         arriving=layout.arriving,
         preempts_up_to=highest,
     )
@@ -254,7 +254,7 @@ def _item(
         node=layout.row_of(pod),
         owner=_owner(pod, layout),
         must_leave=pod.uid in layout.must_leave,
-        keep_first=_seniority(pod, layout.situation.now),
+        keep_first=_seniority(pod, layout.context.now),
     )
 
 
@@ -296,7 +296,7 @@ def _too_large(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility) -
 
 def _unadvertised(pod: Pod, sites: tuple[int, ...], layout: ProblemLayout) -> Refusal | None:
     """Return the refusal of a pod that may well fit somewhere, by a resource that allocatable does not show."""
-    for closure in EXTENDED_RESOURCES.closures(pod, layout.everybody):
+    for closure in EXTENDED_RESOURCES.closures(pod, layout.occupancy):
         if closure.rows.all() or closure.rows[list(sites)].any():
             by_dra = not layout.cluster.dra_resources.isdisjoint(pod.requests.amounts)
             return Refusal(NOT_PLACED if by_dra else TOO_LARGE, f"{pod}: {closure.reason}")

@@ -38,7 +38,7 @@ class UnwrittenResult:
 class PlanRecovery:
     """The plans of one namespace, as this process found or made them."""
 
-    tools: PlanDependencies
+    deps: PlanDependencies
     _recent: tuple[Plan, ...] = ()
     _settled: bool = False
     _looked_at: float = field(default=float("-inf"))
@@ -48,31 +48,31 @@ class PlanRecovery:
 
     def ready(self) -> bool:
         """Return whether this process leads and has closed what its predecessor, or a failure, left open."""
-        if not self.tools.leads():
+        if not self.deps.leads():
             self._settled = False
             return False
-        now = self.tools.clock.monotonic()
+        now = self.deps.clock.monotonic()
         if self._settled and now - self._looked_at < _RESCAN_SECONDS:
             return True
         self._looked_at = now
         closed_all = self._close_open()
-        self._settled = closed_all and self.tools.clock.monotonic() >= self._doubtful_until
+        self._settled = closed_all and self.deps.clock.monotonic() >= self._doubtful_until
         if self._settled:
             self._owed.clear()  # these plans were never created
         return closed_all
 
-    def doubt(self, *, for_: float = 0.0) -> None:
+    def schedule_scan(self, *, for_: float = 0.0) -> None:
         """Look for open plans before the next attempt, and before every one for so many seconds."""
         self._settled = False
-        self._doubtful_until = max(self._doubtful_until, self.tools.clock.monotonic() + for_)
+        self._doubtful_until = max(self._doubtful_until, self.deps.clock.monotonic() + for_)
 
-    def owe(self, owed: UnwrittenResult, *, for_: float = 0.0) -> None:
+    def queue_status_write(self, owed: UnwrittenResult, *, for_: float = 0.0) -> None:
         """Remember a final status that could not be written, to write it as soon as possible.
 
         `for_` is how long (s) the plan's object may still appear after an unanswered create.
         """
         self._owed[owed.plan.name] = owed
-        self.doubt(for_=for_)
+        self.schedule_scan(for_=for_)
 
     def resting(self, loaded: LoadedPolicy, now: float) -> Mapping[WorkloadOnNode, float]:
         """Return the pairs that are cooling down after failed plans."""
@@ -99,8 +99,8 @@ class PlanRecovery:
     def remember(self, plan: Plan, loaded: LoadedPolicy) -> None:
         """Keep a finished plan, and delete expired ones."""
         self._recent = (*self._recent, plan)
-        old = lifecycle.plans_to_prune(self._recent, loaded.policy, now=self.tools.sight.now())
-        gone = {each.uid for each in old if self.tools.store.delete(each)}
+        old = lifecycle.plans_to_prune(self._recent, loaded.policy, now=self.deps.reader.now())
+        gone = {each.uid for each in old if self.deps.store.delete(each)}
         self._recent = tuple(each for each in self._recent if each.uid not in gone)
 
     def _close_open(self) -> bool:
@@ -108,19 +108,19 @@ class PlanRecovery:
 
         Reading takes a while, in which another process may have taken the lease and begun a plan: that one is not open.
         """
-        tools = self.tools
+        deps = self.deps
         try:
-            left = tools.slot.clear(leads=tools.leads)
-            plans = tools.store.all()
+            left = deps.slot.clear(leads=deps.leads)
+            plans = deps.store.all()
             unfinished = [plan for plan in plans if not plan.phase.ended]
-            cluster = tools.sight.consistent() if unfinished else None
+            cluster = deps.reader.consistent() if unfinished else None
         except api.ApiError as error:
             if str(error) != self._trouble:
                 _LOG.warning("what is open of earlier plans is not known, so none is made: %s", error)
             self._trouble = str(error)
             return False
         self._trouble = ""
-        if not tools.leads():
+        if not deps.leads():
             return False
         if left.plan is not None:
             _LOG.info("the slot held the plan %s of %s and is empty now", left.plan, left.holder)
@@ -132,16 +132,16 @@ class PlanRecovery:
     def _close(self, plan: Plan, cluster: Cluster) -> Plan | None:
         owed = self._owed.get(plan.name)
         wanted = _taken_over(plan, cluster) if owed is None else _as_owed(plan, owed.plan)
-        ended = self.tools.store.close(wanted)
+        ended = self.deps.store.close(wanted)
         if ended is not None:
             self._owed.pop(plan.name, None)
         if ended is not wanted:
             return ended
         if owed is None or not owed.counted:
             word = "taken-over" if owed is None else owed.word
-            self.tools.metrics.ended(ended, outcome=str(ended.phase), word=word)
+            self.deps.metrics.ended(ended, outcome=str(ended.phase), word=word)
         # The event writer skips events that were already written when the plan ended.
-        self.tools.events.tell(outcome.end_events(ended, self.tools.namespace))
+        self.deps.events.tell(outcome.end_events(ended, self.deps.namespace))
         return ended
 
 

@@ -49,7 +49,7 @@ class PlanRequestQueue:
 
     _lock: threading.Lock = field(default_factory=threading.Lock)
     _waiting: dict[str, PlanRequest] = field(default_factory=dict)
-    _asked: threading.Event = field(default_factory=threading.Event)
+    _requested: threading.Event = field(default_factory=threading.Event)
     _cancelled: threading.Event = field(default_factory=threading.Event)
     _computing: str = ""
     _measured: tuple[LoadMeasurements, float] = (NOTHING_MEASURED, -math.inf)
@@ -79,31 +79,31 @@ class PlanRequestQueue:
         """Return the nodes that the latest cycle did not leave out."""
         return self._measured_nodes
 
-    def ask(self, asked: PlanRequest) -> None:
+    def ask(self, request: PlanRequest) -> None:
         """Ask for a plan; the newest request of a trigger takes the place of the one before."""
         with self._lock:
-            self._waiting[asked.trigger] = asked
-            if asked.trigger == RELIEF:
-                self._measured_nodes = asked.measured.standings
-            self._asked.set()
+            self._waiting[request.trigger] = request
+            if request.trigger == RELIEF:
+                self._measured_nodes = request.measured.standings
+            self._requested.set()
             if self._computing == KEEP_ROOM:
                 self.cancel()
 
     def take(self, timeout: float, *, stop: threading.Event) -> PlanRequest | None:
         """Return the next request, waiting for it a while; the attempt at it goes on until `done`."""
         if not self._waiting and not stop.is_set():
-            self._asked.wait(timeout)
+            self._requested.wait(timeout)
         with self._lock:
-            self._asked.clear()
+            self._requested.clear()
             if not self._waiting or stop.is_set():
                 return None
             # Relief first: a node is in trouble, while the pending pods wait anyway. Kept room comes last.
             trigger = min(self._waiting, key=lambda one: (one != RELIEF, one == KEEP_ROOM))
             self._cancelled.clear()
             self._busy = True
-            asked = self._waiting.pop(trigger)
+            request = self._waiting.pop(trigger)
         measured, at = self._measured
-        return asked if trigger == RELIEF else replace(asked, measured=measured, at=at)
+        return request if trigger == RELIEF else replace(request, measured=measured, at=at)
 
     def done(self) -> None:
         """Mark the current attempt as finished."""
@@ -120,7 +120,7 @@ class PlanRequestQueue:
 
     def wake(self) -> None:
         """Let `take` return now: the process ends."""
-        self._asked.set()
+        self._requested.set()
 
     def is_set(self) -> bool:
         """Return whether the running solve is cancelled; this makes the queue a solver's `Stop`."""
@@ -131,11 +131,11 @@ class PlanRequestQueue:
 class StopOnRequest:
     """The stop signal of optional solves, which yield to any waiting request."""
 
-    desk: PlanRequestQueue
+    queue: PlanRequestQueue
 
     def is_set(self) -> bool:
         """Return whether the solve is cancelled, or another request waits."""
-        return self.desk.is_set() or self.desk.waits
+        return self.queue.is_set() or self.queue.waits
 
 
 def relief_request(candidates: Sequence[Sequence[str]], measured: LoadMeasurements, *, at: float) -> PlanRequest:
@@ -173,7 +173,7 @@ class Triggers:
     `look` runs every 250 ms; `heard` receives watch events in between, so a scheduling failure is noticed at once.
     """
 
-    desk: PlanRequestQueue
+    queue: PlanRequestQueue
     policy: Callable[[], LoadedPolicy]
     pods: Callable[[], Mapping[str, Pod]]
     clock: Clock
@@ -211,8 +211,8 @@ class Triggers:
         if before is not None and before.unschedulable_since == pod.unschedulable_since:
             self._failed_again.set()
             return
-        if self.desk.computing == KEEP_ROOM:
-            self.desk.cancel()
+        if self.queue.computing == KEEP_ROOM:
+            self.queue.cancel()
         self._failed.set()
         self.nudged.set()
 
@@ -235,19 +235,19 @@ class Triggers:
     def _look_at_room(self) -> None:
         """Ask for a plan for room once a minute, or sooner under a short `quietFor`, while nothing else is asked."""
         section, now = self.policy().policy.plan, self.clock.monotonic()
-        if not section.keep_room or self.desk.busy:
+        if not section.keep_room or self.queue.busy:
             return
         if self._room_asked_at is None:
             self._room_asked_at = now  # not at once: the first cycle has yet to measure the nodes
         if now - self._room_asked_at >= max(section.interval, min(_ASKS_AGAIN, section.room.quiet_for)):
             self._room_asked_at = now
-            self.desk.ask(PlanRequest(trigger=KEEP_ROOM))
+            self.queue.ask(PlanRequest(trigger=KEEP_ROOM))
 
     def _look_at_clock(self) -> None:
         now, pace = self.clock.monotonic(), self.policy().policy.plan.interval
         if self._asked_at is None:
             self._asked_at = now
-        if now - self._asked_at >= pace and not self.desk.busy:
+        if now - self._asked_at >= pace and not self.queue.busy:
             self._ask(PERIODIC)
 
     def _look_at_queue(self) -> None:
@@ -255,11 +255,11 @@ class Triggers:
         now, seen = self.clock.monotonic(), unschedulable_uids(self._waiting_pods())
         if seen != self._waiting or self._stable_since is None:
             self._waiting, self._stable_since = seen, now
-            if self.desk.computing == STABLE_QUEUE:
+            if self.queue.computing == STABLE_QUEUE:
                 _LOG.info("other pods wait for a node now: the solve for those of before is cancelled")
-                self.desk.cancel()
+                self.queue.cancel()
         patience = self.policy().policy.plan.stable_for
-        if seen and now - self._stable_since >= patience and not self.desk.busy:
+        if seen and now - self._stable_since >= patience and not self.queue.busy:
             self._ask(STABLE_QUEUE)
             # The cluster around the same queue may change: it is looked at again after the same time.
             self._stable_since = now
@@ -267,7 +267,7 @@ class Triggers:
     def _look_at_failures(self) -> None:
         """Request a plan after a scheduling failure, and periodically while pods stay unschedulable."""
         now = self.clock.monotonic()
-        if self.desk.busy or not self._is_due(now):
+        if self.queue.busy or not self._is_due(now):
             return
         heard, self._searched_at = self._failed.is_set(), now
         self._failed.clear()
@@ -290,4 +290,4 @@ class Triggers:
 
     def _ask(self, trigger: str) -> None:
         self._asked_at = self.clock.monotonic()
-        self.desk.ask(PlanRequest(trigger=trigger))
+        self.queue.ask(PlanRequest(trigger=trigger))

@@ -15,15 +15,15 @@ from policies.values.resources import NOTHING, Resources
 
 
 def build_for_room(
-    situation: EvictionContext, room: KeptRoom, *, measured: LoadMeasurements, resting: Mapping[WorkloadOnNode, float]
+    context: EvictionContext, room: KeptRoom, *, measured: LoadMeasurements, resting: Mapping[WorkloadOnNode, float]
 ) -> BuiltProblem:
     """Build the problem. Running pods form the first tier, so none can lose its place; each entry has a tier below."""
-    placeholders = tuple(_placeholders(room, _held_by_lookalikes(situation, measured)))
+    placeholders = tuple(_placeholders(room, _held_by_lookalikes(context, measured)))
     # Places are counted by requests, so a placeholder adds no load.
     idle = {pod.uid: 0.0 for pod in placeholders}
-    use = {name: {**measured.use.get(name, {}), **idle} for name in situation.policy.signals.resources}
+    use = {name: {**measured.use.get(name, {}), **idle} for name in context.policy.signals.resources}
     built = build(
-        _under_room_limits(situation), measured=replace(measured, use=use), resting=resting, placeholders=placeholders
+        _under_room_limits(context), measured=replace(measured, use=use), resting=resting, placeholders=placeholders
     )
     priorities = (0, *sorted({pod.priority for pod in built.pods if pod.node is None}, reverse=True))
     items = tuple(
@@ -31,7 +31,7 @@ def build_for_room(
         for pod, item in zip(built.pods, built.problem.items, strict=True)
     )
     budgets = built.problem.budgets
-    if moved := tuple(at for at, pod in enumerate(built.pods) if pod.node is not None and moved_lately(pod, situation)):
+    if moved := tuple(at for at, pod in enumerate(built.pods) if pod.node is not None and moved_lately(pod, context)):
         budgets += (Budget(name=f"{len(moved)} pods moved in the last day", members=moved, allowed=0),)
     problem = replace(built.problem, items=items, tiers=len(priorities), budgets=budgets)
     return replace(built, problem=problem, priorities=priorities)
@@ -66,13 +66,13 @@ def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
             yield replace(pod, uid=f"keepRoom/{index}/{number}", node=node, priority=-1 - index, requests=requests)
 
 
-def _under_room_limits(situation: EvictionContext) -> EvictionContext:
-    policy = situation.policy
+def _under_room_limits(context: EvictionContext) -> EvictionContext:
+    policy = context.policy
     changes = {
-        "max_disruptions": min(policy.plan.max_disruptions, moves_left(situation)),
+        "max_disruptions": min(policy.plan.max_disruptions, moves_left(context)),
         "order": "placement-first",  # `frozen` would move no running pod for a lower tier
         "evict_for_count": False,
         "price": "any",
     }
     plan = policy.plan.model_copy(update=changes)
-    return under_plan(replace(situation, policy=policy.model_copy(update={"plan": plan})))
+    return under_plan(replace(context, policy=policy.model_copy(update={"plan": plan})))

@@ -45,7 +45,7 @@ _CLEANUP_PAUSE: Final = 1.0
 class PlanLoop:
     """Serves queued plan requests one at a time, backing off after failures."""
 
-    desk: PlanRequestQueue
+    queue: PlanRequestQueue
     planner: Planner
     policy: Callable[[], LoadedPolicy]
     clock: Clock
@@ -74,17 +74,17 @@ class PlanLoop:
         if rest > 0:
             stop.wait(min(rest, timeout))
             return None
-        asked = self.desk.take(timeout, stop=stop)
-        if asked is None:
+        request = self.queue.take(timeout, stop=stop)
+        if request is None:
             return None
         result = None
         try:
-            result = self.planner.attempt(asked, self.policy(), self.desk)
+            result = self.planner.attempt(request, self.policy(), self.queue)
         finally:
-            self.desk.done()
-            if asked.trigger == FAILURE and (result is None or result.outcome in _FAILED | _NOT_MADE):
-                self.desk.ask(asked)  # the pods still wait, and nothing about them need ever change
-        if asked.trigger != KEEP_ROOM:  # the planner spaces those out; their failure must delay no other plan
+            self.queue.done()
+            if request.trigger == FAILURE and (result is None or result.outcome in _FAILED | _NOT_MADE):
+                self.queue.ask(request)  # the pods still wait, and nothing about them need ever change
+        if request.trigger != KEEP_ROOM:  # the planner spaces those out; their failure must delay no other plan
             self._rest(result)
         return result
 
@@ -132,7 +132,7 @@ class PlanServiceSettings:
     holder: str
     policy: Callable[[], LoadedPolicy]
     leads: Callable[[], bool]
-    sight: ClusterReader
+    reader: ClusterReader
     pods: Callable[[], Mapping[str, Pod]]
     registry: CollectorRegistry
     clock: Clock
@@ -152,25 +152,25 @@ class PlanService:
         self._setting = setting
         self._solver: tuple[object, GuardedSolver] | None = None
         self._opening = threading.Lock()
-        self.desk = PlanRequestQueue()
+        self.queue = PlanRequestQueue()
         self.slot = SlotKeeper(setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock)
         self.replicas = Replicas(setting.api, namespace=setting.namespace, clock=setting.clock)
         self.metrics = PlanMetrics(setting.registry)
         self.planner = Planner(
-            tools=self._tools(gate),
-            computer=PlanSolver(solver=self._opened, clock=setting.clock),
+            deps=self._deps(gate),
+            solver=PlanSolver(solver=self._opened, clock=setting.clock),
         )
-        self.triggers = Triggers(desk=self.desk, policy=setting.policy, pods=setting.pods, clock=setting.clock)
+        self.triggers = Triggers(queue=self.queue, policy=setting.policy, pods=setting.pods, clock=setting.clock)
         self.attempts = PlanLoop(
-            desk=self.desk, planner=self.planner, policy=setting.policy, clock=setting.clock, pods=setting.pods
+            queue=self.queue, planner=self.planner, policy=setting.policy, clock=setting.clock, pods=setting.pods
         )
 
-    def _tools(self, gate: EvictionGate) -> PlanDependencies:
+    def _deps(self, gate: EvictionGate) -> PlanDependencies:
         setting = self._setting
         return PlanDependencies(
             api=setting.api,
             namespace=setting.namespace,
-            sight=setting.sight,
+            reader=setting.reader,
             store=PlanStore(setting.api, namespace=setting.namespace, clock=setting.clock),
             slot=self.slot,
             replicas=self.replicas,
@@ -187,7 +187,7 @@ class PlanService:
             reporter=Reporter(setting.api, namespace=setting.namespace),
             metrics=self.metrics,
             gate=gate,
-            measured_nodes=self.desk.measured_nodes,
+            measured_nodes=self.queue.measured_nodes,
             clock=setting.clock,
             leads=setting.leads,
             stopping=setting.stop.is_set,
@@ -209,29 +209,29 @@ class PlanService:
 
     def heard(self, change: ObjectChange) -> None:
         """Pass a watch event to the cluster reader and the triggers."""
-        self._setting.sight.heard(change)
+        self._setting.reader.heard(change)
         self.triggers.heard(change)
 
     def once(self) -> PlanningResult | None:
         """Make the one plan of a single run: for relief, else pending pods, else room; None where nothing is wanted."""
         section = self._setting.policy().policy.plan
         if section.trigger != "off":
-            self.desk.ask(PlanRequest(trigger=ONCE))
+            self.queue.ask(PlanRequest(trigger=ONCE))
         first = self._attempt_next()
-        if not section.keep_room or self.desk.waits or (first is not None and first.plan is not None):
+        if not section.keep_room or self.queue.waits or (first is not None and first.plan is not None):
             return first
-        self.desk.ask(PlanRequest(trigger=KEEP_ROOM))
+        self.queue.ask(PlanRequest(trigger=KEEP_ROOM))
         room = self._attempt_next()
         return room if first is None or (room is not None and room.plan is not None) else first
 
     def _attempt_next(self) -> PlanningResult | None:
-        asked = self.desk.take(0.0, stop=self._setting.stop)
-        if asked is None:
+        request = self.queue.take(0.0, stop=self._setting.stop)
+        if request is None:
             return None
         try:
-            return self.planner.attempt(asked, self._setting.policy(), self.desk)
+            return self.planner.attempt(request, self._setting.policy(), self.queue)
         finally:
-            self.desk.done()
+            self.queue.done()
             self._leave_nothing_open()
 
     def _leave_nothing_open(self) -> None:
@@ -240,14 +240,14 @@ class PlanService:
             if not self._setting.leads() or self.planner.ready() or self._setting.stop.wait(_CLEANUP_PAUSE):
                 break
         self.planner.settle()
-        self.planner.tools.keeper.see_settled(self.planner.settle, stop=self._setting.stop)
+        self.planner.deps.keeper.see_settled(self.planner.settle, stop=self._setting.stop)
 
     def details(self) -> dict[str, Any]:
         """Return how plans are doing, for the readiness page."""
         plan, held = self.planner.memory.current, self.slot.held
         return {
             "trigger": self._setting.policy().policy.plan.trigger,
-            "solving": self.desk.computing,
+            "solving": self.queue.computing,
             "plan": None if plan is None else plan.name,
             "whyNone": self.planner.memory.why_none or None,
             "slot": None if held is None else held.plan,
@@ -268,8 +268,8 @@ class PlanService:
     def _triggered(self, stop: threading.Event) -> None:
         self.triggers.run(stop)
         # The process ends: no solve and no wait may outlive it.
-        self.desk.cancel()
-        self.desk.wake()
+        self.queue.cancel()
+        self.queue.wake()
 
     def _prepare(self, stop: threading.Event) -> None:
         """Call `prepare` every second, so that a plan need not wait for the solver or the replicas."""

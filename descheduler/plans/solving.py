@@ -66,7 +66,7 @@ class SolveInput:
     instead of places for pending pods; with `only_if_quiet`, only in a quiet cluster. `start` is a plan to repair.
     """
 
-    situation: EvictionContext
+    context: EvictionContext
     time_limit: float
     policy_hash: str = ""
     solved: SolvedStates = field(default_factory=SolvedStates)
@@ -117,7 +117,7 @@ class PlanSolver:
         if isinstance(posed, ComputedPlan):
             return posed
         built, state = posed
-        options = options_of(built.situation.policy.plan, seed=self.seed)
+        options = options_of(built.context.policy.plan, seed=self.seed)
         left = max(MIN_SOLVE_SECONDS, question.time_limit - (self.clock.monotonic() - began))
         if question.start is not None:
             # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
@@ -127,11 +127,11 @@ class PlanSolver:
         found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
         answer = to_plan(built, solution, template)
         if question.for_room and isinstance(answer, Plan) and answer.entries:
-            answer = check_room_gain(answer, question.situation) or answer
+            answer = check_room_gain(answer, question.context) or answer
         if isinstance(answer, Refusal):
             return replace(found, why_none=answer.rail, refusal=answer)
         relieves_none = question.relief and all(entry.uid not in question.relief for entry in answer.entries)
-        if answer.entries and relieves_none and question.situation.policy.plan.trigger == "off":
+        if answer.entries and relieves_none and question.context.policy.plan.trigger == "off":
             # It would move pods for pending ones alone, which the policy has switched off.
             return replace(found, why_none=str(Proof.NOTHING_FOUND))
         return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
@@ -145,9 +145,9 @@ def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
     return tuple(entries.get((pod.uid, pod.node), site) for pod, site in today)
 
 
-def _hot_node_lost_pod(first: SolveInput, situation: EvictionContext) -> bool:
+def _hot_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
     """Tell whether a pod on a node to be relieved has left, or begun to, since the first solve."""
-    before, now = first.situation.cluster.pods, situation.cluster.pods
+    before, now = first.context.cluster.pods, context.cluster.pods
     hot = {before[uid].node for uid in first.relief if uid in before}
     running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
     return any(pod is None or pod.ended or pod.terminating for pod in map(now.get, running))
@@ -158,7 +158,7 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
     if question.for_room:
         return _room_problem(question)
     built = build(
-        under_plan(question.situation),
+        under_plan(question.context),
         measured=question.measured,
         relief=question.relief,
         resting=question.resting,
@@ -170,15 +170,15 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
 
 
 def _room_problem(question: SolveInput) -> tuple[BuiltProblem, str] | ComputedPlan:
-    situation = question.situation
-    room = kept_room(situation)
+    context = question.context
+    room = kept_room(context)
     if room.complete:
         return ComputedPlan(why_none=ROOM_KEPT)
-    if not moves_left(situation):
+    if not moves_left(context):
         return ComputedPlan(why_none=ROOM_LIMITS)
-    if question.only_if_quiet and why_not_quiet(situation, room) is not None:
+    if question.only_if_quiet and why_not_quiet(context, room) is not None:
         return ComputedPlan(why_none=NOT_QUIET)
-    built = build_for_room(situation, room, measured=question.measured, resting=question.resting)
+    built = build_for_room(context, room, measured=question.measured, resting=question.resting)
     if all(item.node is not None for item in built.problem.items):
         return ComputedPlan(built=built, why_none=NO_SUITABLE_NODE)
     state = f"{KEEP_ROOM} {_state(built, question)}"
@@ -191,12 +191,12 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
     allowed |= {gang.name: gang.least for gang in problem.gangs}
     closed = (site.name for site in problem.sites if not site.accepts)
     return state_hash(
-        built.situation.cluster,
+        built.context.cluster,
         SolveConditions(
             policy_hash=question.policy_hash,
-            hot={*question.relief, *closed, *built.situation.view.left_out},
+            hot={*question.relief, *closed, *built.context.view.left_out},
             fixed={*built.fixed, *built.left_out},
-            young=newly_ready(built.situation.cluster, built.situation.policy.eviction.min_pod_age),
+            young=newly_ready(built.context.cluster, built.context.policy.eviction.min_pod_age),
             allowed=allowed | {"max": -1 if problem.max_disruptions is None else problem.max_disruptions},
         ),
     )
@@ -248,55 +248,57 @@ class PlannerState:
     pods have no plan, and is empty if that is unknown or does not apply.
     """
 
-    tools: PlanDependencies
+    deps: PlanDependencies
     current: Plan | None = field(default=None, init=False)
     why_none: str = field(default="", init=False)
     solved: SolvedStates = field(default_factory=SolvedStates, init=False)
-    succession: PlanRecovery = field(init=False)
+    recovery: PlanRecovery = field(init=False)
 
     def __post_init__(self) -> None:
         """Start with no known plans."""
-        self.succession = PlanRecovery(self.tools)
+        self.recovery = PlanRecovery(self.deps)
 
     def learn(self, computed: ComputedPlan, *, again: bool = False) -> None:
         """Count a solve, and remember its state unless it is to be solved again."""
         solution = computed.solution
         if solution is None:
             return
-        self.tools.metrics.solves.labels(solution.solver, solution.proof).inc()
-        self.tools.metrics.rejected.labels(solution.solver).inc(solution.counts.get("rejected", 0))
-        self.tools.metrics.solve_seconds.observe(computed.seconds)
+        self.deps.metrics.solves.labels(solution.solver, solution.proof).inc()
+        self.deps.metrics.rejected.labels(solution.solver).inc(solution.counts.get("rejected", 0))
+        self.deps.metrics.solve_seconds.observe(computed.seconds)
         if not again:
             self.solved = self.solved.after(computed.state, proven=computed.proven)
 
     def finished(self, carried: ExecutionResult, loaded: LoadedPolicy) -> None:
         """Record and report a finished plan, and delete expired ones."""
         if not carried.written:
-            self.succession.owe(UnwrittenResult(plan=carried.plan, word=carried.end.word, counted=carried.ours))
+            self.recovery.queue_status_write(
+                UnwrittenResult(plan=carried.plan, word=carried.end.word, counted=carried.ours)
+            )
         if carried.ours:
             self._report(carried)
         # The local copy lacks the operator's `spec.abort`.
         plan = replace(carried.plan, abort=carried.end.reason) if carried.end.by_hand else carried.plan
-        self.succession.remember(plan, loaded)
+        self.recovery.remember(plan, loaded)
 
     def _report(self, carried: ExecutionResult) -> None:
-        tools, plan = self.tools, carried.plan
-        tools.metrics.ended(plan, outcome=str(plan.phase), word=carried.end.word)
-        tools.events.tell(outcome.end_events(plan, tools.namespace, carried.evicted))
-        tools.reporter.write_plan(plan, outcome=str(plan.phase))
+        deps, plan = self.deps, carried.plan
+        deps.metrics.ended(plan, outcome=str(plan.phase), word=carried.end.word)
+        deps.events.tell(outcome.end_events(plan, deps.namespace, carried.evicted))
+        deps.reporter.write_plan(plan, outcome=str(plan.phase))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RequestSolver:
     """Runs the solves for one plan request."""
 
-    tools: PlanDependencies
-    computer: PlanSolver
+    deps: PlanDependencies
+    solver: PlanSolver
     memory: PlannerState
-    asked: PlanRequest
+    request: PlanRequest
     loaded: LoadedPolicy
     ledger: Ledger
-    desk: PlanRequestQueue
+    queue: PlanRequestQueue
 
     def first_plan(
         self, template: Plan, *, within: float = math.inf, stop: Stop | None = None
@@ -306,40 +308,40 @@ class RequestSolver:
         The sets share `within` seconds: each gets half of the remaining time, the last all of it. `stop` replaces the
         request queue as the stop signal.
         """
-        began = self.tools.clock.monotonic()
+        began = self.deps.clock.monotonic()
         ends, since = began + within, began if within < math.inf else -math.inf
-        turns = [self.asked.relief, *self.asked.otherwise]
+        turns = [self.request.relief, *self.request.otherwise]
         while True:
             relief = turns.pop(0)
-            left = ends - self.tools.clock.monotonic()
+            left = ends - self.deps.clock.monotonic()
             limit = min(self.loaded.policy.plan.time_limit, left / 2 if turns else left)
-            computed = self._compute(self._question(template, limit, relief, since=since), template, stop or self.desk)
-            if isinstance(computed, PlanningResult) or computed.plan is not None or (stop or self.desk).is_set():
+            computed = self._compute(self._question(template, limit, relief, since=since), template, stop or self.queue)
+            if isinstance(computed, PlanningResult) or computed.plan is not None or (stop or self.queue).is_set():
                 return computed
-            if not turns or ends - self.tools.clock.monotonic() < MIN_SOLVE_SECONDS:
+            if not turns or ends - self.deps.clock.monotonic() < MIN_SOLVE_SECONDS:
                 return computed
             self.memory.learn(computed)
 
-    def repair(self, first: SolveInput, plan: Plan, situation: EvictionContext, stop: Stop) -> Plan | None:
+    def repair(self, first: SolveInput, plan: Plan, context: EvictionContext, stop: Stop) -> Plan | None:
         """Solve again on the state that invalidated a plan, starting from it; return its next revision, if any."""
-        if _hot_node_lost_pod(first, situation):
+        if _hot_node_lost_pod(first, context):
             return None  # only the next cycle can tell whether the node still needs relief
         question = replace(
             first,
-            situation=situation,
+            context=context,
             time_limit=min(first.time_limit, REPAIR_SECONDS),
             solved=SolvedStates(),
             measured=first.measured if self._fresh else NOTHING_MEASURED,
             start=plan,
         )
-        computed = self.computer.compute(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
+        computed = self.solver.compute(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
         self.memory.learn(computed, again=True)
         return computed.plan
 
     def idle(self, template: Plan) -> PlanningResult | None:
         """Return a result if there is nothing to solve, so that a blocking run need not hold pods."""
         idle = None
-        for relief in (self.asked.relief, *self.asked.otherwise):
+        for relief in (self.request.relief, *self.request.otherwise):
             question = self._question(template, self.loaded.policy.plan.time_limit, relief)
             if isinstance(question, PlanningResult):
                 return question
@@ -354,51 +356,51 @@ class RequestSolver:
     ) -> ComputedPlan | PlanningResult:
         if isinstance(question, PlanningResult):
             return question
-        self.desk.solving(self.asked.trigger)
+        self.queue.solving(self.request.trigger)
         try:
-            return self.computer.compute(question, template, stop)
+            return self.solver.compute(question, template, stop)
         finally:
-            self.desk.solving("")
+            self.queue.solving("")
 
     def _question(
         self, template: Plan, limit: float, relief: frozenset[str], *, since: float = -math.inf
     ) -> SolveInput | PlanningResult:
         """Build a solve's input from a snapshot no older than `since` (monotonic seconds)."""
-        tools = self.tools
+        deps = self.deps
         try:
-            seen = tools.sight.snapshot(since=since)
+            seen = deps.reader.snapshot(since=since)
         except api.ApiError as error:
             return PlanningResult(outcome=UNREADABLE, detail=str(error))
         missing = next((kind for kind in (PODS, NODES) if kind in seen.unreadable), None)
         if missing is not None:
             return PlanningResult(outcome=UNREADABLE, detail=f"{missing}: {seen.unreadable[missing]}")
         cluster, ledger = on_one_clock(seen, self.ledger)
-        situation = EvictionContext(
+        context = EvictionContext(
             cluster=cluster,
             policy=self.loaded.policy,
             observing=template.observing,
             records=ledger.records,
-            own_namespace=tools.namespace,
-            measured=tools.measured_nodes(),
+            own_namespace=deps.namespace,
+            measured=deps.measured_nodes(),
         )
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
-        tools.metrics.pending.set(pending)
-        if not pending and self.asked.trigger == PERIODIC:  # the usual case, and building the problem is expensive
+        deps.metrics.pending.set(pending)
+        if not pending and self.request.trigger == PERIODIC:  # the usual case, and building the problem is expensive
             return PlanningResult(outcome=NOTHING_PENDING, computed=ComputedPlan(why_none=NOTHING_PENDING))
         return SolveInput(
-            situation=situation,
+            context=context,
             time_limit=limit,
             policy_hash=self.loaded.hash,
             solved=self.memory.solved,
             relief=relief,
-            measured=self.asked.measured if self._fresh else NOTHING_MEASURED,
-            resting=self.memory.succession.resting(self.loaded, cluster.now),
-            for_room=self.asked.trigger == KEEP_ROOM,
+            measured=self.request.measured if self._fresh else NOTHING_MEASURED,
+            resting=self.memory.recovery.resting(self.loaded, cluster.now),
+            for_room=self.request.trigger == KEEP_ROOM,
         )
 
     def plan_of(self, computed: ComputedPlan) -> Plan | PlanningResult:
         """Return the plan, or what came of an attempt that has none."""
-        if self.desk.is_set():
+        if self.queue.is_set():
             return PlanningResult(outcome=CANCELLED, computed=computed)
         if computed.refusal is not None:
             return PlanningResult(outcome=REFUSED, detail=str(computed.refusal), computed=computed)
@@ -409,9 +411,9 @@ class RequestSolver:
     @property
     def _fresh(self) -> bool:
         """Whether what was measured may still be acted upon."""
-        return self.tools.clock.monotonic() <= good_until(self.asked, self.loaded.policy)
+        return self.deps.clock.monotonic() <= good_until(self.request, self.loaded.policy)
 
 
-def good_until(asked: PlanRequest, policy: Policy) -> float:
+def good_until(request: PlanRequest, policy: Policy) -> float:
     """Return until when (monotonic seconds) what was measured for a request may be acted upon."""
-    return asked.at + policy.signals.stale_after
+    return request.at + policy.signals.stale_after

@@ -25,7 +25,7 @@ def waiting(computed: ComputedPlan) -> Iterator[Pod]:
                 yield pod
 
 
-def explain(computed: ComputedPlan, computer: PlanSolver, stop: Stop) -> PendingExplanation | None:
+def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingExplanation | None:
     """Return why pods stay pending, within one more time limit; None if none does or the cause is unknown."""
     question, solution = computed.question, computed.solution
     if question is not None and question.for_room:
@@ -33,8 +33,8 @@ def explain(computed: ComputedPlan, computer: PlanSolver, stop: Stop) -> Pending
     if question is None or solution is None or computed.refusal is not None or not any(waiting(computed)):
         return None
     # Not the rest of the first solve's time: on a large cluster there is none.
-    ends = computer.clock.monotonic() + question.situation.policy.plan.time_limit
-    return _BarrierSearch(question, computed, computer, stop, ends=ends).verdict()
+    ends = solver.clock.monotonic() + question.context.policy.plan.time_limit
+    return _BarrierSearch(question, computed, solver, stop, ends=ends).verdict()
 
 
 @dataclass(slots=True)
@@ -43,7 +43,7 @@ class _BarrierSearch:
 
     question: SolveInput
     first: ComputedPlan
-    computer: PlanSolver
+    solver: PlanSolver
     stop: Stop
     ends: float
 
@@ -67,12 +67,12 @@ class _BarrierSearch:
 
     def _ask(self, bounds: Collection[BarrierKind]) -> ComputedPlan | None:
         """Solve without some bounds, in half of the time that is left; None where there is none."""
-        left = (self.ends - self.computer.clock.monotonic()) / 2
+        left = (self.ends - self.solver.clock.monotonic()) / 2
         if left < MIN_SOLVE_SECONDS or self.stop.is_set():
             return None
-        situation = lift(self.question.situation, bounds)
-        question = replace(self.question, situation=situation, time_limit=left, solved=SolvedStates())
-        found = self.computer.compute(question, Plan(name="without-bounds", observing=True), self.stop)
+        context = lift(self.question.context, bounds)
+        question = replace(self.question, context=context, time_limit=left, solved=SolvedStates())
+        found = self.solver.compute(question, Plan(name="without-bounds", observing=True), self.stop)
         return None if self.stop.is_set() else found
 
     def _gains(self, found: ComputedPlan) -> bool:
@@ -86,7 +86,7 @@ class _BarrierSearch:
     def _forbidden(
         self, found: ComputedPlan, lifted: Collection[BarrierKind]
     ) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
-        seen = barriers(self.question.situation, _entries(found))
+        seen = barriers(self.question.context, _entries(found))
         return {bound: each for bound, each in seen.items() if bound in lifted}
 
     def _gained(self, computed: ComputedPlan) -> Counter[int]:

@@ -206,12 +206,12 @@ def binding_member_sets(problem: Problem, tables: ProblemArrays) -> Iterator[Seq
         if budget.allowed < sum(bool(disruptable[member]) for member in budget.members):
             yield budget.members
     yield from (exclusive.members for exclusive in problem.exclusives if len(exclusive.members) > 1)
-    for separation in problem.separations:
-        yield separation.carriers
-        yield separation.others
-    for attraction in problem.attractions:
-        yield attraction.carriers
-        yield attraction.matching
+    for anti_affinity in problem.separations:
+        yield anti_affinity.carriers
+        yield anti_affinity.others
+    for affinity in problem.attractions:
+        yield affinity.carriers
+        yield affinity.matching
     for spread in problem.spreads:
         yield spread.carriers
         yield spread.counted

@@ -81,7 +81,7 @@ class TargetLadder:
         """Place more pods without evicting any."""
         until = self._search.clock.used() + most
         if self._search.options.order == "placement-first" and not self._full():
-            self._joint(most if self._model.draft.size <= _SMALL_MODEL else most * _JOINT_SHARE)
+            self._joint(most if self._model.builder.size <= _SMALL_MODEL else most * _JOINT_SHARE)
         for tier in range(len(self._model.unplaced)):
             self._tier(tier, until)
 

@@ -101,7 +101,7 @@ class NeighbourhoodSearch:
     def _linked(self, count: int) -> Ints:
         """Choose a random node that the plan changes, nodes connected to it by moves, and others with free room."""
         search = self._search
-        tables, where = search.cast.tables, search.where
+        tables, where = search.prepared.tables, search.where
         moved = np.flatnonzero(tables.running & (where >= 0) & (where != tables.origin))
         touched = np.unique(np.concatenate([where[moved], tables.origin[moved]]))
         chosen = np.zeros(len(tables.room), dtype=np.bool_)
@@ -125,10 +125,10 @@ class NeighbourhoodSearch:
         search = self._search
         waiting = np.flatnonzero((search.where < 0) & ~self._hopeless)
         if len(waiting) > _WAITING:
-            running = search.cast.tables.running[waiting]
+            running = search.prepared.tables.running[waiting]
             chosen = self._random.choice(waiting[~running], min(_WAITING, int((~running).sum())), replace=False)
             waiting = np.concatenate([waiting[running], chosen])
-        frame = subproblem_around(search.cast, search.where, sites, waiting)
+        frame = subproblem_around(search.prepared, search.where, sites, waiting)
         return Model(frame, evict_for_count=search.options.evict_for_count)
 
     def _draw(self, weights: "np.ndarray[tuple[int], np.dtype[np.float64]]", count: int) -> Ints:
@@ -138,7 +138,7 @@ class NeighbourhoodSearch:
 
     def _shares(self) -> "np.ndarray[tuple[int], np.dtype[np.float64]]":
         """Return each node's free room, summed over resources as fractions of the largest node."""
-        tables, where = self._search.cast.tables, self._search.where
+        tables, where = self._search.prepared.tables, self._search.where
         free = tables.room.copy()
         placed = where >= 0
         np.subtract.at(free, where[placed], tables.requests[placed])

@@ -179,7 +179,7 @@ class Formulation(Protocol):
     """A model with replaceable limits and objective whose solutions decode to plans."""
 
     @property
-    def draft(self) -> ModelBuilder:
+    def builder(self) -> ModelBuilder:
         """The builder that holds the model's proto."""
         ...
 
@@ -195,20 +195,20 @@ class Formulation(Protocol):
 class IncumbentSearch:
     """Holds the incumbent (the best plan so far) and replaces it when a better plan is offered."""
 
-    def __init__(self, cast: PreparedProblem, options: Options, clock: SolveClock, engine: CpSatRunner) -> None:
-        self.cast, self.options, self.clock = cast, options, clock
+    def __init__(self, prepared: PreparedProblem, options: Options, clock: SolveClock, engine: CpSatRunner) -> None:
+        self.prepared, self.options, self.clock = prepared, options, clock
         self._engine = engine
         self.key = ordering(options)
-        self.where: Ints = cast.tables.origin.copy()
-        self.baseline = self.score = score(cast.tables, self.where)
+        self.where: Ints = prepared.tables.origin.copy()
+        self.baseline = self.score = score(prepared.tables, self.where)
         self.counts: Counter[str] = Counter()
         self.path: list[ProgressPoint] = []
         self.failures: Path | None = None
 
     def offer(self, where: Ints) -> bool:
         """Adopt a plan if it is better than the incumbent; return whether it was."""
-        settled = assign_within_classes(self.cast.tables, self.cast.classes, where)
-        found = score(self.cast.tables, settled)
+        settled = assign_within_classes(self.prepared.tables, self.prepared.classes, where)
+        found = score(self.prepared.tables, settled)
         if self.key(found) >= self.key(self.score):
             return False
         self.where, self.score = settled, found
@@ -236,7 +236,7 @@ class IncumbentSearch:
             return CpSatResult(status=Status.UNKNOWN, values=None, bound=float("-inf"), effort=0.0)
         model.aim(limits, objective, self.where)
         outcome = self._engine.solve(
-            model.draft.model,
+            model.builder.model,
             CpSatSettings(
                 limit=limit,
                 workers=1 if alone else self.options.workers,
@@ -254,11 +254,11 @@ class IncumbentSearch:
             self._note(model, outcome.values)
         return outcome
 
-    def solve_alone(self, draft: ModelBuilder, *, most: float) -> CpSatResult:
+    def solve_alone(self, builder: ModelBuilder, *, most: float) -> CpSatResult:
         """Solve a model whose solutions are not plans yet, with one worker."""
         limit = max(0.0, min(most, self.clock.left()))
         settings = CpSatSettings(limit=limit, workers=1, seed=self.options.seed, deterministic=self.clock.deterministic)
-        outcome = self._engine.solve(draft.model, settings)
+        outcome = self._engine.solve(builder.model, settings)
         self.clock.charge(outcome.effort)
         self.counts[outcome.status.value] += 1
         return outcome
@@ -271,9 +271,9 @@ class IncumbentSearch:
         self.counts[f"failed-{what}"] += 1
         if self.failures is not None:
             name = f"{what}-{len(list(self.failures.glob('*.pb')))}.pb"
-            model.draft.model.export_to_file(str(self.failures / name))
+            model.builder.model.export_to_file(str(self.failures / name))
 
     def _placed(self, found: PlanScore) -> tuple[int, ...]:
         return tuple(
-            int((self.cast.tables.tier == tier).sum()) - unplaced for tier, unplaced in enumerate(found.unplaced)
+            int((self.prepared.tables.tier == tier).sum()) - unplaced for tier, unplaced in enumerate(found.unplaced)
         )

@@ -61,12 +61,12 @@ class SolveState:
         self.problem, self.options = problem, options
         self.clock = SolveClock(options, stop, pods=len(problem.items))
         self.tables = tabulate(problem)
-        self.cast = PreparedProblem(problem, self.tables, classify(problem, self.tables))
-        self.search = IncumbentSearch(self.cast, options, self.clock, engine)
+        self.prepared = PreparedProblem(problem, self.tables, classify(problem, self.tables))
+        self.search = IncumbentSearch(self.prepared, options, self.clock, engine)
         self.search.failures = failures
         self.hopeless = hopeless(self.tables)
         self.rules = HeuristicContext(
-            classes=self.cast.classes,
+            classes=self.prepared.classes,
             options=options,
             hopeless=self.hopeless,
             random=np.random.default_rng(options.seed),
@@ -212,7 +212,7 @@ class _Stages:
 
         with run.timed("heuristic"):
             state.adopt(start)
-            fill(state, run.cast.classes, options, hopeless=run.hopeless, after=after)
+            fill(state, run.prepared.classes, options, hopeless=run.hopeless, after=after)
             self._search.offer(state.where)
             undo_unneeded_moves(state, over=self._clock.over)
             self._search.offer(state.where)
@@ -237,14 +237,14 @@ class _Stages:
 
     def _tiny(self) -> bool:
         """Whether the full model is small enough to be solved to optimality."""
-        return self._small() and full_subproblem(self._run.cast, self._search.where).variables() <= _SHARES[0][0]
+        return self._small() and full_subproblem(self._run.prepared, self._search.where).variables() <= _SHARES[0][0]
 
     def _model(self) -> None:
         """Solve the whole problem as one model, if it is small enough."""
         run = self._run
         if not self._small():
             return
-        frame = full_subproblem(run.cast, self._search.where)
+        frame = full_subproblem(run.prepared, self._search.where)
         if frame.variables() > MAX_FULL_MODEL_VARIABLES:
             return
         run.model = Model(frame, evict_for_count=run.options.evict_for_count, exact=True)
@@ -258,7 +258,7 @@ class _Stages:
     def _small(self) -> bool:
         """Whether there are few enough (class, node) pairs to consider the full model."""
         tables = self._run.tables
-        wide = tables.masks.sum(axis=1)[tables.mask_of[self._run.cast.classes.sample]]
+        wide = tables.masks.sum(axis=1)[tables.mask_of[self._run.prepared.classes.sample]]
         return int(wide.sum()) <= 2 * MAX_FULL_MODEL_VARIABLES
 
     def _closable(self) -> bool:
@@ -267,7 +267,7 @@ class _Stages:
         cells = len(run.tables.room) * len(run.tables.requests)
         return (
             run.model is not None
-            and run.model.draft.size > _SHARES[0][0]
+            and run.model.builder.size > _SHARES[0][0]
             and run.full
             and cells <= _CELLS * self._clock.left()
             and options.order == "placement-first"
@@ -279,7 +279,7 @@ class _Stages:
         """Narrow the gap between the incumbent's disruptions and their lower bound by column generation."""
         run = self._run
         self._rework(_BEFORE)
-        closer = GapCloser(self._search, full_subproblem(run.cast, self._search.where))
+        closer = GapCloser(self._search, full_subproblem(run.prepared, self._search.where))
         share = _GENERATE_TIED if run.tied else _GENERATE
         closer.generate(until=self._clock.used() + self._clock.left() * share)
         if not run.tied:

@@ -67,7 +67,7 @@ class Process:
             good_for=60.0,
             draft=lambda victim: evicting.draft_record(victim, policy_hash="hash"),
         )
-        hands = EvictionDependencies(
+        deps = EvictionDependencies(
             keeper=self.keeper,
             leads=self.elector.leads,
             stopping=lambda: self.stopping,
@@ -76,7 +76,7 @@ class Process:
             clock=self.server.clock,
             rng=random.Random(1),
         )
-        return evicting.evict_victims([victim(pod) for pod in pods], orders=orders, hands=hands, revalidate=self)
+        return evicting.evict_victims([victim(pod) for pod in pods], options=orders, deps=deps, revalidate=self)
 
     def pause(self, seconds: float) -> bool:
         """Let time pass, renewing the lease on the way as the elector's thread would."""

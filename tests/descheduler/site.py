@@ -163,7 +163,7 @@ class Process:
         site = self.site
         api = site.server.connect(self.name, site.rights)
         self.metrics = Metrics()
-        self.gate, self.desk = EvictionGate(), PlanRequestQueue()
+        self.gate, self.queue = EvictionGate(), PlanRequestQueue()
         self.elector = Elector(api, LeaseSettings(namespace=OWN, holder=self.name), clock=site.clock)
         self.keeper = LedgerKeeper(api, namespace=OWN, writer=f"{self.name}-{random.random()}", clock=site.clock)
         self.cycle = Cycle(
@@ -183,8 +183,8 @@ class Process:
                 own_namespace=OWN,
                 gate=self.gate,
                 rules=self.rules,
-                ask=self.desk.ask,
-                tell_plans=self.desk.tell,
+                ask=self.queue.ask,
+                tell_plans=self.queue.tell,
                 rejection=lambda: site.rejection,
             )
         )

@@ -154,7 +154,7 @@ def test_no_plan_is_made_during_a_pause_and_the_request_is_served_after_it():
     site.policy = site.policy.model_copy(update={"plan": site.policy.plan.model_copy(update={"blocking": True})})
     process = started(site)
     loop = attempts(site, process)
-    process.desk.ask(PlanRequest(trigger=FAILURE))
+    process.queue.ask(PlanRequest(trigger=FAILURE))
     pause(site)
 
     paused = loop.step(process.stop, timeout=0.0)

@@ -117,7 +117,7 @@ def test_observing_keeps_to_the_rest_of_the_scope():
 @pytest.mark.parametrize(("scheduler", "plans"), [("bayplan-scheduler", 1), ("default-scheduler", 0)])
 def test_only_pods_in_scope_ask_for_a_plan_of_relief(scheduler, plans, monkeypatch):
     asked = []
-    monkeypatch.setattr(PlanRequestQueue, "ask", lambda _desk, request: asked.append(request))
+    monkeypatch.setattr(PlanRequestQueue, "ask", lambda _queue, request: asked.append(request))
     site = placed_by(hot(mode="observe"), scheduler, "web-0", "api-0")
     site.policy = site.policy.model_copy(update={"plan": site.policy.plan.model_copy(update={"relief": True})})
     for node in ("n2", "n3"):

@@ -104,7 +104,7 @@ class Reading(Process):
 
     def forget(self):
         """Drop all that a single run would not have."""
-        self.reader, self.cycle = None, Cycle(self.cycle._tools)
+        self.reader, self.cycle = None, Cycle(self.cycle._deps)
 
 
 def start(store, **changes):

@@ -77,10 +77,10 @@ def constrained_pods(problem: Problem) -> frozenset[int]:
     members: set[int] = set()
     for exclusive in problem.exclusives:
         members.update(exclusive.members)
-    for separation in problem.separations:
-        members.update(separation.carriers, separation.others)
-    for attraction in problem.attractions:
-        members.update(attraction.carriers, attraction.matching)
+    for anti_affinity in problem.separations:
+        members.update(anti_affinity.carriers, anti_affinity.others)
+    for affinity in problem.attractions:
+        members.update(affinity.carriers, affinity.matching)
     for spread in problem.spreads:
         members.update(spread.carriers, spread.counted)
     return frozenset(members)

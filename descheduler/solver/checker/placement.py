@@ -107,25 +107,27 @@ def check_host_ports(judged: ResolvedAssignment) -> Iterator[Violation]:
 
 def check_anti_affinity(judged: ResolvedAssignment) -> Iterator[Violation]:
     """Yield each arriving pod that violates required anti-affinity, its own or another pod's."""
-    for separation in judged.problem.separations:
-        carriers = by_domain(judged, separation.carriers, separation)
-        others = by_domain(judged, separation.others, separation)
+    for anti_affinity in judged.problem.separations:
+        carriers = by_domain(judged, anti_affinity.carriers, anti_affinity)
+        others = by_domain(judged, anti_affinity.others, anti_affinity)
         for domain in sorted(carriers.keys() & others.keys()):
-            yield from _conflicts(judged, separation, carriers[domain], others[domain])
+            yield from _conflicts(judged, anti_affinity, carriers[domain], others[domain])
 
 
-def by_domain(judged: ResolvedAssignment, members: Iterable[int], separation: PodAntiAffinity) -> dict[int, list[int]]:
+def by_domain(
+    judged: ResolvedAssignment, members: Iterable[int], anti_affinity: PodAntiAffinity
+) -> dict[int, list[int]]:
     """Group the members by topology domain, skipping those on nodes without the topology key."""
     found: dict[int, list[int]] = defaultdict(list)
     for member in sorted(set(members)):
         place = judged.places[member]
-        if place is not None and separation.domains[place] >= 0:
-            found[separation.domains[place]].append(member)
+        if place is not None and anti_affinity.domains[place] >= 0:
+            found[anti_affinity.domains[place]].append(member)
     return found
 
 
 def _conflicts(
-    judged: ResolvedAssignment, separation: PodAntiAffinity, carriers: list[int], others: list[int]
+    judged: ResolvedAssignment, anti_affinity: PodAntiAffinity, carriers: list[int], others: list[int]
 ) -> Iterator[Violation]:
     for mine, theirs in ((carriers, others), (others, carriers)):
         for comer in mine:
@@ -133,7 +135,7 @@ def _conflicts(
             if comer in judged.comers and met:
                 yield Violation(
                     rule=ViolationKind.SEPARATION,
-                    where=f"{separation.name}: {judged.pod(comer)}",
+                    where=f"{anti_affinity.name}: {judged.pod(comer)}",
                     seen=judged.pod(met[0]),
                     allowed="no conflicting pod in its topology domain",
                 )

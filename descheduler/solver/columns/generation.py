@@ -231,11 +231,11 @@ class ColumnSelection:
     """A `Formulation` that selects one column per node with the fewest disruptions."""
 
     def __init__(self, frame: Subproblem, loads: Knapsacks, allowance: UnplacedAllowance, found: PricedColumns) -> None:
-        self.draft = ModelBuilder()
+        self.builder = ModelBuilder()
         self._frame, self._loads, self._found = frame, loads, found
-        self._chosen = list(self.draft.variables([1] * len(found.node)))
+        self._chosen = list(self.builder.variables([1] * len(found.node)))
         for node in range(loads.nodes):
-            self.draft.one_of([self._chosen[at] for at in np.flatnonzero(found.node == node)])
+            self.builder.one_of([self._chosen[at] for at in np.flatnonzero(found.node == node)])
         self._cover(allowance)
         cost = loads.disturbed(found.node, found.counts)
         some = np.flatnonzero(cost)
@@ -244,8 +244,8 @@ class ColumnSelection:
     def aim(self, limits: Sequence[tuple[Sum, int]], objective: Sum, _where: Ints) -> None:
         """Set limits and objective. There is no hint, as the incumbent's columns may be missing."""
         for total, most in limits:
-            self.draft.at_most(total, most)
-        self.draft.minimise(objective)
+            self.builder.at_most(total, most)
+        self.builder.minimise(objective)
 
     def plan(self, values: Values) -> Ints:
         """Decode the selection into a plan; pods within a class are assigned arbitrarily."""
@@ -256,7 +256,7 @@ class ColumnSelection:
         where = np.full(len(frame.where), NOWHERE, dtype=np.int64)
         for kind, class_ in enumerate(frame.kinds.tolist()):
             nodes = np.repeat(frame.sites, _without_surplus(counts[:, kind], loads.own[:, kind], int(loads.size[kind])))
-            where[frame.cast.classes.members(class_)[: len(nodes)]] = nodes
+            where[frame.prepared.classes.members(class_)[: len(nodes)]] = nodes
         return where
 
     def _cover(self, allowance: UnplacedAllowance) -> None:
@@ -268,12 +268,12 @@ class ColumnSelection:
             at = np.flatnonzero(counts[:, kind])
             variables, coefficients = [self._chosen[one] for one in at], counts[at, kind].tolist()
             if spare[tier] and allowance.pending[kind]:
-                left_out = self.draft.variable(int(allowance.pending[kind]))
+                left_out = self.builder.variable(int(allowance.pending[kind]))
                 out[tier].add(left_out)
                 variables, coefficients = [*variables, left_out], [*coefficients, 1]
-            self.draft.row(variables, coefficients, least=size, most=MOST)
+            self.builder.row(variables, coefficients, least=size, most=MOST)
         for total, unplaced in zip(out, allowance.unplaced, strict=True):
-            self.draft.at_most(total, unplaced)
+            self.builder.at_most(total, unplaced)
 
 
 def _without_surplus(counts: Ints, own: Ints, size: int) -> Ints:
@@ -293,7 +293,7 @@ class GapCloser:
 
     def __init__(self, search: IncumbentSearch, frame: Subproblem) -> None:
         self._search, self._frame, self._until = search, frame, 0.0
-        tables, classes = frame.cast.tables, frame.cast.classes
+        tables, classes = frame.prepared.tables, frame.prepared.classes
         self._loads = build_knapsacks(frame)
         self._allowance = UnplacedAllowance(
             tier=tables.tier[frame.sample],
@@ -317,7 +317,7 @@ class GapCloser:
     def generate(self, until: float) -> None:
         """Raise the bound until it converges, the incumbent is proven optimal or the time `until` is reached."""
         self._until = until
-        for where in (self._frame.cast.tables.origin, self._search.where):
+        for where in (self._frame.prepared.tables.origin, self._search.where):
             self._know(where)
         self._generator.run(enough=self._enough, over=self._over)
 
@@ -364,10 +364,10 @@ class GapCloser:
     def _know(self, where: Ints) -> None:
         """Seed the master LP with a plan's columns."""
         counts = np.zeros_like(self._loads.own)
-        position = np.full(len(self._frame.cast.classes), -1)
+        position = np.full(len(self._frame.prepared.classes), -1)
         position[self._frame.kinds] = np.arange(len(self._frame.kinds))
         placed = where >= 0
-        np.add.at(counts, (where[placed], position[self._frame.cast.classes.of[placed]]), 1)
+        np.add.at(counts, (where[placed], position[self._frame.prepared.classes.of[placed]]), 1)
         for node in range(self._loads.nodes):
             self._generator.master.add(node, counts[node])
 

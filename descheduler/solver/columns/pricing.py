@@ -64,7 +64,7 @@ class Knapsacks:
 
 def build_knapsacks(frame: Subproblem) -> Knapsacks:
     """Return the knapsacks of the full subproblem."""
-    tables = frame.cast.tables
+    tables = frame.prepared.tables
     shape = (len(frame.sites), len(frame.kinds))
     own, most = np.zeros(shape, dtype=np.int64), np.zeros(shape, dtype=np.int64)
     own[frame.site, frame.kind] = frame.present

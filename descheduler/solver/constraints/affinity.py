@@ -43,13 +43,13 @@ class AffinityTracker:
     )
 
     def __init__(
-        self, attraction: PodAffinity, tables: ProblemArrays, regions: DomainNodes, settled: frozenset[int]
+        self, affinity: PodAffinity, tables: ProblemArrays, regions: DomainNodes, settled: frozenset[int]
     ) -> None:
         self._home, self._regions = tables.home, regions
-        self._carriers, self._matching = frozenset(attraction.carriers), frozenset(attraction.matching)
+        self._carriers, self._matching = frozenset(affinity.carriers), frozenset(affinity.matching)
         self._settled = settled
-        self._first_exempt = attraction.first_exempt
-        self._fixed = frozenset(domain for domain in attraction.fixed if domain >= 0)
+        self._first_exempt = affinity.first_exempt
+        self._fixed = frozenset(domain for domain in affinity.fixed if domain >= 0)
         self._bound, self._comers, self._own, self._late = (
             PodsPerDomain(),
             PodsPerDomain(),
@@ -109,63 +109,63 @@ class AffinityTracker:
         return self._first_exempt and not self._bound and not self._fixed
 
 
-def add_affinity(draft: ModelBuilder, layout: ModelVariables) -> None:
+def add_affinity(builder: ModelBuilder, layout: ModelVariables) -> None:
     """Add the rows of every affinity term."""
     frame = layout.frame
-    for attraction, settled in frame.concerned(frame.cast.concerns.attractions):
-        _add(draft, layout, attraction, settled)
+    for affinity, settled in frame.concerned(frame.prepared.concerns.attractions):
+        _add(builder, layout, affinity, settled)
 
 
-def _add(draft: ModelBuilder, layout: ModelVariables, attraction: PodAffinity, settled: frozenset[int]) -> None:
-    domains = attraction.domains
-    carriers = domain_sums(layout, attraction.carriers, domains)
-    bound = _bound(layout, attraction, settled)
-    opens = _opens(draft, layout, attraction, carriers, bound)
-    late = set(attraction.matching) - settled - set(attraction.carriers)
+def _add(builder: ModelBuilder, layout: ModelVariables, affinity: PodAffinity, settled: frozenset[int]) -> None:
+    domains = affinity.domains
+    carriers = domain_sums(layout, affinity.carriers, domains)
+    bound = _bound(layout, affinity, settled)
+    opens = _opens(builder, layout, affinity, carriers, bound)
+    late = set(affinity.matching) - settled - set(affinity.carriers)
     if opens and late:
-        _gather(draft, opens, domain_sums(layout, late, domains), most=len(layout.frame.where))
+        _gather(builder, opens, domain_sums(layout, late, domains), most=len(layout.frame.where))
     for domain, region in carriers.items():
         if domain < 0:
-            forbid_arrivals(draft, region)
-        elif domain not in attraction.fixed and (region.coming or region.arrived):
+            forbid_arrivals(builder, region)
+        elif domain not in affinity.fixed and (region.coming or region.arrived):
             matched = bound.get(domain, Sum()).plus(opens.get(domain, Sum()))
-            _require(draft, region, matched)
+            _require(builder, region, matched)
 
 
-def _require(draft: ModelBuilder, region: DomainSums, matched: Sum) -> None:
+def _require(builder: ModelBuilder, region: DomainSums, matched: Sum) -> None:
     def derive(values: Values) -> int:
         return int(matched.value(values) > 0)
 
-    has = draft.variable(1, least=int(region.arrived > 0), derive=derive)
-    draft.at_most(Sum([has], [1]).plus(matched, -1), 0)
-    allow_arrivals_if(draft, region, has)
+    has = builder.variable(1, least=int(region.arrived > 0), derive=derive)
+    builder.at_most(Sum([has], [1]).plus(matched, -1), 0)
+    allow_arrivals_if(builder, region, has)
 
 
-def _bound(layout: ModelVariables, attraction: PodAffinity, settled: frozenset[int]) -> dict[int, Sum]:
+def _bound(layout: ModelVariables, affinity: PodAffinity, settled: frozenset[int]) -> dict[int, Sum]:
     """Return, for each domain, the number of matching pods that are bound before any carrier arrives."""
     found: dict[int, Sum] = {}
-    late = set(attraction.matching) - settled
-    for domain, region in domain_sums(layout, settled.intersection(attraction.matching), attraction.domains).items():
+    late = set(affinity.matching) - settled
+    for domain, region in domain_sums(layout, settled.intersection(affinity.matching), affinity.domains).items():
         found[domain] = region.standing
-    for domain, region in domain_sums(layout, late, attraction.domains).items():
+    for domain, region in domain_sums(layout, late, affinity.domains).items():
         found[domain] = found.get(domain, Sum()).plus(region.staying)
     found.pop(-1, None)  # a pod on a node without the key matches nowhere
     return found
 
 
 def _opens(
-    draft: ModelBuilder,
+    builder: ModelBuilder,
     layout: ModelVariables,
-    attraction: PodAffinity,
+    affinity: PodAffinity,
     carriers: dict[int, DomainSums],
     bound: dict[int, Sum],
 ) -> dict[int, Sum]:
     """Return each domain's literal for "the exempt first pod goes here"; empty if a fixed pod matches."""
-    if not attraction.first_exempt or attraction.fixed or any(total.constant for total in bound.values()):
+    if not affinity.first_exempt or affinity.fixed or any(total.constant for total in bound.values()):
         return {}
-    own = domain_sums(layout, set(attraction.carriers).intersection(attraction.matching), attraction.domains)
+    own = domain_sums(layout, set(affinity.carriers).intersection(affinity.matching), affinity.domains)
     opens = {
-        domain: _open(draft, region, carriers[domain], bound.get(domain, Sum()))
+        domain: _open(builder, region, carriers[domain], bound.get(domain, Sum()))
         for domain, region in own.items()
         if domain >= 0 and (region.coming or region.arrived)
     }
@@ -175,24 +175,24 @@ def _opens(
     most = len(layout.frame.where)
     for opened in opens.values():
         everywhere = everywhere.plus(opened, most)
-    draft.at_most(everywhere, most)  # at most one domain is opened, and only if no match is already bound
+    builder.at_most(everywhere, most)  # at most one domain is opened, and only if no match is already bound
     return opens
 
 
-def _gather(draft: ModelBuilder, opens: dict[int, Sum], late: dict[int, DomainSums], *, most: int) -> None:
+def _gather(builder: ModelBuilder, opens: dict[int, Sum], late: dict[int, DomainSums], *, most: int) -> None:
     """Allow late matches to arrive only in the opened domain."""
     for domain, opened in opens.items():
         strays = Sum().plus(opened, most)
         for other, region in late.items():
             if other not in (domain, -1):
                 strays = strays.plus(region.comers)
-        draft.at_most(strays, most)
+        builder.at_most(strays, most)
 
 
-def _open(draft: ModelBuilder, own: DomainSums, carriers: DomainSums, bound: Sum) -> Sum:
+def _open(builder: ModelBuilder, own: DomainSums, carriers: DomainSums, bound: Sum) -> Sum:
     def derive(values: Values) -> int:
         return int(carriers.comers.value(values) > 0 and bound.value(values) == 0)
 
-    opened = Sum([draft.variable(1, derive=derive)], [1])
-    draft.at_most(opened.plus(own.comers, -1), 0)
+    opened = Sum([builder.variable(1, derive=derive)], [1])
+    builder.at_most(opened.plus(own.comers, -1), 0)
     return opened

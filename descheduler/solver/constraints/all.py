@@ -24,12 +24,12 @@ def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[Co
     for budget in problem.budgets:
         if budget.allowed < sum(tables.home[member] >= 0 for member in budget.members):
             tie(budget.members, BudgetTracker(tables, budget.members, budget.allowed))
-    for separation in (*_ports(problem), *problem.separations):
-        made = AntiAffinityTracker(separation, tables, regions.of(separation.domains))
-        tie((*separation.carriers, *separation.others), made)
-    for attraction, settled in zip(problem.attractions, independent_matches(problem.attractions), strict=True):
-        near = AffinityTracker(attraction, tables, regions.of(attraction.domains), settled)
-        tie((*attraction.carriers, *attraction.matching), near)
+    for anti_affinity in (*_ports(problem), *problem.separations):
+        made = AntiAffinityTracker(anti_affinity, tables, regions.of(anti_affinity.domains))
+        tie((*anti_affinity.carriers, *anti_affinity.others), made)
+    for affinity, settled in zip(problem.attractions, independent_matches(problem.attractions), strict=True):
+        near = AffinityTracker(affinity, tables, regions.of(affinity.domains), settled)
+        tie((*affinity.carriers, *affinity.matching), near)
     for spread in problem.spreads:
         even = SpreadTracker(spread, tables, regions.of(spread.domains), over.of(spread.least_over))
         tie((*spread.carriers, *spread.counted), even)

@@ -20,11 +20,11 @@ BOTH: Final = 2
 _COMERS: Final = 3  # offset in a domain's counters: all pods by role, then arrivals by role
 
 
-def roles(separation: PodAntiAffinity) -> dict[int, int]:
+def roles(anti_affinity: PodAntiAffinity) -> dict[int, int]:
     """Return for each member whether it only carries the term, only matches it, or does both."""
-    if separation.carriers == separation.others:
-        return dict.fromkeys(separation.carriers, BOTH)
-    carriers, others = set(separation.carriers), set(separation.others)
+    if anti_affinity.carriers == anti_affinity.others:
+        return dict.fromkeys(anti_affinity.carriers, BOTH)
+    carriers, others = set(anti_affinity.carriers), set(anti_affinity.others)
     return {pod: BOTH if pod in carriers and pod in others else int(pod in others) for pod in carriers | others}
 
 
@@ -33,9 +33,9 @@ class AntiAffinityTracker:
 
     __slots__ = ("_conflicts", "_counts", "_home", "_regions", "_role")
 
-    def __init__(self, separation: PodAntiAffinity, tables: ProblemArrays, regions: DomainNodes) -> None:
+    def __init__(self, anti_affinity: PodAntiAffinity, tables: ProblemArrays, regions: DomainNodes) -> None:
         self._home = tables.home
-        self._role = roles(separation)
+        self._role = roles(anti_affinity)
         self._regions = regions
         self._counts: dict[int, list[int]] = {}
         self._conflicts = 0
@@ -82,16 +82,16 @@ def _has_conflict(counts: list[int]) -> bool:
     )
 
 
-def add_anti_affinity(draft: ModelBuilder, layout: ModelVariables) -> None:
+def add_anti_affinity(builder: ModelBuilder, layout: ModelVariables) -> None:
     """Add a row for every domain where the two sides could meet."""
     frame = layout.frame
-    for separation in frame.concerned(frame.cast.concerns.separations):
-        _add(draft, layout, separation)
+    for anti_affinity in frame.concerned(frame.prepared.concerns.separations):
+        _add(builder, layout, anti_affinity)
 
 
-def _add(draft: ModelBuilder, layout: ModelVariables, separation: PodAntiAffinity) -> None:
-    carriers, others = set(separation.carriers), set(separation.others)
-    domains = separation.domains
+def _add(builder: ModelBuilder, layout: ModelVariables, anti_affinity: PodAntiAffinity) -> None:
+    carriers, others = set(anti_affinity.carriers), set(anti_affinity.others)
+    domains = anti_affinity.domains
     members = domain_sums(layout, carriers | others, domains)
     sides = [domain_sums(layout, side, domains) for side in (carriers - others, others - carriers)]
     both = members if carriers == others else domain_sums(layout, carriers & others, domains)
@@ -101,15 +101,15 @@ def _add(draft: ModelBuilder, layout: ModelVariables, separation: PodAntiAffinit
         total = both[domain].standing if domain in both else Sum()
         for side in sides:
             if domain in side:
-                total = total.plus(_has(draft, side[domain]))
+                total = total.plus(_has(builder, side[domain]))
         most = 1
-        if _met_today(layout, separation, domain):
-            total = total.plus(Sum([arrival_literal(draft, region)], [region.most]))
+        if _met_today(layout, anti_affinity, domain):
+            total = total.plus(Sum([arrival_literal(builder, region)], [region.most]))
             most += region.most
-        draft.at_most(total, most)
+        builder.at_most(total, most)
 
 
-def _has(draft: ModelBuilder, region: DomainSums) -> Sum:
+def _has(builder: ModelBuilder, region: DomainSums) -> Sum:
     """Return a boolean that is true if the domain holds a member."""
     standing = region.standing
     if standing.constant:
@@ -118,35 +118,35 @@ def _has(draft: ModelBuilder, region: DomainSums) -> Sum:
     def derive(values: Values) -> int:
         return int(standing.value(values) > 0)
 
-    has = draft.variable(1, derive=derive)
-    draft.at_most(standing.plus(Sum([has], [-region.most])), 0)
+    has = builder.variable(1, derive=derive)
+    builder.at_most(standing.plus(Sum([has], [-region.most])), 0)
     return Sum([has], [1])
 
 
-def _met_today(layout: ModelVariables, separation: PodAntiAffinity, domain: int) -> bool:
-    tables = layout.frame.cast.tables
+def _met_today(layout: ModelVariables, anti_affinity: PodAntiAffinity, domain: int) -> bool:
+    tables = layout.frame.prepared.tables
     home = np.maximum(tables.origin, tables.left)
 
     def here(pods: Sequence[int]) -> set[int]:
-        return {pod for pod in pods if home[pod] >= 0 and separation.domains[home[pod]] == domain}
+        return {pod for pod in pods if home[pod] >= 0 and anti_affinity.domains[home[pod]] == domain}
 
-    carriers, others = here(separation.carriers), here(separation.others)
+    carriers, others = here(anti_affinity.carriers), here(anti_affinity.others)
     return bool(carriers and others) and len(carriers | others) > 1
 
 
-def add_host_ports(draft: ModelBuilder, layout: ModelVariables) -> None:
+def add_host_ports(builder: ModelBuilder, layout: ModelVariables) -> None:
     """Add a row for every node where two pods could need the same port."""
     frame = layout.frame
-    tables = frame.cast.tables
+    tables = frame.prepared.tables
     home = np.maximum(tables.origin, tables.left)
     nodes = range(len(tables.room))
-    for exclusive in frame.concerned(frame.cast.concerns.exclusives):
+    for exclusive in frame.concerned(frame.prepared.concerns.exclusives):
         today = np.bincount(home[list(set(exclusive.members))] + 1, minlength=len(nodes) + 1)[1:]
         for node, region in domain_sums(layout, exclusive.members, nodes).items():
             if region.most <= 1 or not region.coming:
                 continue
             total, most = region.standing, 1
             if today[node] > 1:  # an existing clash may remain, but an arriving pod must be alone
-                total = total.plus(Sum([arrival_literal(draft, region)], [region.most]))
+                total = total.plus(Sum([arrival_literal(builder, region)], [region.most]))
                 most += region.most
-            draft.at_most(total, most)
+            builder.at_most(total, most)

@@ -38,29 +38,29 @@ class BudgetTracker:
         return self._left >= 0
 
 
-def add_budgets(draft: ModelBuilder, layout: ModelVariables) -> None:
+def add_budgets(builder: ModelBuilder, layout: ModelVariables) -> None:
     """Add a row for every budget that can bind."""
     frame = layout.frame
-    cast = frame.cast
-    movable = cast.tables.running | cast.tables.leaving
-    for budget in frame.concerned(cast.concerns.budgets):
+    prepared = frame.prepared
+    movable = prepared.tables.running | prepared.tables.leaving
+    for budget in frame.concerned(prepared.concerns.budgets):
         members = np.array(sorted(set(budget.members)), dtype=np.int64)
         if budget.allowed < int(movable[members].sum()):
-            draft.at_most(disruptions(layout, members), max(0, budget.allowed))
-    limit = cast.problem.max_disruptions
+            builder.at_most(disruptions(layout, members), max(0, budget.allowed))
+    limit = prepared.problem.max_disruptions
     if limit is not None and limit < int(movable.sum()):
-        draft.at_most(disruptions(layout, np.arange(len(movable))), max(0, limit))
+        builder.at_most(disruptions(layout, np.arange(len(movable))), max(0, limit))
 
 
 def disruptions(layout: ModelVariables, members: Ints) -> Sum:
     """Return the number of members that leave their node; a relief victim counts only if it is placed."""
     frame = layout.frame
-    tables = frame.cast.tables
+    tables = frame.prepared.tables
     fixed = members[~frame.free[members]]
     moved = (frame.where[fixed] >= 0) & tables.leaving[fixed]
     stays = int((tables.running[fixed] & (frame.where[fixed] == tables.origin[fixed])).sum())
     total = Sum(constant=int(tables.running[members].sum()) - stays + int(moved.sum()))
-    kinds = np.isin(frame.kinds, frame.cast.classes.of[members])
+    kinds = np.isin(frame.kinds, frame.prepared.classes.of[members])
     victims = tables.leaving[frame.sample]
     for cell in np.flatnonzero(kinds[frame.kind]).tolist():
         if victims[frame.kind[cell]]:

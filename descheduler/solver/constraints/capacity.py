@@ -12,7 +12,7 @@ from descheduler.solver.cpsat.variables import LEAST, ModelBuilder, ModelVariabl
 _FINE: Final = 1_000_000
 
 
-def add_capacity(draft: ModelBuilder, layout: ModelVariables, *, exact: bool) -> bool:
+def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) -> bool:
     """Add a row for each node and resource that can bind; return whether any amount was rounded.
 
     Memory in bytes gives coefficients of 10^11, so each row is divided by its GCD. If that is not enough and `exact` is
@@ -20,7 +20,7 @@ def add_capacity(draft: ModelBuilder, layout: ModelVariables, *, exact: bool) ->
     starting plan and the current placement still fit.
     """
     frame = layout.frame
-    tables = frame.cast.tables
+    tables = frame.prepared.tables
     requests = tables.requests[frame.sample]
     order = np.argsort(frame.site, kind="stable")
     bounds = np.searchsorted(frame.site[order], np.arange(len(frame.sites) + 1))
@@ -39,7 +39,7 @@ def add_capacity(draft: ModelBuilder, layout: ModelVariables, *, exact: bool) ->
             coarse = not exact and row.coarse() and all(row.fits(used) for used in _uses(layout, cells[some]))
             rounded |= coarse
             coefficients, most = row.rounded() if coarse else row.reduced()
-            draft.row(put[cells[some]].tolist(), coefficients.tolist(), least=LEAST, most=most)
+            builder.row(put[cells[some]].tolist(), coefficients.tolist(), least=LEAST, most=most)
     return rounded
 
 
@@ -69,46 +69,48 @@ def _uses(layout: ModelVariables, cells: Ints) -> tuple[Ints, Ints]:
     return layout.counts(frame.where)[cells], np.minimum(frame.present[cells], frame.most[cells])
 
 
-def add_usage(draft: ModelBuilder, layout: ModelVariables, *, unplaced: Sequence[Sum], evicted: Sequence[Sum]) -> None:
+def add_usage(
+    builder: ModelBuilder, layout: ModelVariables, *, unplaced: Sequence[Sum], evicted: Sequence[Sum]
+) -> None:
     """Require that usage does not fall, unless a tier above all tiers with evictions gains a pod.
 
     Only needed with `evict_for_count`; otherwise every eviction already requires such a gain.
     """
-    ways = [_way(draft, asked, least) for asked, least in _needs(layout)]
-    tables = layout.frame.cast.tables
+    ways = [_way(builder, asked, least) for asked, least in _needs(layout)]
+    tables = layout.frame.prepared.tables
     today = np.bincount(tables.tier[~tables.running], minlength=tables.tiers).tolist()
     lost = Sum()
     for tier, before in enumerate(today):
         lost = lost.plus(evicted[tier])
         if before:
-            ways.append(_excuse(draft, unplaced[tier], before, lost))
+            ways.append(_excuse(builder, unplaced[tier], before, lost))
     if ways:
-        draft.any_of(ways)
+        builder.any_of(ways)
 
 
-def _way(draft: ModelBuilder, asked: Sum, least: int) -> int:
+def _way(builder: ModelBuilder, asked: Sum, least: int) -> int:
     def derive(values: Values) -> int:
         return int(asked.value(values) >= least)
 
-    way = draft.variable(1, derive=derive)
-    draft.at_least_if(way, asked, least)
+    way = builder.variable(1, derive=derive)
+    builder.at_least_if(way, asked, least)
     return way
 
 
-def _excuse(draft: ModelBuilder, unplaced: Sum, before: int, lost: Sum) -> int:
+def _excuse(builder: ModelBuilder, unplaced: Sum, before: int, lost: Sum) -> int:
     def derive(values: Values) -> int:
         return int(unplaced.value(values) < before and lost.value(values) == 0)
 
-    excuse = draft.variable(1, derive=derive)
-    draft.at_least_if(excuse, Sum().plus(unplaced, -1), 1 - before)
-    draft.at_least_if(excuse, Sum().plus(lost, -1), 0)
+    excuse = builder.variable(1, derive=derive)
+    builder.at_least_if(excuse, Sum().plus(unplaced, -1), 1 - before)
+    builder.at_least_if(excuse, Sum().plus(lost, -1), 0)
     return excuse
 
 
 def _needs(layout: ModelVariables) -> Iterator[tuple[Sum, int]]:
     """Yield each primary resource's requested total and the amount that would match the current usage."""
-    problem = layout.frame.cast.problem
-    tables = layout.frame.cast.tables
+    problem = layout.frame.prepared.problem
+    tables = layout.frame.prepared.tables
     stands = tables.running | tables.leaving
     shares: list[tuple[int, int, int]] = []
     for resource in problem.primary:
@@ -131,7 +133,7 @@ def _needs(layout: ModelVariables) -> Iterator[tuple[Sum, int]]:
 def _asked(layout: ModelVariables, resource: int) -> Sum:
     """Return the placed pods' total request of a resource, counting relief victims that stay."""
     frame = layout.frame
-    tables = frame.cast.tables
+    tables = frame.prepared.tables
     fixed = ~frame.free & ((frame.where >= 0) | tables.leaving)
     total = Sum(constant=int(tables.requests[fixed, resource].sum()))
     asked = tables.requests[frame.sample, resource].tolist()

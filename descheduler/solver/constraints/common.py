@@ -132,7 +132,7 @@ def domain_sums(layout: ModelVariables, members: Iterable[int], domains: Sequenc
     index = np.array(sorted(set(members)), dtype=np.int64)
     if not len(index):
         return {}
-    wanted = np.isin(frame.kinds, frame.cast.classes.of[index])
+    wanted = np.isin(frame.kinds, frame.prepared.classes.of[index])
     found: dict[int, DomainSums] = {}
     cells = np.flatnonzero(wanted[frame.kind])
     for cell, node in zip(cells.tolist(), frame.sites[frame.site[cells]].tolist(), strict=True):
@@ -161,7 +161,7 @@ def _add_victims(
 ) -> None:
     """Count unplaced relief victims on their current nodes."""
     frame = layout.frame
-    left = frame.cast.tables.left[frame.sample]
+    left = frame.prepared.tables.left[frame.sample]
     for kind in np.flatnonzero(wanted & (left >= 0)).tolist():
         region = found.setdefault(domains[int(left[kind])], DomainSums())
         region.standing.add(layout.out[kind])
@@ -171,7 +171,7 @@ def _add_victims(
 
 def _add_fixed(layout: ModelVariables, pods: Ints, domains: Sequence[int], found: dict[int, DomainSums]) -> None:
     frame = layout.frame
-    tables = frame.cast.tables
+    tables = frame.prepared.tables
     home = np.maximum(tables.origin[pods], tables.left[pods])
     stands = np.where(frame.where[pods] < 0, tables.left[pods], frame.where[pods])
     for node, new in zip(stands.tolist(), (stands != home).tolist(), strict=True):
@@ -186,24 +186,24 @@ def _add_fixed(layout: ModelVariables, pods: Ints, domains: Sequence[int], found
             region.staying.constant += 1
 
 
-def arrival_literal(draft: ModelBuilder, region: DomainSums) -> int:
+def arrival_literal(builder: ModelBuilder, region: DomainSums) -> int:
     """Add and return a boolean that must be true if a pod arrives in the domain."""
 
     def derive(values: Values) -> int:
         return int(bool(region.arrived) or any(arrival.value(values) > 0 for arrival, _ in region.coming))
 
-    takes = draft.variable(1, least=int(region.arrived > 0), derive=derive)
-    allow_arrivals_if(draft, region, takes)
+    takes = builder.variable(1, least=int(region.arrived > 0), derive=derive)
+    allow_arrivals_if(builder, region, takes)
     return takes
 
 
-def allow_arrivals_if(draft: ModelBuilder, region: DomainSums, condition: int) -> None:
+def allow_arrivals_if(builder: ModelBuilder, region: DomainSums, condition: int) -> None:
     """Allow arrivals in the domain only if `condition` is true."""
     for arrival, most in region.coming:
-        draft.at_most(arrival.plus(Sum([condition], [-most])), 0)
+        builder.at_most(arrival.plus(Sum([condition], [-most])), 0)
 
 
-def forbid_arrivals(draft: ModelBuilder, region: DomainSums) -> None:
+def forbid_arrivals(builder: ModelBuilder, region: DomainSums) -> None:
     """Forbid arrivals in the domain."""
     for arrival, _ in region.coming:
-        draft.at_most(arrival, 0)
+        builder.at_most(arrival, 0)

@@ -81,31 +81,31 @@ class SpreadTracker:
         return min(found, default=0) if len(found) == len(self._over) else 0
 
 
-def add_spreads(draft: ModelBuilder, layout: ModelVariables) -> None:
+def add_spreads(builder: ModelBuilder, layout: ModelVariables) -> None:
     """Add the rows of every spread."""
     frame = layout.frame
-    for spread in frame.concerned(frame.cast.concerns.spreads):
-        _add(draft, layout, spread)
+    for spread in frame.concerned(frame.prepared.concerns.spreads):
+        _add(builder, layout, spread)
 
 
-def _add(draft: ModelBuilder, layout: ModelVariables, spread: Spread) -> None:
+def _add(builder: ModelBuilder, layout: ModelVariables, spread: Spread) -> None:
     counted = domain_sums(layout, spread.counted, spread.domains)
     for domain, pods in spread.fixed:
         region = counted.setdefault(domain, DomainSums())
         region.standing.constant += pods
         region.most += pods
-    least = _least(draft, spread, counted)
+    least = _least(builder, spread, counted)
     for domain, region in domain_sums(layout, spread.carriers, spread.domains).items():
         if domain < 0:
-            forbid_arrivals(draft, region)
+            forbid_arrivals(builder, region)
         elif region.coming or region.arrived:
             here = counted.get(domain, DomainSums())
-            takes = Sum([arrival_literal(draft, region)], [max(here.most, 1)])
+            takes = Sum([arrival_literal(builder, region)], [max(here.most, 1)])
             total = here.standing.plus(least, -1).plus(takes)
-            draft.at_most(total, spread.max_skew + max(here.most, 1))
+            builder.at_most(total, spread.max_skew + max(here.most, 1))
 
 
-def _least(draft: ModelBuilder, spread: Spread, counted: dict[int, DomainSums]) -> Sum:
+def _least(builder: ModelBuilder, spread: Spread, counted: dict[int, DomainSums]) -> Sum:
     """Return the global minimum as a variable bounded by each domain's count, or 0 below `min_domains`."""
     domains = set(spread.least_over)
     if not domains or len(domains) < spread.min_domains or not domains <= counted.keys():
@@ -117,7 +117,7 @@ def _least(draft: ModelBuilder, spread: Spread, counted: dict[int, DomainSums]) 
     def derive(values: Values) -> int:
         return min([most, *(total.value(values) for total in totals)])
 
-    least = Sum([draft.variable(most, derive=derive)], [1])
+    least = Sum([builder.variable(most, derive=derive)], [1])
     for total in totals:
-        draft.at_most(least.plus(total, -1), 0)
+        builder.at_most(least.plus(total, -1), 0)
     return least

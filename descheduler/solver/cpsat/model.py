@@ -17,34 +17,34 @@ class Model:
     """A subproblem's model, reusable across solves: `aim` replaces the previous limits and objective."""
 
     def __init__(self, frame: Subproblem, *, evict_for_count: bool, exact: bool = False) -> None:
-        self.draft = ModelBuilder()
-        self.layout = add_variables(self.draft, frame)
+        self.builder = ModelBuilder()
+        self.layout = add_variables(self.builder, frame)
         self._fates()
-        self.rounded = add_capacity(self.draft, self.layout, exact=exact)
+        self.rounded = add_capacity(self.builder, self.layout, exact=exact)
         for add in (add_budgets, add_host_ports, add_anti_affinity, add_affinity, add_spreads):
-            add(self.draft, self.layout)
+            add(self.builder, self.layout)
         self.unplaced, self.evicted = self._unplaced(), self._evicted()
         self.weights = self._weights()
         if evict_for_count:
-            add_usage(self.draft, self.layout, unplaced=self.unplaced, evicted=self.evicted)
+            add_usage(self.builder, self.layout, unplaced=self.unplaced, evicted=self.evicted)
         self._rows: dict[tuple[tuple[int, ...], tuple[int, ...]], int] = {}
 
     def aim(self, limits: Sequence[tuple[Sum, int]], objective: Sum, where: Ints) -> None:
         """Set the upper limits, the objective to minimise and the starting plan."""
         for row in self._rows.values():
-            self.draft.limit(row, MOST)
+            self.builder.limit(row, MOST)
         for total, most in limits:
             key = (tuple(total.variables), tuple(total.coefficients))
             if key in self._rows:
-                self.draft.limit(self._rows[key], most - total.constant)
+                self.builder.limit(self._rows[key], most - total.constant)
             else:
-                self._rows[key] = self.draft.at_most(total, most)
-        self.draft.minimise(objective)
-        self.draft.hint(self.values(where))
+                self._rows[key] = self.builder.at_most(total, most)
+        self.builder.minimise(objective)
+        self.builder.hint(self.values(where))
 
     def values(self, where: Ints) -> Values:
         """Return the value of every variable in a plan."""
-        return self.layout.values(where, self.draft)
+        return self.layout.values(where, self.builder)
 
     def plan(self, values: Values) -> Ints:
         """Decode variable values into a plan."""
@@ -57,13 +57,13 @@ class Model:
         for kind, (count, out) in enumerate(zip(frame.count.tolist(), layout.out, strict=True)):
             pods = [*layout.put[start[kind] : start[kind + 1]], out]
             if count == 1:
-                self.draft.one_of(pods)
+                self.builder.one_of(pods)
             else:
-                self.draft.row(pods, [1] * len(pods), least=count, most=count)
+                self.builder.row(pods, [1] * len(pods), least=count, most=count)
 
     def _unplaced(self) -> list[Sum]:
         frame = self.layout.frame
-        tables = frame.cast.tables
+        tables = frame.prepared.tables
         beyond = np.bincount(tables.tier[(frame.where < 0) & ~frame.free], minlength=tables.tiers)
         totals = [Sum(constant=int(count)) for count in beyond]
         for tier, out in zip(tables.tier[frame.sample].tolist(), self.layout.out, strict=True):
@@ -72,7 +72,7 @@ class Model:
 
     def _evicted(self) -> list[Sum]:
         frame = self.layout.frame
-        tables = frame.cast.tables
+        tables = frame.prepared.tables
         # Evicted pods are always part of the subproblem, so unplaced pods outside it are pending ones.
         totals = [Sum() for _ in range(tables.tiers)]
         for tier, evict in zip(tables.tier[frame.sample].tolist(), self.layout.evict, strict=True):
@@ -83,7 +83,7 @@ class Model:
     def _weights(self) -> list[Sum]:
         """Return the weight of the disrupted pods by tier."""
         frame = self.layout.frame
-        tables = frame.cast.tables
+        tables = frame.prepared.tables
         fixed = tables.running & ~frame.free & (frame.where == tables.origin)
         rest = tables.running & ~fixed
         totals = [Sum(constant=int(tables.weight[rest & (tables.tier == tier)].sum())) for tier in range(tables.tiers)]

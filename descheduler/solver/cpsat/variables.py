@@ -196,7 +196,7 @@ class Subproblem:
     is their mask and `count` is their number by kind.
     """
 
-    cast: PreparedProblem
+    prepared: PreparedProblem
     where: Ints
     pods: Ints
     sites: Ints
@@ -211,7 +211,7 @@ class Subproblem:
     @property
     def sample(self) -> Ints:
         """One pod of each kind."""
-        return self.cast.classes.sample[self.kinds]
+        return self.prepared.classes.sample[self.kinds]
 
     @property
     def nodes(self) -> Ints:
@@ -227,29 +227,29 @@ class Subproblem:
         return int(len(self.kind) + ((self.present > 0) & (self.present < self.most)).sum() + 2 * len(self.kinds))
 
 
-def full_subproblem(cast: PreparedProblem, where: Ints) -> Subproblem:
+def full_subproblem(prepared: PreparedProblem, where: Ints) -> Subproblem:
     """Return the subproblem of all pods and nodes."""
     return build_subproblem(
-        cast, where, pods=np.ones(len(where), dtype=np.bool_), sites=np.arange(len(cast.tables.room))
+        prepared, where, pods=np.ones(len(where), dtype=np.bool_), sites=np.arange(len(prepared.tables.room))
     )
 
 
-def subproblem_around(cast: PreparedProblem, where: Ints, sites: Ints, waiting: Ints) -> Subproblem:
+def subproblem_around(prepared: PreparedProblem, where: Ints, sites: Ints, waiting: Ints) -> Subproblem:
     """Return the subproblem of some nodes, the pods planned on them and the `waiting` pods."""
-    chosen = np.zeros(len(cast.tables.room) + 1, dtype=np.bool_)
+    chosen = np.zeros(len(prepared.tables.room) + 1, dtype=np.bool_)
     chosen[sites] = True
     pods = chosen[where]  # the last entry is for `NOWHERE`
     pods[waiting] = True
-    return build_subproblem(cast, where, pods=pods, sites=np.sort(sites))
+    return build_subproblem(prepared, where, pods=pods, sites=np.sort(sites))
 
 
-def build_subproblem(cast: PreparedProblem, where: Ints, *, pods: Bools, sites: Ints) -> Subproblem:
+def build_subproblem(prepared: PreparedProblem, where: Ints, *, pods: Bools, sites: Ints) -> Subproblem:
     """Return the subproblem in which these pods may be placed on these nodes."""
-    tables, classes = cast.tables, cast.classes
+    tables, classes = prepared.tables, prepared.classes
     index = np.flatnonzero(pods)
     kinds, count = np.unique(classes.of[index], return_counts=True)
     samples = classes.sample[kinds]
-    present = cast.present(kinds[:, None] * len(tables.room) + sites[None, :])
+    present = prepared.present(kinds[:, None] * len(tables.room) + sites[None, :])
     fits = np.full(present.shape, _PLENTY, dtype=np.int64)
     for resource in range(tables.requests.shape[1]):
         asked = tables.requests[samples, resource]
@@ -259,7 +259,7 @@ def build_subproblem(cast: PreparedProblem, where: Ints, *, pods: Bools, sites: 
     most = np.minimum(allowed, count[:, None])
     kind, site = np.nonzero(most > 0)
     return Subproblem(
-        cast=cast,
+        prepared=prepared,
         where=where,
         pods=index,
         sites=sites,
@@ -295,9 +295,9 @@ class ModelVariables:
             return Sum()
         return Sum([put], [1]) if stay < 0 else Sum([put, stay], [1, -1])
 
-    def values(self, where: Ints, draft: ModelBuilder) -> Values:
+    def values(self, where: Ints, builder: ModelBuilder) -> Values:
         """Return every variable's value for a plan that matches the starting plan outside the subproblem."""
-        values = [0] * draft.size
+        values = [0] * builder.size
         counts = self.counts(where)
         for cell, count in enumerate(counts.tolist()):
             values[self.put[cell]] = count
@@ -308,7 +308,7 @@ class ModelVariables:
             values[out] = int(self.frame.count[kind] - inside[kind])
             if evict >= 0:
                 values[evict] = values[out] if evict == out else max(0, values[out] - self.spare[kind])
-        for variable, derive in draft.derived:
+        for variable, derive in builder.derived:
             values[variable] = derive(values)
         return values
 
@@ -316,7 +316,7 @@ class ModelVariables:
         """Decode variable values into a plan; pods within a class are assigned arbitrarily."""
         frame = self.frame
         where = frame.where.copy()
-        kinds = frame.cast.classes.of[frame.pods]
+        kinds = frame.prepared.classes.of[frame.pods]
         order = frame.pods[np.argsort(kinds, kind="stable")]
         start = np.concatenate([[0], np.cumsum(frame.count)])
         where[order] = NOWHERE
@@ -332,7 +332,7 @@ class ModelVariables:
     def counts(self, where: Ints) -> Ints:
         """Return a plan's pod count for each cell."""
         frame = self.frame
-        classes, tables = frame.cast.classes, frame.cast.tables
+        classes, tables = frame.prepared.classes, frame.prepared.tables
         placed = frame.pods[where[frame.pods] >= 0]
         keys, counts = np.unique(classes.keys(tables, where)[placed], return_counts=True)
         wanted = frame.kinds[frame.kind] * len(tables.room) + frame.nodes
@@ -342,19 +342,19 @@ class ModelVariables:
         return np.where(keys[at] == wanted, counts[at], 0)
 
 
-def add_variables(draft: ModelBuilder, frame: Subproblem) -> ModelVariables:
+def add_variables(builder: ModelBuilder, frame: Subproblem) -> ModelVariables:
     """Add a subproblem's variables to the model."""
-    classes = frame.cast.classes
+    classes = frame.prepared.classes
     most, present = frame.most.tolist(), frame.present.tolist()
-    put = list(draft.variables(most))
+    put = list(builder.variables(most))
     stay = [
-        -1 if not here else (variable if upper <= here else draft.variable(here))
+        -1 if not here else (variable if upper <= here else builder.variable(here))
         for variable, upper, here in zip(put, most, present, strict=True)
     ]
     for here, there in zip(stay, put, strict=True):
         if here not in {-1, there}:
-            draft.row([here, there], [1, -1], least=LEAST, most=0)
-    out = list(draft.variables(frame.count.tolist()))
+            builder.row([here, there], [1, -1], least=LEAST, most=0)
+    out = list(builder.variables(frame.count.tolist()))
     missing = classes.of[(frame.where < 0) & ~frame.free]
     beyond = np.bincount(missing, minlength=len(classes))[frame.kinds]
     # Unplaced pods count as pending first, so evicted = max(0, unplaced - pending).
@@ -365,6 +365,6 @@ def add_variables(draft: ModelBuilder, frame: Subproblem) -> ModelVariables:
         if able and not free:
             evict[kind] = out[kind]
         elif able:
-            evict[kind] = draft.variable(max(0, int(frame.count[kind]) - free))
-            draft.row([out[kind], evict[kind]], [1, -1], least=LEAST, most=free)
+            evict[kind] = builder.variable(max(0, int(frame.count[kind]) - free))
+            builder.row([out[kind], evict[kind]], [1, -1], least=LEAST, most=free)
     return ModelVariables(frame=frame, put=put, stay=stay, out=out, evict=evict, spare=spare.tolist())

@@ -44,7 +44,7 @@ class WorkingPlan:
         self._home = tables.home
         self._left = tables.left.tolist()
         self._disruptions = 0
-        self._journal: list[tuple[int, int]] = []
+        self._undo_log: list[tuple[int, int]] = []
         self.drain_steps: dict[Hashable, list[DrainStep]] = {}  # a cache, see `draining`
         for pod, tied in ties.items():
             for tie in tied:
@@ -63,29 +63,29 @@ class WorkingPlan:
 
     def mark(self) -> int:
         """Return a checkpoint for `undo`."""
-        return len(self._journal)
+        return len(self._undo_log)
 
     def changed(self, mark: int) -> list[tuple[int, int]]:
         """Return each pod moved since the mark, with its current node."""
-        pods = dict.fromkeys(pod for pod, _ in self._journal[mark:])
+        pods = dict.fromkeys(pod for pod, _ in self._undo_log[mark:])
         return [(pod, int(self.where[pod])) for pod in pods]
 
     def undo(self, mark: int) -> None:
         """Undo every change since the mark."""
-        while len(self._journal) > mark:
-            pod, place = self._journal.pop()
+        while len(self._undo_log) > mark:
+            pod, place = self._undo_log.pop()
             self._put(pod, place)
 
     def move(self, pod: int, place: int) -> None:
         """Move a pod to a node, or to `NOWHERE`."""
-        self._journal.append((pod, int(self.where[pod])))
+        self._undo_log.append((pod, int(self.where[pod])))
         self._put(pod, place)
 
     def holds(self, mark: int) -> bool:
         """Whether the disruption limit and the constraints of all pods changed since the mark hold."""
         if self._limit is not None and self._disruptions > self._limit:
             return False
-        changed = {pod for pod, _ in self._journal[mark:] if pod in self._ties}
+        changed = {pod for pod, _ in self._undo_log[mark:] if pod in self._ties}
         return all(tie.holds() for pod in changed for tie in self._ties[pod])
 
     def adopt(self, where: Ints) -> None:
@@ -94,7 +94,7 @@ class WorkingPlan:
             self._put(pod, NOWHERE)
         for pod in np.flatnonzero(where != self.where).tolist():
             self._put(pod, int(where[pod]))
-        self._journal.clear()
+        self._undo_log.clear()
 
     def open_to(self, pod: int) -> Bools:
         """Return a mask of the nodes where an unplaced pod fits and that no constraint forbids."""

@@ -36,7 +36,7 @@ class SizeSearch:
         self, search: IncumbentSearch, limits: DisruptionLimits, state: WorkingPlan, rules: HeuristicContext
     ) -> None:
         self._search, self._limits, self._state, self._rules = search, limits, state, rules
-        self._tables, self._clock = search.cast.tables, search.clock
+        self._tables, self._clock = search.prepared.tables, search.clock
         self._random = np.random.default_rng(search.options.seed)
 
     def improve(self, until: float) -> None:
@@ -81,8 +81,8 @@ class SizeSearch:
             least = held + (1 if placed[tier] < wanted else MOVE_COST)
             if program.value + _TOLERANCE < least:
                 return
-            draft, columns = program.integer(self._random, free=_FREE_GROUPS * (failures + 1), least=least)
-            values = search.solve_alone(draft, most=min(_CHOOSING, until - self._clock.used())).values
+            builder, columns = program.integer(self._random, free=_FREE_GROUPS * (failures + 1), least=least)
+            values = search.solve_alone(builder, most=min(_CHOOSING, until - self._clock.used())).values
             applied = values is not None and apply_patterns(self._state, cluster, program.decode(columns, values))
             failures = 0 if applied and self._offer(tier) else failures + 1
 

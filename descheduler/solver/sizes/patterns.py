@@ -66,8 +66,8 @@ class SizedCluster:
     """
 
     def __init__(self, search: IncumbentSearch, limits: DisruptionLimits, *, pending: Bools, movable: Bools) -> None:
-        tables = self.tables = search.cast.tables
-        self.classes, self.limits = search.cast.classes, limits
+        tables = self.tables = search.prepared.tables
+        self.classes, self.limits = search.prepared.classes, limits
         sample, of = distinct_rows(np.column_stack([tables.requests, tables.mask_of]))
         pods = np.bincount(of[pending | movable], minlength=len(sample))
         needed = np.bincount(of[pending | (movable & (search.where != tables.origin))], minlength=len(sample)) > 0

@@ -144,19 +144,19 @@ class PatternProgram:
         drawn = list(dict.fromkeys(others.tolist()))[:free]
         decided = np.isin(group, [-1, *drawn, *group[self._amounts - whole > _USED]])
         columns = np.flatnonzero((decided & possible) | (whole > 0))
-        draft, loss = ModelBuilder(), Sum()
+        builder, loss = ModelBuilder(), Sum()
         rows: dict[_RowKey, Sum] = {}
         for at in columns.tolist():
             column, fixed = self._columns[at], int(whole[at])
-            variable = draft.variable(column.most) if decided[at] else draft.variable(fixed, least=fixed)
+            variable = builder.variable(column.most) if decided[at] else builder.variable(fixed, least=fixed)
             loss.add(variable, -column.gain)
             for key, coefficient in column.rows.items():
                 rows.setdefault(key, Sum()).add(variable, coefficient)
         for (name, index), row in rows.items():
-            draft.at_most(row, self._limits[name][index])
-        draft.at_most(loss, -least)
-        draft.minimise(loss)
-        return draft, columns
+            builder.at_most(row, self._limits[name][index])
+        builder.at_most(loss, -least)
+        builder.minimise(loss)
+        return builder, columns
 
     def decode(self, columns: Ints, values: Sequence[int]) -> list[Pattern]:
         """Return the patterns of an integer solution, one for each node that changes."""

@@ -47,7 +47,7 @@ class Replica(NonBlockingApi):
                 clock=server.clock,
             )
         )
-        self._orders = self.service.memory.plans.orders
+        self._orders = self.service.memory.plans.active_plan
         self._tick()
 
     @property

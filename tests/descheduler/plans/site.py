@@ -198,11 +198,11 @@ class Process:
         self.slot = SlotKeeper(api, namespace=OWN, holder=holder, clock=site.clock)
         self.replicas = Replicas(api, namespace=OWN, clock=site.clock)
         self.gate = EvictionGate()
-        self.desk = PlanRequestQueue()
-        self.tools = PlanDependencies(
+        self.queue = PlanRequestQueue()
+        self.deps = PlanDependencies(
             api=api,
             namespace=OWN,
-            sight=ScalableOwnersReader(
+            reader=ScalableOwnersReader(
                 ListingClusterReader(api, site.clock), ScaleReader(api, site.clock), lambda: site.policy
             ),
             store=PlanStore(api, namespace=OWN, clock=site.clock),
@@ -220,7 +220,7 @@ class Process:
             pause=self.pause,
             rejection=lambda: site.rejection,
         )
-        self.planner = Planner(tools=self.tools, computer=PlanSolver(solver=lambda: site.solver, clock=site.clock))
+        self.planner = Planner(deps=self.deps, solver=PlanSolver(solver=lambda: site.solver, clock=site.clock))
         self._renewed = self._looked = site.clock.monotonic()
 
     def pause(self, seconds: float) -> bool:
@@ -244,7 +244,7 @@ class Process:
     def attempt(self, trigger: str = "periodic", *, relief: Iterable[str] = ()) -> PlanningResult:
         """Make one attempt at a plan."""
         asked = PlanRequest(trigger=trigger, relief=frozenset(relief), at=self.site.clock.monotonic())
-        return self.planner.attempt(asked, self.site.loaded, self.desk)
+        return self.planner.attempt(asked, self.site.loaded, self.queue)
 
     def count(self, name: str, **labels: str) -> float:
         """Return a sample, 0 where there is none."""

@@ -45,7 +45,7 @@ def test_failed_plan_lets_its_pairs_rest() -> None:
     in_phase(site, PlanPhase.EVICTING, lambda: setattr(site.scheduler, "paused", True))
     assert process.attempt().outcome == "TimedOut"
 
-    (pair,) = process.planner.memory.succession.resting(site.loaded, site.clock.now())
+    (pair,) = process.planner.memory.recovery.resting(site.loaded, site.clock.now())
     assert (str(pair[0]), pair[1]) == ("Deployment default/pod3", "n2")
 
 
@@ -87,4 +87,4 @@ def test_process_that_is_told_to_stop_does_not_retry_without_a_pause() -> None:
         assert len(tries) <= 2
         return StopReason(word="unreadable", reason="the watch is behind", passing=True)
 
-    assert retry_transient(process.planner.tools, attempt).word == "unreadable"
+    assert retry_transient(process.planner.deps, attempt).word == "unreadable"

@@ -94,13 +94,13 @@ def test_same_state_is_solved_once_if_proven_and_three_times_if_not(proof: Proof
 def test_cancelled_solve_is_no_plan_and_proves_nothing() -> None:
     site = paper()
     process = started(site)
-    site.solver.meanwhile = lambda _: process.desk.cancel()
+    site.solver.meanwhile = lambda _: process.queue.cancel()
 
     assert process.attempt().outcome == "cancelled"
     assert site.plans() == []
 
     site.solver.meanwhile = None
-    process.desk = type(process.desk)()
+    process.queue = type(process.queue)()
     assert process.attempt().outcome == "Completed"
 
 

@@ -27,7 +27,7 @@ def stuck(**plan: Any) -> Site:
 
 
 def asked(process: Process) -> PlanRequest | None:
-    return process.desk.take(0, stop=Event())
+    return process.queue.take(0, stop=Event())
 
 
 def test_cycle_without_a_destination_asks_for_relief_with_what_is_measured() -> None:
@@ -59,7 +59,7 @@ def test_other_triggers_get_what_the_last_cycle_measured() -> None:
     process = site.process()
     process.run()
 
-    process.desk.ask(PlanRequest(trigger="periodic"))
+    process.queue.ask(PlanRequest(trigger="periodic"))
 
     found = asked(process)
     assert found is not None
@@ -114,7 +114,7 @@ def test_where_no_plan_takes_the_first_candidate_the_next_one_is_tried() -> None
     process.site.policy = plan_policy(relief=True)
     asked = relief_request([["uid-huge-0", "uid-hungry-0"]], NOTHING_MEASURED, at=site.clock.monotonic())
 
-    result = process.planner.attempt(asked, site.loaded, process.desk)
+    result = process.planner.attempt(asked, site.loaded, process.queue)
 
     assert result.outcome == "Completed"
     assert [[item.key for item in problem.items if item.must_leave] for problem in site.solver.asked] == [
@@ -139,7 +139,7 @@ def shared(*, seconds: float, helps: int) -> tuple[PlanSite, PlanningResult]:
 
     site.solver.meanwhile = answer
     asked = relief_request([["uid-one-0", "uid-two-0", "uid-three-0"]], NOTHING_MEASURED, at=site.clock.monotonic())
-    return site, process.planner.attempt(asked, site.loaded, process.desk)
+    return site, process.planner.attempt(asked, site.loaded, process.queue)
 
 
 def test_candidates_of_a_blocking_run_share_the_time_that_pods_are_held() -> None:

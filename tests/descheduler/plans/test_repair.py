@@ -134,7 +134,7 @@ def test_a_dropped_plan_is_followed_after_a_second_unless_it_held_pods(plan, soo
     site = overtaken(repairs=0, **plan)
     process = started(site)
     loop = attempts(site, process)
-    process.desk.ask(PlanRequest(trigger="scheduling-failure"))
+    process.queue.ask(PlanRequest(trigger="scheduling-failure"))
     loop.step(process.stop, timeout=0)
     site.wait(1)
 
@@ -142,7 +142,7 @@ def test_a_dropped_plan_is_followed_after_a_second_unless_it_held_pods(plan, soo
 
 
 def test_a_revision_keeps_nothing_of_the_one_before():
-    store = paper().process().tools.store
+    store = paper().process().deps.store
     first = store.create(Plan(name="p", vector={"U[1]": 1, "D": 2}, ignored_resources=frozenset({"a.io/b"})))
 
     second = store.fill(replace(first, revision=2, vector={"D": 1}, ignored_resources=frozenset()))
@@ -153,7 +153,7 @@ def test_a_revision_keeps_nothing_of_the_one_before():
 def test_an_abort_that_arrives_just_before_the_revision_is_written_is_kept(monkeypatch):
     site = overtaken()
     process = started(site)
-    store = process.planner.tools.store
+    store = process.planner.deps.store
     fill = store.fill
 
     def abort_and_fill(plan):

@@ -22,35 +22,35 @@ STOP = Event()
 
 
 def test_newest_request_of_a_trigger_stands_for_all() -> None:
-    desk = PlanRequestQueue()
-    desk.ask(relief_request([["a"]], NOTHING_MEASURED, at=1))
-    desk.ask(relief_request([["b"]], NOTHING_MEASURED, at=2))
+    queue = PlanRequestQueue()
+    queue.ask(relief_request([["a"]], NOTHING_MEASURED, at=1))
+    queue.ask(relief_request([["b"]], NOTHING_MEASURED, at=2))
 
-    asked = desk.take(0, stop=STOP)
+    asked = queue.take(0, stop=STOP)
 
     assert asked is not None
     assert asked.relief == {"b"}
-    assert desk.take(0, stop=STOP) is None
+    assert queue.take(0, stop=STOP) is None
 
 
 def test_relief_comes_first() -> None:
-    desk = PlanRequestQueue()
-    desk.ask(PlanRequest(trigger="periodic"))
-    desk.ask(PlanRequest(trigger="relief"))
+    queue = PlanRequestQueue()
+    queue.ask(PlanRequest(trigger="periodic"))
+    queue.ask(PlanRequest(trigger="relief"))
 
-    triggers = [asked.trigger for _ in range(2) if (asked := desk.take(0, stop=STOP)) is not None]
+    triggers = [asked.trigger for _ in range(2) if (asked := queue.take(0, stop=STOP)) is not None]
 
     assert triggers == ["relief", "periodic"]
 
 
 def test_a_request_goes_by_what_was_measured_last_and_a_relief_by_what_it_brought() -> None:
-    desk, old, new = PlanRequestQueue(), LoadMeasurements(), LoadMeasurements()
-    desk.tell(old, at=1)
-    desk.ask(PlanRequest(trigger="periodic"))
-    desk.ask(relief_request([["a"]], old, at=1))
-    desk.tell(new, at=2)
+    queue, old, new = PlanRequestQueue(), LoadMeasurements(), LoadMeasurements()
+    queue.tell(old, at=1)
+    queue.ask(PlanRequest(trigger="periodic"))
+    queue.ask(relief_request([["a"]], old, at=1))
+    queue.tell(new, at=2)
 
-    relief, periodic = desk.take(0, stop=STOP), desk.take(0, stop=STOP)
+    relief, periodic = queue.take(0, stop=STOP), queue.take(0, stop=STOP)
 
     assert relief is not None
     assert periodic is not None
@@ -59,43 +59,43 @@ def test_a_request_goes_by_what_was_measured_last_and_a_relief_by_what_it_brough
 
 
 def test_desk_is_busy_from_the_request_to_the_end_of_the_attempt() -> None:
-    desk = PlanRequestQueue()
-    seen = [desk.busy]
-    desk.ask(PlanRequest(trigger="periodic"))
-    seen.append(desk.busy)
-    desk.take(0, stop=STOP)
-    desk.solving("periodic")
-    seen.append(desk.busy)
-    assert desk.computing == "periodic"
+    queue = PlanRequestQueue()
+    seen = [queue.busy]
+    queue.ask(PlanRequest(trigger="periodic"))
+    seen.append(queue.busy)
+    queue.take(0, stop=STOP)
+    queue.solving("periodic")
+    seen.append(queue.busy)
+    assert queue.computing == "periodic"
 
-    desk.done()
+    queue.done()
 
-    assert [*seen, desk.busy] == [False, True, True, False]
-    assert not desk.computing
+    assert [*seen, queue.busy] == [False, True, True, False]
+    assert not queue.computing
 
 
 def test_cancelled_solve_is_not_the_next_ones() -> None:
-    desk = PlanRequestQueue()
-    desk.cancel()
-    assert desk.is_set()
-    desk.ask(PlanRequest(trigger="periodic"))
+    queue = PlanRequestQueue()
+    queue.cancel()
+    assert queue.is_set()
+    queue.ask(PlanRequest(trigger="periodic"))
 
-    desk.take(0, stop=STOP)
+    queue.take(0, stop=STOP)
 
-    assert not desk.is_set()
+    assert not queue.is_set()
 
 
 def test_waiting_ends_with_a_request_or_a_wake() -> None:
-    desk, stop, found = PlanRequestQueue(), Event(), list[PlanRequest | None]()
-    thread = Thread(target=lambda: found.append(desk.take(20, stop=stop)))
+    queue, stop, found = PlanRequestQueue(), Event(), list[PlanRequest | None]()
+    thread = Thread(target=lambda: found.append(queue.take(20, stop=stop)))
     thread.start()
     stop.set()
-    desk.wake()
+    queue.wake()
     thread.join(20)
 
     assert found == [None]
-    desk.ask(PlanRequest(trigger="periodic"))
-    assert desk.take(0, stop=stop) is None
+    queue.ask(PlanRequest(trigger="periodic"))
+    assert queue.take(0, stop=stop) is None
 
 
 def test_other_candidates_of_a_node_are_tried_in_turn() -> None:
@@ -114,11 +114,11 @@ class Scene:
     def __init__(self, **plan: Any) -> None:
         self.policy = plan_policy(**plan)
         self.clock = ManualClock()
-        self.desk = PlanRequestQueue()
+        self.queue = PlanRequestQueue()
         self.pods: Mapping[str, Pod] = {}
         self.stop = Event()
         self.triggers = Triggers(
-            desk=self.desk,
+            queue=self.queue,
             policy=lambda: LoadedPolicy(policy=self.policy, hash="abc"),
             pods=lambda: self.pods,
             clock=self.clock,
@@ -136,7 +136,7 @@ class Scene:
             self.clock.advance(0.25)
             self.triggers.look()
             seconds -= 0.25
-        asked = self.desk.take(0, stop=self.stop)
+        asked = self.queue.take(0, stop=self.stop)
         return None if asked is None else asked.trigger
 
     def fail(self, name: str = "web-0", **changes: Any) -> None:
@@ -182,7 +182,7 @@ def test_periodic_asks_at_its_pace() -> None:
 
     assert scene.look(7.75) is None
     assert scene.look(0.25) == "periodic"
-    scene.desk.done()
+    scene.queue.done()
     assert scene.look(7.75) is None
     assert scene.look(0.25) == "periodic"
 
@@ -193,7 +193,7 @@ def test_periodic_waits_for_the_attempt_that_is_going_on() -> None:
 
     scene.triggers.look()
     assert scene.look(30) is None
-    scene.desk.done()
+    scene.queue.done()
     assert scene.look() == "periodic"
 
 
@@ -234,15 +234,15 @@ def test_change_of_the_queue_cancels_the_solve_at_the_next_look(caplog: pytest.L
     scene = Scene(trigger="stable-queue", stableFor="8s")
     scene.waiting("web-0")
     assert scene.look(8.25) == "stable-queue"
-    scene.desk.solving("stable-queue")
+    scene.queue.solving("stable-queue")
     scene.triggers.look()
-    assert not scene.desk.is_set()
+    assert not scene.queue.is_set()
     assert not caplog.messages
 
     scene.waiting("web-0", "web-1")
     scene.triggers.look()
 
-    assert scene.desk.is_set()
+    assert scene.queue.is_set()
     assert caplog.messages == ["other pods wait for a node now: the solve for those of before is cancelled"]
 
 
@@ -250,12 +250,12 @@ def test_change_of_the_queue_does_not_touch_the_solve_of_another_trigger() -> No
     scene = Scene(trigger="stable-queue", stableFor="8s")
     scene.waiting("web-0")
     scene.triggers.look()
-    scene.desk.solving("relief")
+    scene.queue.solving("relief")
 
     scene.waiting("web-1")
     scene.triggers.look()
 
-    assert not scene.desk.is_set()
+    assert not scene.queue.is_set()
 
 
 @given(st.lists(st.tuples(st.integers(1, 40), st.frozensets(st.sampled_from("abc"))), max_size=12))
@@ -267,7 +267,7 @@ def test_stable_queue_never_asks_about_a_queue_that_changed_lately(steps: list[t
         for _ in range(polls):
             seen.append(names)
             asked = scene.look()
-            scene.desk.done()
+            scene.queue.done()
             if asked is not None:
                 assert len(seen) > 32
                 assert set(seen[-33:]) == {names}
@@ -295,10 +295,10 @@ def test_failures_are_coalesced_while_an_attempt_is_going_on() -> None:
         scene.fail(f"web-{number}")
     assert scene.look(2) is None
 
-    scene.desk.done()
+    scene.queue.done()
 
     assert scene.look() == "scheduling-failure"
-    scene.desk.done()
+    scene.queue.done()
     assert scene.look(2) is None
 
 
@@ -337,7 +337,7 @@ def test_pods_that_still_wait_are_asked_about_again_though_nothing_more_is_heard
     scene = Scene(trigger="scheduling-failure")
     scene.fail()
     assert scene.look() == "scheduling-failure"
-    scene.desk.done()
+    scene.queue.done()
 
     assert scene.look(59.5) is None
     assert scene.look(1) == "scheduling-failure"
@@ -357,7 +357,7 @@ def test_pods_that_still_wait_are_asked_about_at_the_usual_pace_once_room_is_fre
     scene = Scene(trigger="scheduling-failure", interval="8s")
     scene.fail()
     scene.look()
-    scene.desk.done()
+    scene.queue.done()
 
     scene.triggers.heard(ObjectChange(cluster.PODS, before, after))
 
@@ -378,7 +378,7 @@ def test_thread_of_the_triggers_reacts_to_a_failure_and_ends() -> None:
     thread.start()
     scene.fail()
 
-    asked = scene.desk.take(5, stop=scene.stop)
+    asked = scene.queue.take(5, stop=scene.stop)
 
     assert asked == PlanRequest(trigger="scheduling-failure")
     scene.stop.set()
@@ -392,7 +392,7 @@ def asked_during(scene: Scene, seconds: float, happen: Callable[[int], None]) ->
     for at in range(round(seconds * 20)):
         happen(at)
         asked += scene.look() is not None
-        scene.desk.done()
+        scene.queue.done()
         scene.clock.advance(0.05)
     return asked
 

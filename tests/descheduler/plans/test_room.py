@@ -50,7 +50,7 @@ def context(*pods, nodes="ab", records=(), **plan):
 
 def solve(situation):
     planner = PlanSolver(solver=lambda: in_process("bayplan"), clock=SystemClock())
-    question = SolveInput(situation=situation, time_limit=20.0, for_room=True)
+    question = SolveInput(context=situation, time_limit=20.0, for_room=True)
     return planner.compute(question, Plan(name="p", trigger=KEEP_ROOM), threading.Event())
 
 
@@ -184,7 +184,7 @@ def test_a_failed_plan_for_room_delays_the_next_one_and_no_other(restart):
     loop = attempts(site, process)
 
     def serve(trigger):
-        loop.desk.ask(PlanRequest(trigger=trigger))
+        loop.queue.ask(PlanRequest(trigger=trigger))
         return loop.step(threading.Event(), timeout=0.0)
 
     assert serve(KEEP_ROOM).outcome == "Aborted"  # no extender is there to obey it

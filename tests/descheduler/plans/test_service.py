@@ -207,11 +207,11 @@ def seconds_to_a_plan(living: Alive) -> float:
     process = living.begin()
     eventually(lambda: process.elector.leads() and process.readiness()[0])
     time.sleep(1)  # rounds of the start are over
-    desk = process._plans.desk if process._plans is not None else None
-    assert desk is not None
+    queue = process._plans.queue if process._plans is not None else None
+    assert queue is not None
     began = time.monotonic()
     living.site.workload("pod4", None, cpu=700)
-    while not (desk.computing or living.site.plans()) and time.monotonic() - began < 5:
+    while not (queue.computing or living.site.plans()) and time.monotonic() - began < 5:
         time.sleep(0.005)
     return time.monotonic() - began
 
@@ -244,13 +244,13 @@ def test_policy_in_force_is_the_newest(alive: Callable[[Site], Alive]) -> None:
 def test_request_leads_to_a_plan() -> None:
     site = paper()
     process = started(site)
-    process.desk.ask(PlanRequest(trigger="periodic"))
+    process.queue.ask(PlanRequest(trigger="periodic"))
 
     result = attempts(site, process).step(Event(), timeout=0)
 
     assert result is not None
     assert result.outcome == "Completed"
-    assert not process.desk.busy
+    assert not process.queue.busy
 
 
 def test_without_a_request_nothing_happens() -> None:
@@ -268,7 +268,7 @@ def test_failed_plans_let_the_next_one_wait_longer_each_time() -> None:
     stop = SteppingEvent(site.clock)
     at: list[float] = []
     while len(at) < 4:
-        process.desk.ask(PlanRequest(trigger="periodic"))
+        process.queue.ask(PlanRequest(trigger="periodic"))
         result = doing.step(stop, timeout=0.5)
         process.tick()
         if result is not None:
@@ -284,7 +284,7 @@ def pauses(site: Site, *, times: int) -> list[float]:
     process = started(site)
     doing, stop, at = attempts(site, process), SteppingEvent(site.clock), list[float]()
     while len(at) <= times:
-        process.desk.ask(PlanRequest(trigger="periodic"))
+        process.queue.ask(PlanRequest(trigger="periodic"))
         result = doing.step(stop, timeout=0.5)
         process.tick()
         if result is not None:
@@ -326,7 +326,7 @@ def test_who_aborts_a_plan_has_five_minutes_before_the_next_one() -> None:
     site = paper()
     process = started(site)
     in_phase(site, PlanPhase.INSTALLING, lambda: abort(site))
-    process.desk.ask(PlanRequest(trigger="scheduling-failure"))
+    process.queue.ask(PlanRequest(trigger="scheduling-failure"))
     doing, stop = attempts(site, process), SteppingEvent(site.clock)
     assert doing.step(stop, timeout=0.5) is not None
     ended = site.clock.monotonic()
@@ -357,25 +357,25 @@ def test_failure_that_no_attempt_could_be_made_at_is_asked_about_again_a_moment_
     started(site)
     standby = site.process("b")
     doing, stop = attempts(site, standby), SteppingEvent(site.clock)
-    standby.desk.ask(PlanRequest(trigger="scheduling-failure"))
+    standby.queue.ask(PlanRequest(trigger="scheduling-failure"))
 
     results = [doing.step(stop, timeout=0.5) for _ in range(4)]
 
     assert [None if result is None else result.outcome for result in results] == ["standby", None, None, "standby"]
-    assert standby.desk.busy
+    assert standby.queue.busy
 
 
 def test_failure_whose_plan_failed_is_asked_about_again() -> None:
     site = paper()
     process = started(site)
     site.extenders["one"].deaf = True
-    process.desk.ask(PlanRequest(trigger="scheduling-failure"))
+    process.queue.ask(PlanRequest(trigger="scheduling-failure"))
 
     result = attempts(site, process).step(Event(), timeout=0)
 
     assert result is not None
     assert result.outcome == "Aborted"
-    assert process.desk.busy
+    assert process.queue.busy
 
 
 def test_attempt_that_breaks_down_leaves_the_desk_free() -> None:
@@ -386,11 +386,11 @@ def test_attempt_that_breaks_down_leaves_the_desk_free() -> None:
         raise LookupError("no such berth")
 
     site.solver.meanwhile = fail
-    process.desk.ask(PlanRequest(trigger="periodic"))
+    process.queue.ask(PlanRequest(trigger="periodic"))
     try:
         attempts(site, process).step(Event(), timeout=0)
     except LookupError:
-        assert not process.desk.busy
+        assert not process.queue.busy
     else:
         raise AssertionError("it did not break down")
 
@@ -403,7 +403,7 @@ def test_new_leader_closes_what_is_open_without_any_request() -> None:
     path = f"/apis/bayplan.dev/v1alpha1/namespaces/bayplan-system/placementplans/{site.plan().name}"
     status = {"status": {"phase": "Evicting"}}
     site.server.request("PATCH", path, body=status, content_type="application/merge-patch+json")
-    process.planner.memory.succession.doubt()
+    process.planner.memory.recovery.schedule_scan()
     stop = Event()
     thread = Thread(target=attempts(site, process).run, args=(stop,))
 
@@ -413,7 +413,7 @@ def test_new_leader_closes_what_is_open_without_any_request() -> None:
     while not site.plan().phase.ended and time.monotonic() < ends:
         time.sleep(0.02)
     stop.set()
-    process.desk.wake()
+    process.queue.wake()
     thread.join(20)
     assert site.plan().phase is PlanPhase.ABORTED
     assert "its leader was gone" in site.plan().reason

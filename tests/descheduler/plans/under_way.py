@@ -59,4 +59,4 @@ def two_victims() -> Site:
 
 def attempts(site: Site, process: Process) -> PlanLoop:
     """Return the thread's work that takes the requests of a process."""
-    return PlanLoop(desk=process.desk, planner=process.planner, policy=lambda: site.loaded, clock=site.clock)
+    return PlanLoop(queue=process.queue, planner=process.planner, policy=lambda: site.loaded, clock=site.clock)

@@ -91,7 +91,7 @@ def test_a_model_of_a_few_nodes_has_no_rows_of_others() -> None:
     model = Model(frame, evict_for_count=False)
 
     assert len(frame.pods) == 45
-    assert len(model.draft.model.proto.constraints) < 500  # one for each constraint there is would be 3,000
+    assert len(model.builder.model.proto.constraints) < 500  # one for each constraint there is would be 3,000
 
 
 def test_without_time_left_no_further_stage_is_begun() -> None:

@@ -91,8 +91,8 @@ class Scene:
         self.aborted_at = float("inf")
         self.leader, self.standby = site.process("a"), site.process("b")
         for process in (self.leader, self.standby):
-            process.tools = replace(process.tools, api=Covered(process.api, self, process))
-            process.planner.tools = process.tools
+            process.deps = replace(process.deps, api=Covered(process.api, self, process))
+            process.planner.deps = process.deps
         site.wait(7)
 
     def look(self, process: Process) -> None:

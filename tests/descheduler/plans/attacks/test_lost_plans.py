@@ -39,11 +39,11 @@ def test_failure_is_asked_about_again_after_an_attempt_that_broke_down() -> None
         raise LookupError("no such berth")
 
     site.solver.meanwhile = fail
-    process.desk.ask(PlanRequest(trigger="scheduling-failure"))
+    process.queue.ask(PlanRequest(trigger="scheduling-failure"))
     with pytest.raises(LookupError):
         attempts(site, process).step(Event(), timeout=0)
 
-    assert process.desk.busy
+    assert process.queue.busy
 
 
 def test_plan_that_broke_down_and_could_not_be_closed_is_closed_before_the_next_one() -> None:
@@ -114,8 +114,8 @@ def test_create_that_arrives_late_is_still_waited_for_after_another_plan() -> No
     """A plan that nobody carries out must not stay open: its creation had no answer, and the next one failed."""
     site = paper()
     process = started(site)
-    process.planner.memory.succession.doubt(for_=70)
-    process.planner.memory.succession.doubt()
+    process.planner.memory.recovery.schedule_scan(for_=70)
+    process.planner.memory.recovery.schedule_scan()
     site.wait(10)
     assert process.planner.ready()
     late = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "PlacementPlan", "metadata": {"name": "late"}}

@@ -18,20 +18,20 @@ MEASURED = LoadMeasurements(standings={"n2": standing("n2", 0.95)})
 def test_request_that_waited_until_plans_were_switched_off_moves_nobody(trigger: str) -> None:
     site = paper()
     process = started(site)
-    process.desk.ask(PlanRequest(trigger=trigger))
+    process.queue.ask(PlanRequest(trigger=trigger))
     site.policy, site.policy_hash = plan_policy(trigger="off"), "off"
 
     result = attempts(site, process).step(Event(), timeout=0)
 
     assert result is not None
     assert (result.outcome, site.plans(), site.evictions()) == ("unwanted", [], [])
-    assert not process.desk.busy
+    assert not process.queue.busy
 
 
 def test_request_for_relief_that_waited_until_relief_was_switched_off_moves_nobody() -> None:
     site = paper(policy=plan_policy(relief=False))
     process = started(site)
-    process.desk.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
+    process.queue.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
 
     result = attempts(site, process).step(Event(), timeout=0)
 
@@ -50,7 +50,7 @@ def relief() -> Site:
 def test_heat_of_a_minute_ago_relieves_nobody() -> None:
     site = relief()
     process = started(site)
-    process.desk.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
+    process.queue.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
     site.wait(61)
 
     result = attempts(site, process).step(Event(), timeout=0)
@@ -63,7 +63,7 @@ def test_heat_of_a_minute_ago_relieves_nobody() -> None:
 def test_heat_that_is_still_fresh_is_relieved() -> None:
     site = relief()
     process = started(site)
-    process.desk.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
+    process.queue.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
     site.wait(20)
 
     result = attempts(site, process).step(Event(), timeout=0)
@@ -75,7 +75,7 @@ def test_heat_that_is_still_fresh_is_relieved() -> None:
 def test_heat_that_grows_old_during_the_solve_relieves_nobody() -> None:
     site = relief()
     process = started(site)
-    process.desk.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
+    process.queue.ask(relief_request([["uid-pod3-0"]], MEASURED, at=site.clock.monotonic()))
     site.solver.meanwhile = lambda _: site.wait(61)
 
     result = attempts(site, process).step(Event(), timeout=0)
@@ -90,7 +90,7 @@ def test_heat_that_grows_old_between_two_evictions_lets_the_second_stay() -> Non
     site.policy = plan_policy(relief=True, realiseWithin="5s")
     process = started(site)
     at = site.clock.monotonic()
-    process.desk.ask(relief_request([["uid-one-0"], ["uid-two-0"]], MEASURED, at=at))
+    process.queue.ask(relief_request([["uid-one-0"], ["uid-two-0"]], MEASURED, at=at))
     site.server.faults.add(After(lambda: site.wait(60)), path="*/eviction")
 
     result = attempts(site, process).step(Event(), timeout=0)
@@ -102,9 +102,9 @@ def test_heat_that_grows_old_between_two_evictions_lets_the_second_stay() -> Non
 def test_figures_of_a_cycle_long_ago_weigh_in_no_plan() -> None:
     site = paper()
     process = started(site)
-    process.desk.tell(MEASURED, at=site.clock.monotonic())
+    process.queue.tell(MEASURED, at=site.clock.monotonic())
     site.wait(61)
-    process.desk.ask(PlanRequest(trigger="periodic"))
+    process.queue.ask(PlanRequest(trigger="periodic"))
 
     attempts(site, process).step(Event(), timeout=0)
 
@@ -115,8 +115,8 @@ def test_figures_of_a_cycle_long_ago_weigh_in_no_plan() -> None:
 def test_figures_of_the_last_cycle_weigh_in_a_plan() -> None:
     site = paper()
     process = started(site)
-    process.desk.tell(MEASURED, at=site.clock.monotonic())
-    process.desk.ask(PlanRequest(trigger="periodic"))
+    process.queue.tell(MEASURED, at=site.clock.monotonic())
+    process.queue.ask(PlanRequest(trigger="periodic"))
 
     attempts(site, process).step(Event(), timeout=0)
 

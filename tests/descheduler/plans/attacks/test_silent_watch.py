@@ -59,9 +59,9 @@ class Watching:
 
 def watching(site: Site) -> tuple[Process, Watching]:
     process = started(site)
-    sight = Watching(process.tools.sight)
-    process.tools = replace(process.tools, sight=sight)
-    process.planner.tools = process.tools
+    sight = Watching(process.deps.reader)
+    process.deps = replace(process.deps, reader=sight)
+    process.planner.deps = process.deps
     return process, sight
 
 

@@ -26,7 +26,7 @@ def judged(built: BuiltProblem, assignment: Assignment) -> Refusal | None:
     """Return what the validation says of an answer as a plan, on the very state that it was made of."""
     plan = to_plan(built, solution(assignment), TEMPLATE)
     assert isinstance(plan, Plan)
-    refusal = validate_plan(plan, built.situation)
+    refusal = validate_plan(plan, built.context)
     event("no refusal" if refusal is None else refusal.rail)
     return refusal
 

@@ -173,8 +173,8 @@ def test_what_the_checker_accepts_can_be_bound(data: st.DataObject, cluster: Clu
 def unbindable(built: BuiltProblem, plan: Plan) -> list[str]:
     """Evict as the plan says, then bind whoever can be bound; return who is left in the end."""
     evicted = {entry.uid for entry in plan.disruptions}
-    pods = {uid: pod for uid, pod in built.situation.cluster.pods.items() if uid not in evicted}
-    waiting = [(built.situation.cluster.pods[entry.uid], entry.target) for entry in plan.entries if entry.target]
+    pods = {uid: pod for uid, pod in built.context.cluster.pods.items() if uid not in evicted}
+    waiting = [(built.context.cluster.pods[entry.uid], entry.target) for entry in plan.entries if entry.target]
     while chosen := next((pair for pair in waiting if bindable(pair, pods, built)), None):
         waiting.remove(chosen)
         pods[chosen[0].uid] = replace(chosen[0], node=chosen[1])
@@ -184,7 +184,7 @@ def unbindable(built: BuiltProblem, plan: Plan) -> list[str]:
 def bindable(pair: tuple[Pod, str], pods: dict[str, Pod], built: BuiltProblem) -> bool:
     """Tell whether kube-scheduler would put a pod on its node now."""
     pod = replace(pair[0], node=None)
-    cluster = replace(built.situation.cluster, pods={**pods, pod.uid: pod})
+    cluster = replace(built.context.cluster, pods={**pods, pod.uid: pod})
     return why_infeasible(pod, pair[1], Occupancy(ClusterIndex(cluster, ()))) is None
 
 

@@ -63,8 +63,8 @@ def plan_of(built, **places):
 
 def allowed(built, **places):
     """Return the verdict of the solver's checker, which must be that of the plan's validation."""
-    valid = not check(built.problem, paper.placing(built, **places), options_of(built.situation.policy.plan))
-    assert valid == (validate_plan(plan_of(built, **places), built.situation) is None)
+    valid = not check(built.problem, paper.placing(built, **places), options_of(built.context.policy.plan))
+    assert valid == (validate_plan(plan_of(built, **places), built.context) is None)
     return valid
 
 
@@ -235,9 +235,9 @@ def test_plan_stops_when_the_target_of_a_move_has_flapped():
     pods = [make_pod(), make_pod("api-0", node=None, workload="api", cpu=4000)]
     built = problem(make_cluster([NODES[0], ready_for(300)], pods))
     plan = plan_of(built, web_0="n2", api_0="n1")
-    flapped = problem(make_cluster([NODES[0], ready_for(20)], pods)).situation
+    flapped = problem(make_cluster([NODES[0], ready_for(20)], pods)).context
 
-    assert validate_plan(plan, built.situation) is None
+    assert validate_plan(plan, built.context) is None
     assert "has been Ready for 20 s" in validate_plan(plan, flapped).message
     assert validate_step(plan, plan.entries[0], flapped) == validate_plan(plan, flapped)
     assert [each.enough for each in barriers(flapped, plan.entries)[BarrierKind.AGE]] == ["20s"]

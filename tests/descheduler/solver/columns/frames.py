@@ -26,7 +26,7 @@ def loads_of(problem: Problem) -> Knapsacks:
 
 def allowance_of(frame: Subproblem, unplaced: tuple[int, ...]) -> UnplacedAllowance:
     """Return that so many pods by tier may have no place."""
-    tables, classes = frame.cast.tables, frame.cast.classes
+    tables, classes = frame.prepared.tables, frame.prepared.classes
     return UnplacedAllowance(
         tier=tables.tier[frame.sample], pending=(classes.size - classes.run)[frame.kinds], unplaced=unplaced
     )
@@ -36,4 +36,4 @@ def search_of(frame: Subproblem, options: Options = QUICK) -> IncumbentSearch:
     """Return a search that has found nothing yet."""
     stop = threading.Event()
     clock = SolveClock(options, stop, pods=len(frame.where))
-    return IncumbentSearch(frame.cast, options, clock, CpSatRunner(stop))
+    return IncumbentSearch(frame.prepared, options, clock, CpSatRunner(stop))

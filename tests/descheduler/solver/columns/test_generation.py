@@ -24,7 +24,7 @@ def bound_of(problem: Problem, unplaced: tuple[int, ...], plans: list[Ints]) -> 
     """Return the best bound from some plans to begin with."""
     frame = frame_of(problem)
     generator = ColumnGenerator(loads_of(problem), allowance_of(frame, unplaced))
-    classes = frame.cast.classes
+    classes = frame.prepared.classes
     for where in plans:
         counts = np.zeros((len(problem.sites), len(classes)), dtype=np.int64)
         placed = where >= 0

@@ -20,7 +20,7 @@ def rows(problem: Problem, *, exact: bool) -> tuple[list[tuple[list[int], int]],
     model = Model(full_subproblem(cast, tables.origin), evict_for_count=False, exact=exact)
     found = [
         (list(row.linear.coeffs), row.linear.domain[1])
-        for row in model.draft.model.proto.constraints
+        for row in model.builder.model.proto.constraints
         if len(row.linear.coeffs) and row.linear.domain[0] == -(2**60) and min(row.linear.coeffs) > 0
     ]
     return found, model.rounded
@@ -63,7 +63,7 @@ def test_today_always_fits(requests: list[int]) -> None:
     model = Model(full_subproblem(cast, tables.origin), evict_for_count=False)
     values = model.values(tables.origin)
 
-    for row in model.draft.model.proto.constraints:
+    for row in model.builder.model.proto.constraints:
         if len(row.linear.vars):
             total = int(np.dot(list(row.linear.coeffs), [values[variable] for variable in row.linear.vars]))
             assert row.linear.domain[0] <= total <= row.linear.domain[1]

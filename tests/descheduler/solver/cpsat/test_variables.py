@@ -41,7 +41,7 @@ def places(assignment: Assignment) -> Ints:
 def breaches(model: Model, where: Ints) -> list[str]:
     """Return the rows that a plan breaks."""
     values = model.values(where)
-    return [str(row) for row in model.draft.model.proto.constraints if not _kept(row, values)]
+    return [str(row) for row in model.builder.model.proto.constraints if not _kept(row, values)]
 
 
 def _kept(row: Any, values: list[int]) -> bool:
@@ -68,7 +68,7 @@ def test_constraints_of_others_make_no_row(kind: str) -> None:
     def rows(sites_of_frame: list[int], **ties: Any) -> int:
         made = cast(make_problem(items, sites, **ties))
         frame = subproblem_around(made, made.tables.origin, np.array(sites_of_frame), np.array([1]))
-        return len(Model(frame, evict_for_count=False).draft.model.proto.constraints)
+        return len(Model(frame, evict_for_count=False).builder.model.proto.constraints)
 
     assert rows([0], **{kind: (KINDS[kind],)}) == rows([0])
     assert rows([1, 2], **{kind: (KINDS[kind],)}) > rows([1, 2])
