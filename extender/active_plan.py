@@ -87,7 +87,7 @@ class ActivePlan:
         if heard is not None and heard.slot.plan is not None and heard.slot.plan_uid in self.dropped:
             yield f"plan {heard.slot.plan} was dropped: its slot was not renewed for over {SILENT_FOR:.0f} s"
 
-    def words(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
+    def lease_annotations(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
         """Return the plan annotations for this replica's Lease.
 
         No plan is acknowledged before the caches are synced, or while renewals are overdue: the plan could be dropped
@@ -97,7 +97,7 @@ class ActivePlan:
         words = {PLAN: self.version if synced and sure and self.in_force(now) else None}
         return words | {DROPPED: [*self.dropped.values()][-1]} if self.dropped else words
 
-    def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
+    def record_lease_write(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
         """Record the annotations sent to the Lease at `now`, and adopt a plan drop from before a restart."""
         if self.obeyed is not None and words.get(PLAN) == self.version:
             self.obeyed = self.obeyed.told(now)
@@ -125,9 +125,9 @@ class ActivePlan:
 class ClaimTracker:
     """Maintains the active plan's claims, and sets `nudged` when a claim that kept pods waiting ends."""
 
-    def __init__(self, census: PodAndNodeCache, waiting: PlanWaitList, *, nudged: threading.Event) -> None:
+    def __init__(self, cache: PodAndNodeCache, waiting: PlanWaitList, *, nudged: threading.Event) -> None:
         self.claims = Claims()
-        self._census = census
+        self._cache = cache
         self._waiting = waiting
         self._nudged = nudged
 
@@ -173,7 +173,7 @@ class ClaimTracker:
     def _is_behind(self, claim: PlacementClaim) -> bool:
         """Tell whether the watch may still deliver earlier attempts: it lags, or we have just refused one."""
         last = self._waiting.of(claim.uid)
-        return claim.differs(self._census.waiter(claim.uid)) or (last is not None and not claim.differs(last.pod))
+        return claim.differs(self._cache.waiter(claim.uid)) or (last is not None and not claim.differs(last.pod))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -198,7 +198,7 @@ class OmissionTracker:
         self.calls += 1
         self.last = omission
 
-    def words(self, plan: str | None) -> Mapping[str, str | None]:
+    def lease_annotations(self, plan: str | None) -> Mapping[str, str | None]:
         """Return the Lease annotation that names the node last omitted under this plan, if any."""
         return {LEFT_OUT: self.last.node if self.last is not None and self.last.plan == plan else None}
 

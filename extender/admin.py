@@ -39,7 +39,7 @@ class Readiness:
     readiness, such as with signals, the policy file or waking. `plan` returns the version of the plan in force.
     """
 
-    rulings: CompiledPolicyCache
+    compiled_policies: CompiledPolicyCache
     health: Health
     conditions: Mapping[str, Callable[[], bool]]
     remarks: Callable[[], Iterable[str]]
@@ -55,7 +55,7 @@ class Readiness:
         return {
             "ready": not lacking,
             "lacking": list(lacking),
-            "policyHash": self.rulings.current.digest,
+            "policyHash": self.compiled_policies.current.digest,
             "plan": self.plan(),
             "remarks": list(self.remarks()),
             "tasks": {

@@ -35,8 +35,8 @@ class VerbCall:
     """One call with its collaborators."""
 
     body: bytes
-    judge: ExtenderHandler
-    meters: RequestMetrics
+    handler: ExtenderHandler
+    metrics: RequestMetrics
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,8 +55,8 @@ def _filter(call: VerbCall) -> bytes:
     if request.pod is None:
         _note_pod(call, "filter")
         return codec.pass_all(request)
-    decision = call.judge.filter(request.pod, request.names)
-    call.meters.filtered(decision)
+    decision = call.handler.filter(request.pod, request.names)
+    call.metrics.filtered(decision)
     return codec.filter_answer(request, decision)
 
 
@@ -67,12 +67,12 @@ def _prioritize(call: VerbCall) -> bytes:
         _note_pod(call, "prioritize")
         return codec.prioritize_reply(request.names, [0] * len(request.names))
     names = request.names
-    if isinstance(names, IndexedNames) and (scores := call.judge.packed_scores(request.pod, names)) is not None:
+    if isinstance(names, IndexedNames) and (scores := call.handler.packed_scores(request.pod, names)) is not None:
         return codec.packed_reply(names, scores)
-    lines = call.judge.lines(request.pod, request.names)
+    lines = call.handler.lines(request.pod, request.names)
     if lines is not None:
         return codec.lines_reply(lines)
-    return codec.prioritize_reply(request.names, call.judge.prioritize(request.pod, request.names))
+    return codec.prioritize_reply(request.names, call.handler.prioritize(request.pod, request.names))
 
 
 def _preempt(call: VerbCall) -> bytes:
@@ -81,8 +81,8 @@ def _preempt(call: VerbCall) -> bytes:
     if request.pod is None:
         _note_pod(call, "preempt")
         return codec.VETO
-    decision = call.judge.preempt(request.pod, request.nodes)
-    call.meters.preempted(decision)
+    decision = call.handler.preempt(request.pod, request.nodes)
+    call.metrics.preempted(decision)
     return codec.preempt_reply(decision.kept, request.nodes)
 
 
@@ -98,13 +98,13 @@ def _score_alike(body: bytes) -> bytes:
 def _note_whole(call: VerbCall, verb: str, *, whole: bool) -> None:
     """Count a call with whole objects, and report the first: in-tree scores are wrong then (kubernetes#141781)."""
     if whole:
-        call.meters.whole_nodes.labels(verb).inc()
-        if call.meters.first("whole objects"):
+        call.metrics.whole_nodes.labels(verb).inc()
+        if call.metrics.first("whole objects"):
             _LOG.warning("kube-scheduler sends whole objects: set nodeCacheCapable: true for this extender")
 
 
 def _note_pod(call: VerbCall, verb: str) -> None:
-    call.meters.fault(verb, RequestFault.UNREADABLE_POD)
+    call.metrics.fault(verb, RequestFault.UNREADABLE_POD)
 
 
 # `Error` in the filter's answer has the same effect as no answer: with `ignorable: true` every node passes.
@@ -138,7 +138,7 @@ class FastPathMiddleware:
         return [reply]
 
 
-def create_app(judge: ExtenderHandler, meters: RequestMetrics, *, clock: Clock | None = None) -> Flask:
+def create_app(handler: ExtenderHandler, metrics: RequestMetrics, *, clock: Clock | None = None) -> Flask:
     """Return the application with its three webhooks."""
     app = Flask("bayplan-extender", static_folder=None)
     app.config["MAX_CONTENT_LENGTH"] = LARGEST_BODY + 1  # a body in chunks is cut there, not refused: see below
@@ -146,8 +146,8 @@ def create_app(judge: ExtenderHandler, meters: RequestMetrics, *, clock: Clock |
 
     def serve(verb: str, body: bytes) -> bytes:
         began = clock.monotonic()
-        reply = answer(VERBS[verb], VerbCall(body, judge, meters), now=began)
-        meters.seconds.labels(verb).observe(clock.monotonic() - began)
+        reply = answer(VERBS[verb], VerbCall(body, handler, metrics), now=began)
+        metrics.seconds.labels(verb).observe(clock.monotonic() - began)
         return reply
 
     def view(verb: str) -> Response:
@@ -169,7 +169,7 @@ def create_app(judge: ExtenderHandler, meters: RequestMetrics, *, clock: Clock |
         if verb is None:
             return _json(codec.error_reply(cause), status=problem.code)
         if isinstance(problem, RequestEntityTooLarge):
-            meters.fault(verb.name, RequestFault.TOO_LARGE)
+            metrics.fault(verb.name, RequestFault.TOO_LARGE)
         return _json(verb.refuse(cause), status=problem.code)
 
     return app
@@ -180,15 +180,15 @@ def answer(verb: Verb, call: VerbCall, *, now: float) -> bytes:
     try:
         return verb.answer(call)
     except codec.RequestError as problem:
-        call.meters.fault(verb.name, RequestFault.MALFORMED)
+        call.metrics.fault(verb.name, RequestFault.MALFORMED)
         return verb.refuse(str(problem))
     except Exception as problem:  # noqa: BLE001  # the boundary of every request: scheduling must not stop at an error of ours
-        if call.meters.due(f"{verb.name}: {type(problem).__name__}", now=now):  # each call may fail: hundreds a second
+        if call.metrics.due(f"{verb.name}: {type(problem).__name__}", now=now):  # each call may fail: hundreds a second
             _APP_LOG.exception(
                 "a %s call failed, it is answered as if nothing were known; the next minute's are only counted",
                 verb.name,
             )
-        call.meters.fault(verb.name, RequestFault.INTERNAL)
+        call.metrics.fault(verb.name, RequestFault.INTERNAL)
         return verb.give_up(call.body)
 
 

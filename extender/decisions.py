@@ -77,7 +77,7 @@ class HandlerState:
     `kept_room` returns the nodes where a pod would take kept room.
     """
 
-    rulings: CompiledPolicyCache
+    compiled_policies: CompiledPolicyCache
     nodes: NodeScoreSource
     ledger: LedgerCache
     holding: BuoyancyHolds
@@ -119,7 +119,7 @@ class ExtenderHandler:
 
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return `prioritize`'s result as an array; None if the names have to be read for it."""
-        nodes, exempt = self._state.nodes, self._state.rulings.current.reach.exemption(pod) is not None
+        nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
         return None if exempt else score_packed(names, nodes.table, nodes.ratings)
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
@@ -128,7 +128,7 @@ class ExtenderHandler:
 
     def lines(self, pod: Pod, names: Collection[str]) -> list[str] | None:
         """Return `prioritize`'s result as cached JSON entries; None if any score has to be computed."""
-        if self._state.rulings.current.reach.exemption(pod) is not None:
+        if self._state.compiled_policies.current.scope.exemption(pod) is not None:
             return None
         lines = self._state.nodes.lines
         try:
@@ -154,9 +154,9 @@ class ExtenderHandler:
 
     def view(self, pod: Pod) -> PlacementView:
         """Build the current view for a pod; it is valid only while `lock` is held."""
-        state, section = self._state, self._state.rulings.current.policy.plan
-        sight = state.plans.sight(pod, most_held=section.max_held, now=state.clock.monotonic())
-        return self._view(pod, plan=sight, kept_room=state.kept_room(pod) if section.keep_room else ())
+        state, section = self._state, self._state.compiled_policies.current.policy.plan
+        plan_view = state.plans.plan_view(pod, most_held=section.max_held, now=state.clock.monotonic())
+        return self._view(pod, plan=plan_view, kept_room=state.kept_room(pod) if section.keep_room else ())
 
     @property
     def lock(self) -> AbstractContextManager[Any]:
@@ -167,14 +167,14 @@ class ExtenderHandler:
 
     def _view(self, pod: Pod, *, plan: PodPlanView | None = None, kept_room: Sequence[str] = ()) -> PlacementView:
         """Build a view; scoring needs neither the plan nor kept room."""
-        state, ruling = self._state, self._state.rulings.current
+        state, compiled = self._state, self._state.compiled_policies.current
         hold, records = state.holding.of(_key(pod)), state.ledger.of(owners(pod))
         return PlacementView(
-            reach=ruling.reach,
-            buoyancy=ruling.policy.buoyancy,
+            scope=compiled.scope,
+            buoyancy=compiled.policy.buoyancy,
             ratings=state.nodes.ratings,
-            steered=self._steered(records, ruling),
-            hold_over=self._hold_left(pod, ruling) <= 0,
+            steered=self._steered(records, compiled),
+            hold_over=self._hold_left(pod, compiled) <= 0,
             emptied=hold is not None and hold.asleep and hold.congested,
             plan=plan,
             kept_room=kept_room,
@@ -183,7 +183,11 @@ class ExtenderHandler:
 
     def _plan_first(self, pod: Pod) -> bool:
         """Tell whether the pod's preemption waits for a plan: for `beforePreemption`, if one could come at all."""
-        policy, plans, now = self._state.rulings.current.policy, self._state.plans, self._state.clock.monotonic()
+        policy, plans, now = (
+            self._state.compiled_policies.current.policy,
+            self._state.plans,
+            self._state.clock.monotonic(),
+        )
         if not policy.plan.before_preemption or not plan_may_come(
             policy, leader_silent_for=plans.leader_silent_for(now)
         ):
@@ -193,16 +197,16 @@ class ExtenderHandler:
         asked_for = plans.preempting_for(pod, now=now)
         return self._left(policy.plan.before_preemption, asked_for, pod) > 0
 
-    def _steered(self, records: Sequence[EvictionRecord], ruling: CompiledPolicy) -> Mapping[str, float]:
+    def _steered(self, records: Sequence[EvictionRecord], compiled: CompiledPolicy) -> Mapping[str, float]:
         if not records:
             return {}
-        avoid = ruling.policy.steering.avoid_source
+        avoid = compiled.policy.steering.avoid_source
         return steered_nodes(records, now=self._state.clock.now(), avoid_source=avoid)
 
-    def _hold_left(self, pod: Pod, ruling: CompiledPolicy) -> float:
+    def _hold_left(self, pod: Pod, compiled: CompiledPolicy) -> float:
         hold = self._state.holding.of(_key(pod))
         held_for = None if hold is None else self._state.clock.monotonic() - hold.since
-        return self._left(ruling.policy.buoyancy.max_hold, held_for, pod)
+        return self._left(compiled.policy.buoyancy.max_hold, held_for, pod)
 
     def _left(self, longest: float, held_for: float | None, pod: Pod) -> float:
         since = self._state.refused_at(pod.uid) if pod.refused_at is None else pod.refused_at
@@ -211,9 +215,9 @@ class ExtenderHandler:
 
     def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool) -> None:
         """Start or renew a pod's hold; it wakes when the hold or the first of its steerings ends."""
-        ruling, now = self._state.rulings.current, self._state.clock.monotonic()
-        until = now + self._hold_left(pod, ruling)
-        ends = [at + ruling.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
+        compiled, now = self._state.compiled_policies.current, self._state.clock.monotonic()
+        until = now + self._hold_left(pod, compiled)
+        ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
         wakes = min([until, *(now + left for left in ends)])
         self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes)
 
@@ -232,14 +236,14 @@ def explain(
     pod: Pod,
     names: Sequence[str],
     *,
-    judge: ExtenderHandler,
+    handler: ExtenderHandler,
     nodes: NodeScoreCache,
     objects: Mapping[str, Node] | None = None,
 ) -> dict[str, Any]:
     """Answer a filter and a prioritize call about all the names without remembering them, with the reasons."""
     standings = {name: nodes.standing(name) for name in names}  # before the lock, which filter calls wait for
-    with judge.lock:
-        view = judge.view(pod)
+    with handler.lock:
+        view = handler.view(pod)
         answer = ask_filter(pod, names, view, standings.get)
         plan, promises = _plan(view.plan), _promises(view.plan)
     described = describe_placement(answer, objects or {name: Node(name=name) for name in names}, standings.get)
@@ -251,36 +255,41 @@ def explain(
     return described | {"plan": plan}
 
 
-def _plan(sight: PodPlanView | None) -> Mapping[str, Any] | None:
+def _plan(plan_view: PodPlanView | None) -> Mapping[str, Any] | None:
     """Say what the plan in force means to the pod: where it is awaited, what it has claimed, whether it is held."""
-    if sight is None:
+    if plan_view is None:
         return None
-    claim = sight.claims.of(sight.pod.uid)
+    claim = plan_view.claims.of(plan_view.pod.uid)
     return {
-        "name": sight.plan.name,
-        "version": sight.plan.version,
-        "phase": sight.plan.phase,
-        "hold": sight.plan.hold,
-        "planned": sight.planned,
-        "held": sight.held,
-        "awaited": {**sight.awaited},
-        "open": {**sight.open},
+        "name": plan_view.plan.name,
+        "version": plan_view.plan.version,
+        "phase": plan_view.plan.phase,
+        "hold": plan_view.plan.hold,
+        "planned": plan_view.planned,
+        "held": plan_view.held,
+        "awaited": {**plan_view.awaited},
+        "open": {**plan_view.open},
         "claim": None if claim is None else {"place": claim.place and claim.place.node, "nodes": [*claim.nodes]},
     }
 
 
-def _promises(sight: PodPlanView | None) -> Mapping[str, Mapping[str, Any]]:
+def _promises(plan_view: PodPlanView | None) -> Mapping[str, Mapping[str, Any]]:
     """Describe each reserved node: the pods expected, the capacity left for this pod, and the claims."""
-    if sight is None:
+    if plan_view is None:
         return {}
     return {
         name: {
             "to": [
-                {"whom": one.whom if isinstance(one.whom, str) else str(one.whom.controller), "count": one.count}
+                {
+                    "whom": one.reservation_key
+                    if isinstance(one.reservation_key, str)
+                    else str(one.reservation_key.controller),
+                    "count": one.count,
+                }
                 for one in reserve.promises
             ],
-            "left": {**reserve.room(sight.pod.priority).left},
-            "claimed": {**sight.claims.on(name)},
+            "left": {**reserve.room(plan_view.pod.priority).left},
+            "claimed": {**plan_view.claims.on(name)},
         }
-        for name, reserve in sight.force.promised.items()
+        for name, reserve in plan_view.force.promised.items()
     }

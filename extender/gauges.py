@@ -41,11 +41,11 @@ class Gauges(Collector):
         changes.add_metric(["rejected"], self._policy_file.rejected)
         yield changes
         policy = GaugeMetricFamily("bayplan_extender_policy", "1 for the policy in force.", labels=["hash"])
-        policy.add_metric([self._memory.rulings.current.digest], 1)
+        policy.add_metric([self._memory.compiled_policies.current.digest], 1)
         yield policy
 
     def _counted_nodes(self) -> set[str]:
-        return self._memory.census.nodes.copy().keys() - self._memory.board.ratings.left_out.keys()
+        return self._memory.cache.nodes.copy().keys() - self._memory.board.ratings.left_out.keys()
 
     def _signals(self) -> Iterator[Metric]:
         states = GaugeMetricFamily(
@@ -56,7 +56,7 @@ class Gauges(Collector):
         )
         history = self._memory.board.current_history(now=self._clock.now())
         known = self._counted_nodes()
-        for name in self._memory.rulings.current.policy.signals.resources:
+        for name in self._memory.compiled_policies.current.policy.signals.resources:
             readings = history.resources.get(name)
             counts: Counter[int] = Counter()
             if readings is not None:
@@ -90,7 +90,7 @@ class Gauges(Collector):
         for resource, most in memory.board.largest_loads().items():
             assumed.add_metric([resource], most)
         yield assumed
-        yield GaugeMetricFamily("bayplan_extender_pods", "Pods known on nodes.", value=len(memory.census))
+        yield GaugeMetricFamily("bayplan_extender_pods", "Pods known on nodes.", value=len(memory.cache))
         yield GaugeMetricFamily(
             "bayplan_extender_sleeping_pods", "Pods refused every node.", value=len(memory.holding.sleepers())
         )

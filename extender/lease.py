@@ -39,11 +39,11 @@ class PlanAcknowledgement:
         """Return the annotations to write."""
         synced = self.synced()
         served = ",".join(self.schedulers()) if synced else ""
-        return {**self.plans.words(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
+        return {**self.plans.lease_annotations(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
         """Record the annotations sent and those the Lease now has."""
-        self.plans.told(words, lease, now=at)
+        self.plans.record_lease_write(words, lease, now=at)
 
 
 @dataclass(frozen=True, slots=True)

@@ -33,29 +33,29 @@ REPORTS: Final = "deschedulerreports"
 class ReplicaState:
     """The state of a replica. `nudged` is set when sleeping pods may be answered differently now."""
 
-    rulings: CompiledPolicyCache
-    census: PodAndNodeCache
+    compiled_policies: CompiledPolicyCache
+    cache: PodAndNodeCache
     board: NodeScoreCache
     plans: PlanTracker
     nudged: threading.Event
     ledger: LedgerCache = field(default_factory=LedgerCache)
     reports: ReportTotals = field(default_factory=ReportTotals)
     holding: BuoyancyHolds = field(default_factory=BuoyancyHolds)
-    meters: RequestMetrics = field(default_factory=RequestMetrics)
+    metrics: RequestMetrics = field(default_factory=RequestMetrics)
     room: RoomTracker = field(init=False)
 
     def __post_init__(self) -> None:
         """Track kept room over the replica's own caches."""
         object.__setattr__(
-            self, "room", RoomTracker(self.census, self.rulings, left_out=lambda: self.board.ratings.left_out)
+            self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
         )
 
     @staticmethod
-    def under(ruling: CompiledPolicy) -> "ReplicaState":
+    def under(compiled: CompiledPolicy) -> "ReplicaState":
         """Return the initial state of a replica under this policy."""
-        rulings, census, nudged = CompiledPolicyCache(ruling), PodAndNodeCache(), threading.Event()
-        board, plans = NodeScoreCache(census, rulings, freed=nudged), PlanTracker(census, nudged=nudged)
-        return ReplicaState(rulings=rulings, census=census, board=board, plans=plans, nudged=nudged)
+        compiled_policies, cache, nudged = CompiledPolicyCache(compiled), PodAndNodeCache(), threading.Event()
+        board, plans = NodeScoreCache(cache, compiled_policies, freed=nudged), PlanTracker(cache, nudged=nudged)
+        return ReplicaState(compiled_policies=compiled_policies, cache=cache, board=board, plans=plans, nudged=nudged)
 
 
 def watched_kinds(namespace: str) -> tuple[WatchedKind[Any], ...]:
@@ -91,9 +91,9 @@ class WatchDispatcher:
     def _pod(self, before: Pod | None, after: Pod | None) -> None:
         now = self.clock.now()
         if after is not None:
-            node = self.memory.census.put(after, now=now)
+            node = self.memory.cache.put(after, now=now)
         else:
-            node = None if before is None else self.memory.census.remove(before.uid, now=now)
+            node = None if before is None else self.memory.cache.remove(before.uid, now=now)
         # After the pod cache: for a moment the pod is bound and still has its claim, which errs on the safe side.
         self.memory.plans.pod(before, after)
         if (pod := after or before) is not None:
@@ -106,11 +106,11 @@ class WatchDispatcher:
 
     def _node(self, before: Node | None, after: Node | None) -> None:
         if after is not None:
-            self.memory.census.nodes[after.name] = after
+            self.memory.cache.nodes[after.name] = after
             self.memory.plans.node(after.name, after)
             self.memory.room.node_changed(after.name)
         elif before is not None:
-            self.memory.census.nodes.pop(before.name, None)
+            self.memory.cache.nodes.pop(before.name, None)
             self.memory.plans.node(before.name, None)
             self.memory.room.node_changed(before.name)
 

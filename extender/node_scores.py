@@ -74,14 +74,16 @@ class NodeScoreCache:
     requests with thousands of names. Nodes that are left out have no scores, so they are never refused for their load.
     """
 
-    def __init__(self, census: PodAndNodeCache, rulings: CompiledPolicyCache, *, freed: threading.Event) -> None:
+    def __init__(
+        self, cache: PodAndNodeCache, compiled_policies: CompiledPolicyCache, *, freed: threading.Event
+    ) -> None:
         self.ratings = Ratings()
         self.lines: dict[str, str] = {}
         self.table = NodeTable()
         self.readings = NOTHING_READ
         self._measured: frozenset[str] = frozenset()
-        self._census = census
-        self._rulings = rulings
+        self._cache = cache
+        self._compiled_policies = compiled_policies
         self._freed = freed
         self._computed: _Computed | None = None
         self._renewing = threading.RLock()  # serialises polls and ageing
@@ -104,7 +106,7 @@ class NodeScoreCache:
 
     def follow(self, old: Signals, *, now: float) -> None:
         """Recompute after a policy change, dropping the values of queries that changed or were removed."""
-        new = self._rulings.current.policy.signals
+        new = self._compiled_policies.current.policy.signals
         same = {name for name in old.resources if name in new.resources and old.queries(name) == new.queries(name)}
         with self._renewing:
             history = self.readings.history
@@ -122,7 +124,7 @@ class NodeScoreCache:
             computed = self._computed
             if computed is None or node not in computed.standings.row:
                 return
-            standing = computed.standings.after(node, computed.expected.of_node(node, self._census.turns(node)))
+            standing = computed.standings.after(node, computed.expected.of_node(node, self._cache.turns(node)))
             computed.by_name[node] = standing
             self._rerate(standing)
 
@@ -149,7 +151,7 @@ class NodeScoreCache:
 
     def option(self, node: str, victims: Victims) -> PreemptionOption:
         """Return a node as a candidate for preemption."""
-        residents = self._census.residents(victims.uids)
+        residents = self._cache.residents(victims.uids)
         known = [one for one in residents if one is not None]
         priorities = [None if one is None else one.pod.priority for one in residents]
         if victims.priorities:
@@ -167,7 +169,10 @@ class NodeScoreCache:
     def measured(self, node: str) -> dict[str, ResourceSample]:
         """Return what the last poll brought of a node, by resource of the policy."""
         history = self.readings.history
-        found = {name: history.resources.get(name) for name in sorted(self._rulings.current.policy.signals.resources)}
+        found = {
+            name: history.resources.get(name)
+            for name in sorted(self._compiled_policies.current.policy.signals.resources)
+        }
         return {name: ResourceSample() if read is None else _measured(read.node, node) for name, read in found.items()}
 
     def current_history(self, *, now: float) -> SignalHistory:
@@ -177,7 +182,7 @@ class NodeScoreCache:
 
     def _policy(self, history: SignalHistory) -> Policy:
         """Return the policy in force, with its timing adjusted to the rate windows of these readings."""
-        return with_rate_windows(self._rulings.current.policy, history.rate_windows)
+        return with_rate_windows(self._compiled_policies.current.policy, history.rate_windows)
 
     def largest_loads(self) -> dict[str, float]:
         """Return the largest assumed load of any node, by resource."""
@@ -193,18 +198,18 @@ class NodeScoreCache:
 
     def _compute(self, history: SignalHistory, *, now: float) -> None:
         policy = self._policy(history)
-        turns = self._census.all_turns(now=now)
-        requested = self._census.requested()
+        turns = self._cache.all_turns(now=now)
+        requested = self._cache.requested()
         ratios = use_ratios(history, signals=policy.signals, requested=requested, turns=turns)
         # An outage says nothing about which nodes can be measured.
         self._measured = nodes_with_series(history) or self._measured
         with self._lock:
-            nodes = dict(self._census.nodes)
+            nodes = dict(self._cache.nodes)
             left_out = left_out_nodes(nodes, policy, measured=self._measured)
             scored = tuple(name for name in nodes if name not in left_out)
             saturation = compute_saturation(history, policy.signals, nodes=scored)
             expected = LoadEstimator(saturation=saturation, signals=policy.signals, nodes=nodes, ratios=ratios)
-            loads = expected.of_all(self._census.all_turns(now=now))
+            loads = expected.of_all(self._cache.all_turns(now=now))
             include = policy.buoyancy.include_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)
             self._computed = _Computed(standings, expected, {})
@@ -223,7 +228,7 @@ class NodeScoreCache:
     def _rerate(self, standing: NodeStanding) -> None:
         """Change one node's entries in place: each lookup of a request sees the old or the new value."""
         node = standing.node
-        rating = rate_node(standing, filter_below=self._rulings.current.policy.buoyancy.filter_below)
+        rating = rate_node(standing, filter_below=self._compiled_policies.current.policy.buoyancy.filter_below)
         was_below = node in self.ratings.below
         _enter(self.ratings.below, node, rating.below)
         _enter(self.ratings.scores, node, rating.score)

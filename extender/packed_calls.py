@@ -26,7 +26,7 @@ def filter_packed(
 ) -> tuple[FilterDecision, FilterDecision] | None:
     """Return the decision, and its part about the special nodes; None if every name has to be looked at."""
     special = special_nodes(pod, view)
-    if special is None or not table.usable or view.reach.exemption(pod) is not None:
+    if special is None or not table.usable or view.scope.exemption(pod) is not None:
         return None
     listed, congested = table.classify(names, special)
     passed = ~(listed | congested)

@@ -58,16 +58,16 @@ class PlanTracker:
     At a plan's end, pods unknown to this replica may be waiting: the replica that refused them may be gone.
     """
 
-    def __init__(self, census: PodAndNodeCache | None = None, *, nudged: threading.Event | None = None) -> None:
-        self.orders = ActivePlan()
+    def __init__(self, cache: PodAndNodeCache | None = None, *, nudged: threading.Event | None = None) -> None:
+        self.active_plan = ActivePlan()
         self.waiting = PlanWaitList()
         self.preempting = FirstPreemptCalls()
         self.sampling = OmissionTracker()
         self.released = threading.Event()
-        self._census = PodAndNodeCache() if census is None else census
+        self._cache = PodAndNodeCache() if cache is None else cache
         self._nudged = threading.Event() if nudged is None else nudged
         self._force: PlanInForce | None = None
-        self._claiming = ClaimTracker(self._census, self.waiting, nudged=self._nudged)
+        self._claiming = ClaimTracker(self._cache, self.waiting, nudged=self._nudged)
         self._refused: _Refusal | None = None
         self._everybody = False
         self._leader_at = -math.inf
@@ -79,13 +79,13 @@ class PlanTracker:
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:
         """Record the slot."""
         with self._lock:
-            self.orders.slot(slot, now=now)
+            self.active_plan.slot(slot, now=now)
         self.review(now)
 
     def plan(self, before: Plan | None, after: Plan | None, *, now: float) -> None:
         """Record a new, changed or deleted plan."""
         with self._lock:
-            self.orders.plan(before, after)
+            self.active_plan.plan(before, after)
         self.review(now)
 
     def pod(self, before: Pod | None, after: Pod | None) -> None:
@@ -125,43 +125,43 @@ class PlanTracker:
 
     turn = lock  # the released name
 
-    def sight(self, pod: Pod, *, most_held: int, now: float) -> PodPlanView | None:
+    def plan_view(self, pod: Pod, *, most_held: int, now: float) -> PodPlanView | None:
         """Return a pod's view of the plan in force, or None without a plan."""
         force = self._force
-        if force is None or not self.orders.in_force(now):
+        if force is None or not self.active_plan.in_force(now):
             return None
         uid = pod.uid
         crowd = HeldPodCount(others=self.waiting.held(beside=uid), most=most_held, already=self.waiting.is_held(uid))
-        held = is_held(force.plan, crowd, everybody=self.orders.holds_everybody(now))
-        sight = pod_plan_view(pod, force, self._claiming.claims, nodes=self._census.nodes, held=held)
-        kind = sight.kind
-        return sight if held or kind is None else replace(sight, rivals=self.waiting.alike(kind, beside=uid))
+        held = is_held(force.plan, crowd, everybody=self.active_plan.holds_everybody(now))
+        plan_view = pod_plan_view(pod, force, self._claiming.claims, nodes=self._cache.nodes, held=held)
+        kind = plan_view.kind
+        return plan_view if held or kind is None else replace(plan_view, rivals=self.waiting.alike(kind, beside=uid))
 
     def preempting_for(self, pod: Pod, *, now: float) -> float:
         """Return for how long the pod has asked for a preemption; the clock starts with its first call."""
         with self._lock:
             return now - self.preempting.since(pod.uid, now=now)
 
-    def answered(self, sight: PodPlanView | None, pod: Pod, decision: FilterDecision, *, now: float) -> None:
+    def answered(self, plan_view: PodPlanView | None, pod: Pod, decision: FilterDecision, *, now: float) -> None:
         """Record a filter decision: the pod's claim, and whether it waits.
 
         A late answer for a pod that is already bound is ignored: kube-scheduler had given up on that call.
         """
         self._refused = None
-        if self._census.pod(pod.uid) is not None:
+        if self._cache.pod(pod.uid) is not None:
             return
-        if sight is not None:
-            self._claiming.put(pod.uid, sight.claim({*decision.passed}, now=now))
-        if sight is not None and decision.kept_waiting:
-            kept = sight.kept_by_claims(decision.refused.get(Reason.RESERVED, ()))
+        if plan_view is not None:
+            self._claiming.put(pod.uid, plan_view.claim({*decision.passed}, now=now))
+        if plan_view is not None and decision.kept_waiting:
+            kept = plan_view.kept_by_claims(decision.refused.get(Reason.RESERVED, ()))
             held = Reason.HELD in decision.refused
-            self.waiting.put(pod.uid, PlanWait.of(now, held=held, claimed=kept, pod=pod, kind=sight.kind))
-            self._refused = _Refusal(pod.uid, sight.plan.version, now, sight.planned)
-            self._retry_if_omitted(sight, pod, offered=len(decision.refused.get(Reason.PLANNED, ())), now=now)
+            self.waiting.put(pod.uid, PlanWait.of(now, held=held, claimed=kept, pod=pod, kind=plan_view.kind))
+            self._refused = _Refusal(pod.uid, plan_view.plan.version, now, plan_view.planned)
+            self._retry_if_omitted(plan_view, pod, offered=len(decision.refused.get(Reason.PLANNED, ())), now=now)
         else:
             self.waiting.forget(pod.uid)
 
-    def passes(self, sight: PodPlanView | None, pod: Pod, candidates: Container[str], *, now: float) -> bool:
+    def passes(self, plan_view: PodPlanView | None, pod: Pod, candidates: Container[str], *, now: float) -> bool:
         """Tell whether the pod was refused every node for a transient reason: a plan, a hold or other pods' claims.
 
         A plan being installed counts, since many fail validation. This applies only right after the filter's refusal,
@@ -174,30 +174,30 @@ class PlanTracker:
         wait = self.waiting.of(pod.uid)
         if refused.planned or self._is_installing:  # were it planned still, that alone would be a veto
             return True
-        if sight is None or wait is None or sight.plan.version != refused.version or wait.held:
+        if plan_view is None or wait is None or plan_view.plan.version != refused.version or wait.held:
             return True
-        promised = sight.force.promised
+        promised = plan_view.force.promised
         claimed = promised if wait.claimed is None else wait.claimed & promised.keys()
-        return any(name not in candidates for name in sight.kept_by_claims(claimed))
+        return any(name not in candidates for name in plan_view.kept_by_claims(claimed))
 
-    def preempts(self, sight: PodPlanView | None, pod: Pod, kept: Collection[str], *, now: float) -> None:
+    def preempts(self, plan_view: PodPlanView | None, pod: Pod, kept: Collection[str], *, now: float) -> None:
         """Note where a pod may preempt: until it is seen nominated there, it claims what it will take."""
         self._refused = None
-        if sight is not None and kept:
-            self._claiming.put(pod.uid, sight.claim(kept, now=now))
+        if plan_view is not None and kept:
+            self._claiming.put(pod.uid, plan_view.claim(kept, now=now))
 
     def figures(self) -> ActivePlanStats:
         """Return the counts exported as metrics."""
         with self._lock:
             promised = {} if self._force is None else self._force.promised
             return ActivePlanStats(
-                plan=None if self.orders.obeyed is None else self.orders.obeyed.plan,
+                plan=None if self.active_plan.obeyed is None else self.active_plan.obeyed.plan,
                 nodes=len(promised),
                 awaited=sum(promise.count for reserve in promised.values() for promise in reserve.promises),
                 claims=len(self._claiming.claims),
                 waiting=len(self.waiting),
                 held=self.waiting.held(),
-                dropped=self.orders.drops,
+                dropped=self.active_plan.drops,
                 omissions=self.sampling.calls,
             )
 
@@ -207,37 +207,37 @@ class PlanTracker:
         """Expire plans, holds and claims."""
         self.review(now)
         with self._lock:
-            everybody, self._everybody = self._everybody, self.orders.holds_everybody(now)
+            everybody, self._everybody = self._everybody, self.active_plan.holds_everybody(now)
             if everybody and not self._everybody:
                 self._nudged.set()
             self._claiming.expire(now)
-            self.waiting.sweep(now, known=self._census.waits)
+            self.waiting.sweep(now, known=self._cache.waits)
             self.preempting.sweep(now)
 
     def review(self, now: float) -> None:
         """Determine the plan in force and activate it; the previous one applies until that is done."""
         with self._reviewing:
             with self._lock:
-                obeyed = self.orders.due(now)
-            if obeyed is None or obeyed.plan.version != self.orders.version:
+                obeyed = self.active_plan.due(now)
+            if obeyed is None or obeyed.plan.version != self.active_plan.version:
                 self._activate(obeyed)
                 return
-            installing, self.orders.obeyed = self._is_installing, obeyed
+            installing, self.active_plan.obeyed = self._is_installing, obeyed
             if installing and not self._is_installing:
                 self._nudged.set()
 
     @property
     def _is_installing(self) -> bool:
-        return self.orders.obeyed is not None and self.orders.obeyed.plan.phase is PlanPhase.INSTALLING
+        return self.active_plan.obeyed is not None and self.active_plan.obeyed.plan.phase is PlanPhase.INSTALLING
 
     def _activate(self, obeyed: ObeyedPlan | None) -> None:
         # Only a watch event activates a plan, and events are delivered serially, so no pod changes meanwhile.
-        force = None if obeyed is None else PlanInForce(obeyed.plan, self._census.nodes, self._all_pods())
+        force = None if obeyed is None else PlanInForce(obeyed.plan, self._cache.nodes, self._all_pods())
         with self._lock:
             if force is None and self._force is None:
                 return
             over = self._force is not None and (force is None or force.plan.uid != self._force.plan.uid)
-            self.orders.obeyed, self._force, self._claiming.claims = obeyed, force, Claims()
+            self.active_plan.obeyed, self._force, self._claiming.claims = obeyed, force, Claims()
             # Ignore the clock here: `step` must notice the hold's end even if it expires before the next step.
             self._everybody = obeyed is not None and obeyed.plan.revision == 0
             self.waiting.release()
@@ -246,18 +246,21 @@ class PlanTracker:
         self._nudged.set()
 
     def _all_pods(self) -> Iterable[Pod]:
-        return chain(self._census.pods(), self._census.pending())
+        return chain(self._cache.pods(), self._cache.pending())
 
-    def words(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
+    def lease_annotations(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
         """Return the annotations for this replica's Lease."""
         with self._lock:
-            plan = None if self.orders.obeyed is None else self.orders.obeyed.plan.name
-            return {**self.orders.words(synced=synced, now=now), **self.sampling.words(plan)}
+            plan = None if self.active_plan.obeyed is None else self.active_plan.obeyed.plan.name
+            return {
+                **self.active_plan.lease_annotations(synced=synced, now=now),
+                **self.sampling.lease_annotations(plan),
+            }
 
-    def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
+    def record_lease_write(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
         """Record the annotations sent to the Lease at `now`, and those it has."""
         with self._reviewing, self._lock:
-            self.orders.told(words, lease, now=now)
+            self.active_plan.record_lease_write(words, lease, now=now)
 
     def _settle(self, pod: Pod, *, gone: bool) -> None:
         """End a pod's wait where it is bound or gone, and its claim with it."""
@@ -267,11 +270,11 @@ class PlanTracker:
         promised = {} if self._force is None else self._force.promised
         self._claiming.see(pod, gone=gone, reserve=promised.get(pod.nominated_node or ""))
 
-    def _retry_if_omitted(self, sight: PodPlanView, pod: Pod, *, offered: int, now: float) -> None:
+    def _retry_if_omitted(self, plan_view: PodPlanView, pod: Pod, *, offered: int, now: float) -> None:
         """Have a planned pod woken whose node was left out: the next sample begins where this one ended."""
-        node = sight.left_out(offered)
+        node = plan_view.left_out(offered)
         if node is not None:
-            self.sampling.note(Omission(pod=str(pod), node=node, plan=sight.plan.name, at=now))
+            self.sampling.note(Omission(pod=str(pod), node=node, plan=plan_view.plan.name, at=now))
             self._nudged.set()
 
     def _eased(self) -> None:

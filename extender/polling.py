@@ -109,7 +109,7 @@ class Poller:
         self._board.take(Readings(history=history, slacks=slacks), now=self._clock.now())
         took = self._clock.monotonic() - began
         self._soonest = began + max(EAGER, took * _SHARE)
-        self._due = began + self._memory.rulings.current.policy.signals.step
+        self._due = began + self._memory.compiled_policies.current.policy.signals.step
 
     def pause(self) -> float:
         """Return how long to wait, at most a second; while pods sleep, the next poll is brought forward."""

@@ -14,11 +14,15 @@ class RoomTracker:
     """Watches queue the names of what changed, `step` applies them, and requests read `kept` without a lock."""
 
     def __init__(
-        self, census: PodAndNodeCache, rulings: CompiledPolicyCache, *, left_out: Callable[[], Mapping[str, str]] = dict
+        self,
+        cache: PodAndNodeCache,
+        compiled_policies: CompiledPolicyCache,
+        *,
+        left_out: Callable[[], Mapping[str, str]] = dict,
     ) -> None:
         self.kept = _NO_ROOM
-        self._census = census
-        self._rulings = rulings
+        self._cache = cache
+        self._compiled_policies = compiled_policies
         self._left_out = left_out
         self._without: Mapping[str, str] = {}  # the nodes that the index leaves out
         self._index: RoomIndex | None = None
@@ -38,7 +42,7 @@ class RoomTracker:
 
     def step(self, *, synced: bool) -> None:
         """Bring `kept` up to date. Nothing is kept while pods or nodes are unknown."""
-        policy, census = self._rulings.current.policy, self._census
+        policy, cache = self._compiled_policies.current.policy, self._cache
         entries, placeholder_room = policy.plan.keep_room, policy.eviction.placeholder_room
         self._tracking = synced and bool(entries)  # set before the cache is read, so that no event is missed
         if not self._tracking:
@@ -53,15 +57,15 @@ class RoomTracker:
             placeholder_room,
             terms,
         ):
-            nodes = (node for name, node in census.nodes.copy().items() if name not in left_out)
-            pods = census.pods() + census.pending()
+            nodes = (node for name, node in cache.nodes.copy().items() if name not in left_out)
+            pods = cache.pods() + cache.pending()
             index = self._index = RoomIndex(entries, nodes, pods, placeholder_room=placeholder_room, node_terms=terms)
         elif not self._pods and not self._nodes:
             return
         for _ in range(len(self._pods)):
             uid = self._pods.popleft()
-            index.set_pod(uid, census.pod(uid) or census.waiter(uid))
+            index.set_pod(uid, cache.pod(uid) or cache.waiter(uid))
         for _ in range(len(self._nodes)):
             name = self._nodes.popleft()
-            index.set_node(name, None if name in left_out else census.nodes.get(name))
+            index.set_node(name, None if name in left_out else cache.nodes.get(name))
         self.kept = index.kept()

@@ -113,10 +113,10 @@ class ExtenderService:
         self._lease = ReplicaLease(
             TimedApi(self._api, server_time), replica, clock=server_time, word=self._make_acknowledgement()
         )
-        self._judge = self._make_handler()
+        self._handler = self._make_handler()
         self.readiness = self._make_readiness()
-        self.memory.meters.registry.register(Gauges(self.memory, around.policy_file, clock=self._clock))
-        self.app: Flask = create_app(self._judge, self.memory.meters, clock=around.clock)
+        self.memory.metrics.registry.register(Gauges(self.memory, around.policy_file, clock=self._clock))
+        self.app: Flask = create_app(self._handler, self.memory.metrics, clock=around.clock)
         self.admin = None if around.admin_port is None else self._listen(around.admin_host, around.admin_port)
 
     def start(self) -> None:
@@ -138,7 +138,7 @@ class ExtenderService:
         if self._watch.synced:
             if not self._stepped:
                 self._stepped = True
-                self._waker.wake_strangers()
+                self._waker.wake_untracked_pods()
             self._poller.step()
         self._ager.step()
         self.memory.plans.step(self._clock.monotonic())
@@ -167,21 +167,21 @@ class ExtenderService:
             pod = decode_checked(decode_lean_pod, self._api.request("GET", path, timeout=5.0).body)
         except (ApiError, MalformedObject):
             return None
-        objects = dict(self.memory.census.nodes)
-        known = explain(pod, list(objects), judge=self._judge, nodes=self.memory.board, objects=objects)
-        return known | {"policyHash": self.memory.rulings.current.digest}
+        objects = dict(self.memory.cache.nodes)
+        known = explain(pod, list(objects), handler=self._handler, nodes=self.memory.board, objects=objects)
+        return known | {"policyHash": self.memory.compiled_policies.current.digest}
 
     def nodes(self) -> dict[str, Any]:
         """Describe every known node, whatever the pod."""
         board = self.memory.board
-        rows = describe_nodes(dict(self.memory.census.nodes), board.ratings, board.standing)
-        return {"nodes": rows, "policyHash": self.memory.rulings.current.digest}
+        rows = describe_nodes(dict(self.memory.cache.nodes), board.ratings, board.standing)
+        return {"nodes": rows, "policyHash": self.memory.compiled_policies.current.digest}
 
     def use_policy(self, loaded: LoadedPolicy) -> None:
         """Apply a changed policy: reopen its signal sources and recompute all scores."""
         old, self._poller.sources = self._poller.sources, self._open(loaded)
-        signals = self.memory.rulings.current.policy.signals
-        self.memory.rulings.current = self._compile(loaded)
+        signals = self.memory.compiled_policies.current.policy.signals
+        self.memory.compiled_policies.current = self._compile(loaded)
         self._poller.hurry()
         self.memory.board.follow(signals, now=self._clock.now())
         self.memory.nudged.set()
@@ -209,7 +209,7 @@ class ExtenderService:
         self._await_sync(stop)
         if not stop.is_set():
             self._poller.poll()
-            self._waker.wake_strangers()
+            self._waker.wake_untracked_pods()
             self._poller.run(stop)
 
     def _keep_lease(self, stop: threading.Event) -> None:
@@ -244,12 +244,12 @@ class ExtenderService:
         return CompiledPolicy.of(loaded.policy, digest=loaded.hash, own_namespace=self._around.namespace)
 
     def _open(self, loaded: LoadedPolicy) -> Sources:
-        census = self.memory.census
+        cache = self.memory.cache
         return self._around.open_sources(
             SignalSourceConfig(
                 policy=loaded.policy,
-                inventory=lambda: Inventory(nodes=dict(census.nodes)),
-                pods=census.pods,
+                inventory=lambda: Inventory(nodes=dict(cache.nodes)),
+                pods=cache.pods,
                 health=self.health,
                 clock=self._clock,
                 by_workload=self._around.page,
@@ -259,8 +259,8 @@ class ExtenderService:
     def _targets(self, policy: Policy) -> Targets | None:
         if not self._watch.synced:
             return None
-        census = self.memory.census
-        return Targets.of(policy, nodes=dict(census.nodes), pods=census.pods(), at=self._clock.latest())
+        cache = self.memory.cache
+        return Targets.of(policy, nodes=dict(cache.nodes), pods=cache.pods(), at=self._clock.latest())
 
     def _follow(self) -> ClusterWatch:
         settings = WatchSettings(
@@ -276,7 +276,7 @@ class ExtenderService:
     def _listen(self, host: str, port: int) -> AdminServer:
         app = create_admin_app(
             self.readiness,
-            self.memory.meters.registry,
+            self.memory.metrics.registry,
             self.explain,
             nodes=self.nodes,
             private_diagnostics=self._around.private_diagnostics,
@@ -294,14 +294,14 @@ class ExtenderService:
         memory = self.memory
         return ExtenderHandler(
             HandlerState(
-                rulings=memory.rulings,
+                compiled_policies=memory.compiled_policies,
                 nodes=memory.board,
                 ledger=memory.ledger,
                 holding=memory.holding,
                 plans=memory.plans,
                 clock=self._clock,
                 nudged=memory.nudged,
-                refused_at=memory.census.refused_at,
+                refused_at=memory.cache.refused_at,
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
             )
         )
@@ -311,12 +311,12 @@ class ExtenderService:
             self.memory.plans,
             synced=lambda: self._watch.synced,
             clock=self._clock,
-            schedulers=lambda: self.memory.rulings.current.policy.scope.scheduler_names,
+            schedulers=lambda: self.memory.compiled_policies.current.policy.scope.scheduler_names,
         )
 
     def _make_readiness(self) -> Readiness:
         return Readiness(
-            rulings=self.memory.rulings,
+            compiled_policies=self.memory.compiled_policies,
             health=self.health,
             conditions={
                 "nodes and pods are known": self._knows_cluster,
@@ -325,11 +325,11 @@ class ExtenderService:
                 "not stopping": lambda: not self._draining.is_set(),
             },
             remarks=lambda: dict.fromkeys(self._remarks()),
-            plan=lambda: self.memory.plans.orders.version,
+            plan=lambda: self.memory.plans.active_plan.version,
         )
 
     def _remarks(self) -> Iterator[str]:
-        yield from self.memory.plans.orders.remarks()
+        yield from self.memory.plans.active_plan.remarks()
         yield from self.memory.plans.sampling.remarks(self._clock.monotonic())
         yield from (f"{kind}: {words}" for kind, words in self._watch.troubles().items())
         yield from (f"{query}: {words}" for query, words in self.memory.board.readings.history.failures.items())

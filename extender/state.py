@@ -267,7 +267,7 @@ class CompiledPolicy:
 
     policy: Policy
     digest: str
-    reach: PodScope
+    scope: PodScope
 
     @staticmethod
     def of(policy: Policy, *, digest: str, own_namespace: str) -> "CompiledPolicy":

@@ -50,7 +50,7 @@ class Waker:
         while not stop.wait(_LOOK_EVERY):
             self.step()
 
-    def wake_strangers(self) -> None:
+    def wake_untracked_pods(self) -> None:
         """Request one wake-up even without known sleepers: a killed replica may have left some behind."""
         self._strangers = True
         self._memory.nudged.set()
@@ -93,8 +93,8 @@ class Waker:
             if words != self.trouble:
                 _LOG.warning("%s", words)
             self.trouble = words
-            self._memory.meters.wakes.labels("failed").inc()
+            self._memory.metrics.wakes.labels("failed").inc()
             return False
         self.trouble = ""
-        self._memory.meters.wakes.labels("woken").inc()
+        self._memory.metrics.wakes.labels("woken").inc()
         return True

@@ -54,13 +54,13 @@ class FrameReader:
     def frame(self, *, now: float, warnings: Iterable[str] = ()) -> Json:
         """Return the state at `now` (Unix seconds), with `warnings` to show above it."""
         memory = self.memory
-        compiled, report, slacks = memory.rulings.current, memory.reports.status, memory.board.readings.slacks
+        compiled, report, slacks = memory.compiled_policies.current, memory.reports.status, memory.board.readings.slacks
         policy = compiled.policy
         resources = sorted(policy.signals.resources)
-        nodes = [self._node(node, resources) for node in self._each([*memory.census.nodes.values()])]
+        nodes = [self._node(node, resources) for node in self._each([*memory.cache.nodes.values()])]
         records = sorted(memory.ledger.all(), key=attrgetter("at"))
         states = Counter(record.state for record in records)
-        plans = sorted(memory.plans.orders.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
+        plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
         return {
             "at": now,
             "warnings": list(warnings),
@@ -85,8 +85,8 @@ class FrameReader:
                 "at": now,
                 "headroom": _lowest(node.headroom for node in nodes),
                 "slack": _lowest(workload["slack"] for workload in slacks.workloads),
-                "pods": len(memory.census),
-                "pending": len(memory.census.pending()),
+                "pods": len(memory.cache),
+                "pending": len(memory.cache.pending()),
                 "evicted": states[RecordState.ACCEPTED],
                 "observed": states[RecordState.OBSERVED],
             },
@@ -107,9 +107,9 @@ class FrameReader:
 
     def pods(self) -> Iterator[Pod]:
         """Yield the pending pods, then the bound ones."""
-        yield from self._each(self.memory.census.pending())
+        yield from self._each(self.memory.cache.pending())
         # Popped one by one: freeing a list of 150,000 pods at once holds the GIL for milliseconds.
-        bound = self.memory.census.pods()
+        bound = self.memory.cache.pods()
         yield from self._each(bound.pop() for _ in range(len(bound)))
 
     def _node(self, node: Node, resources: Sequence[str]) -> _NodeRow:

@@ -70,11 +70,11 @@ def make_state(
     **buoyancy: Any,
 ) -> HandlerState:
     """Return the state that a judge answers from."""
-    ruling = CompiledPolicy.of(make_policy(**buoyancy), digest="abc", own_namespace=OWN_NAMESPACE)
+    compiled = CompiledPolicy.of(make_policy(**buoyancy), digest="abc", own_namespace=OWN_NAMESPACE)
     fleet = nodes or FakeNodes()
     fleet.standings.update({standing.node: standing for standing in standings})
     return HandlerState(
-        rulings=CompiledPolicyCache(ruling),
+        compiled_policies=CompiledPolicyCache(compiled),
         nodes=fleet,
         ledger=LedgerCache(),
         holding=BuoyancyHolds(),
@@ -89,6 +89,6 @@ def make_judge(*standings: NodeStanding, **changes: Any) -> ExtenderHandler:
 
 def retune(state: HandlerState, **buoyancy: Any) -> None:
     """Put another policy in force."""
-    current = state.rulings.current
+    current = state.compiled_policies.current
     policy = make_policy(**buoyancy)
-    state.rulings.current = replace(current, policy=policy)
+    state.compiled_policies.current = replace(current, policy=policy)

@@ -22,14 +22,14 @@ BIG = make_resources(cpu=3800, pods=1)
 class Scene:
     """A replica's plans with the census they rest on, fed as the watches do."""
 
-    census: PodAndNodeCache = field(default_factory=PodAndNodeCache)
+    cache: PodAndNodeCache = field(default_factory=PodAndNodeCache)
     nudged: threading.Event = field(default_factory=threading.Event)
     pods: dict[str, Pod] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.plans = PlanTracker(self.census, nudged=self.nudged)
+        self.plans = PlanTracker(self.cache, nudged=self.nudged)
         for name in NAMES:
-            self.census.nodes[name] = make_node(name)
+            self.cache.nodes[name] = make_node(name)
 
     def begin(self, plan: Plan | None = None, *, now: float = 0.0) -> None:
         """Put a plan in force."""
@@ -41,12 +41,12 @@ class Scene:
     def put(self, pod: Pod) -> None:
         """Let a pod be as it is now."""
         before, self.pods[pod.uid] = self.pods.get(pod.uid), pod
-        self.census.put(pod, now=NOW)
+        self.cache.put(pod, now=NOW)
         self.plans.pod(before, pod)
 
     def delete(self, pod: Pod) -> None:
         """Let a pod be gone."""
-        self.census.remove(pod.uid, now=NOW)
+        self.cache.remove(pod.uid, now=NOW)
         self.plans.pod(self.pods.pop(pod.uid), None)
 
     def ask(self, pod: Pod, *, now: float = 0.0, most_held: int = 50, offered: Sequence[str] = NAMES) -> FilterDecision:
@@ -59,7 +59,7 @@ class Scene:
     ) -> FilterDecision:
         """Ask about a pod before our watch has shown it as kube-scheduler sends it."""
         with self.plans.lock:
-            sight = self.plans.sight(pod, most_held=most_held, now=now)
+            sight = self.plans.plan_view(pod, most_held=most_held, now=now)
             decision = decide_filter(pod, offered, make_view(plan=sight))
             self.plans.answered(sight, pod, decision, now=now)
         return decision
@@ -73,7 +73,7 @@ class Scene:
 
 def full(scene: Scene) -> FilterDecision:
     """Let one pod claim all that a promise leaves, and another be refused for it; only one node is offered."""
-    scene.census.nodes["n2"] = make_node("n2", cpu=0)
+    scene.cache.nodes["n2"] = make_node("n2", cpu=0)
     scene.begin(make_plan(make_quota(requests=BIG), make_quota(node="n2", requests=BIG)))
     assert scene.ask(pending("a", "api", cpu=200)).passed == ["n1"]
     refused = scene.ask(pending("b", "api", cpu=200))

@@ -42,7 +42,7 @@ def client(condition: Condition) -> FlaskClient:
     health = Health()
     health.report("poll", TaskState.FAILING, "ValueError: lost")
     readiness = Readiness(
-        rulings=make_state().rulings,
+        compiled_policies=make_state().compiled_policies,
         health=health,
         conditions={"watches synced": condition, "not stopping": lambda: True},
         remarks=lambda: ["cpu.node: HTTP 503"],
@@ -115,7 +115,9 @@ def test_a_question_about_no_pod_gets_an_error(client: FlaskClient, query: str, 
 def private_client(remarks: list[str]) -> FlaskClient:
     health = Health()
     health.report("poll", TaskState.FAILING, "KeyError: shop/web-0")
-    readiness = Readiness(rulings=make_state().rulings, health=health, conditions={}, remarks=lambda: remarks)
+    readiness = Readiness(
+        compiled_policies=make_state().compiled_policies, health=health, conditions={}, remarks=lambda: remarks
+    )
     return create_admin_app(readiness, RequestMetrics().registry, explained, private_diagnostics=True).test_client()
 
 
@@ -159,7 +161,9 @@ def test_other_paths_and_methods_get_an_error_in_json(client: FlaskClient) -> No
 
 
 def test_the_listener_serves_until_it_is_told_to_stop(condition: Condition) -> None:
-    readiness = Readiness(rulings=make_state().rulings, health=Health(), conditions={"it": condition}, remarks=list)
+    readiness = Readiness(
+        compiled_policies=make_state().compiled_policies, health=Health(), conditions={"it": condition}, remarks=list
+    )
     server = AdminServer(create_admin_app(readiness, RequestMetrics().registry, explained), host="127.0.0.1", port=0)
     stop = threading.Event()
     thread = threading.Thread(target=server.run, args=(stop,))
@@ -176,7 +180,7 @@ def test_the_listener_serves_until_it_is_told_to_stop(condition: Condition) -> N
 
 def test_a_port_that_is_taken_ends_the_start() -> None:
     app = create_admin_app(
-        Readiness(rulings=make_state().rulings, health=Health(), conditions={}, remarks=tuple),
+        Readiness(compiled_policies=make_state().compiled_policies, health=Health(), conditions={}, remarks=tuple),
         CollectorRegistry(),
         explained,
     )

@@ -77,7 +77,7 @@ def test_a_worker_that_takes_the_place_of_one_that_died_begins_with_the_policy_o
         AdminAddress(host="127.0.0.1", port=0),
     )
 
-    assert service.memory.rulings.current.policy.buoyancy.filter_below == 0.2
+    assert service.memory.compiled_policies.current.policy.buoyancy.filter_below == 0.2
     ended = threading.Event()
     ended.set()
     service.admin.run(ended)

@@ -215,8 +215,8 @@ def _enforcing(clock: ManualClock, **plan: Any) -> HandlerState:
     """Return a state under a policy whose plans come and go first."""
     state = make_state(clock=clock)
     chosen = {"mode": "enforce", "trigger": "periodic", "before_preemption": 10.0} | plan
-    policy = state.rulings.current.policy.model_copy(update={"plan": Plan(**chosen), "eviction": ENFORCE})
-    state.rulings.current = replace(state.rulings.current, policy=policy)
+    policy = state.compiled_policies.current.policy.model_copy(update={"plan": Plan(**chosen), "eviction": ENFORCE})
+    state.compiled_policies.current = replace(state.compiled_policies.current, policy=policy)
     state.plans.leader(("d", "2"), now=clock.monotonic())
     return state
 
@@ -243,10 +243,10 @@ def test_what_a_pod_has_waited_before_we_lived_counts(clock: ManualClock) -> Non
 def test_the_time_behind_scheduling_gates_is_no_wait_for_a_node(clock: ManualClock) -> None:
     # kube-scheduler's first refusal changes the condition's reason, not its time: that is the pod's own age.
     gated_until_now = replace(POD, created_at=NOW - 7200, unschedulable_since=NOW - 7200)
-    census = PodAndNodeCache()  # as after a restart: what it finds is refused since now
-    census.put(gated_until_now, now=clock.now())
-    enforcing = replace(_enforcing(clock), refused_at=census.refused_at)
-    holding = replace(make_state([CONGESTED], clock=clock), refused_at=census.refused_at)
+    cache = PodAndNodeCache()  # as after a restart: what it finds is refused since now
+    cache.put(gated_until_now, now=clock.now())
+    enforcing = replace(_enforcing(clock), refused_at=cache.refused_at)
+    holding = replace(make_state([CONGESTED], clock=clock), refused_at=cache.refused_at)
 
     assert ExtenderHandler(enforcing).preempt(gated_until_now, ONE_VICTIM).veto == PLAN_FIRST
     assert ExtenderHandler(holding).preempt(gated_until_now, ONE_VICTIM).held
@@ -268,8 +268,8 @@ def test_nobody_waits_for_a_plan_that_cannot_come(clock: ManualClock) -> None:
 
 def test_a_leader_that_only_observes_brings_no_plan(clock: ManualClock) -> None:
     state = _enforcing(clock)
-    policy = state.rulings.current.policy.model_copy(update={"eviction": Eviction()})
-    state.rulings.current = replace(state.rulings.current, policy=policy)
+    policy = state.compiled_policies.current.policy.model_copy(update={"eviction": Eviction()})
+    state.compiled_policies.current = replace(state.compiled_policies.current, policy=policy)
 
     assert ExtenderHandler(state).preempt(POD, ONE_VICTIM).veto is None
 
@@ -308,7 +308,7 @@ def test_a_preemption_that_goes_on_claims_its_node_until_it_is_seen_nominated(cl
 
 def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
     state = HandlerState(
-        rulings=memory.rulings,
+        compiled_policies=memory.compiled_policies,
         nodes=memory.board,
         ledger=memory.ledger,
         holding=memory.holding,
@@ -319,7 +319,7 @@ def make_judge(memory: ReplicaState, clock: ManualClock) -> ExtenderHandler:
 
 
 def read(memory: ReplicaState, **cpu: float) -> None:
-    memory.census.nodes.update({name: make_node(name) for name in cpu})
+    memory.cache.nodes.update({name: make_node(name) for name in cpu})
     history = make_history({name: {"cpu": use} for name, use in cpu.items()})
     memory.board.take(Readings(history=history), now=NOW)
 
@@ -329,9 +329,9 @@ def test_fc_058_each_node_has_its_values_ages_assumed_load_steering_and_score(cl
     read(memory, n1=0.7, n2=0.2, n3=0.4)
     memory.ledger.put(make_record(node="n3", at=NOW - 60))
     pod = make_pod("p", node="n1", bound_at=NOW, requests=make_resources(cpu=1500))
-    memory.board.turn(memory.census.put(pod, now=NOW) or "")
+    memory.board.turn(memory.cache.put(pod, now=NOW) or "")
 
-    told = explain(POD, ["n3", "n1", "n2"], judge=make_judge(memory, clock), nodes=memory.board)
+    told = explain(POD, ["n3", "n1", "n2"], handler=make_judge(memory, clock), nodes=memory.board)
 
     congested, fine, steered = told["nodes"]
     assert congested["verdict"] == "refused"
@@ -365,9 +365,9 @@ def test_fc_058_each_node_has_its_values_ages_assumed_load_steering_and_score(cl
 def test_neutral_is_relative_to_the_nodes_that_the_filter_passes(clock: ManualClock) -> None:
     memory = make_memory()
     read(memory, n1=0.97, n2=0.95, n3=0.3)
-    memory.census.nodes["n4"] = make_node("n4")
+    memory.cache.nodes["n4"] = make_node("n4")
 
-    told = explain(POD, ["n1", "n2", "n3", "n4"], judge=make_judge(memory, clock), nodes=memory.board)
+    told = explain(POD, ["n1", "n2", "n3", "n4"], handler=make_judge(memory, clock), nodes=memory.board)
 
     assert [node["verdict"] for node in told["nodes"]] == ["refused", "refused", "feasible", "feasible"]
     assert [node["score"] for node in told["nodes"]][2:] == [3, 3]
@@ -377,14 +377,14 @@ def test_a_congested_node_that_the_limit_saves_is_said_to_be_spared(clock: Manua
     memory = make_memory()
     read(memory, n1=0.95)
 
-    (node,) = explain(POD, ["n1"], judge=make_judge(memory, clock), nodes=memory.board)["nodes"]
+    (node,) = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.board)["nodes"]
 
     assert node["verdict"] == "feasible"
     assert node["spared"]
 
 
 def test_a_node_that_is_not_known_is_unknown(clock: ManualClock) -> None:
-    told = explain(POD, ["nX"], judge=make_judge(make_memory(), clock), nodes=make_memory().board)
+    told = explain(POD, ["nX"], handler=make_judge(make_memory(), clock), nodes=make_memory().board)
 
     assert told["nodes"][0]["confidence"] == "unknown"
     assert told["nodes"][0]["resources"] == {}
@@ -392,7 +392,7 @@ def test_a_node_that_is_not_known_is_unknown(clock: ManualClock) -> None:
 
 def test_why_a_pod_is_none_of_our_business_is_said(clock: ManualClock) -> None:
     told = explain(
-        make_pod(scheduler_name="other"), [], judge=make_judge(make_memory(), clock), nodes=make_memory().board
+        make_pod(scheduler_name="other"), [], handler=make_judge(make_memory(), clock), nodes=make_memory().board
     )
 
     assert told["exempt"] == "out of scope: scheduler other"
@@ -406,7 +406,7 @@ def test_an_explanation_is_not_remembered_as_a_refusal(clock: ManualClock) -> No
     memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
     read(memory, n1=0.95)
 
-    told = explain(POD, ["n1"], judge=make_judge(memory, clock), nodes=memory.board)
+    told = explain(POD, ["n1"], handler=make_judge(memory, clock), nodes=memory.board)
 
     assert told["emptied"]
     assert memory.holding.sleepers() == {}
@@ -421,8 +421,8 @@ def test_what_the_plan_means_to_the_pod_and_promises_on_each_node_is_said(clock:
     judge = make_judge(memory, clock)
     judge.filter(pending("web-0"), ["n1", "n2"])
 
-    planned = explain(pending("web-0"), ["n1", "n2"], judge=judge, nodes=memory.board)
-    other = explain(pending("api-0", "api"), ["n1", "n2"], judge=judge, nodes=memory.board)
+    planned = explain(pending("web-0"), ["n1", "n2"], handler=judge, nodes=memory.board)
+    other = explain(pending("api-0", "api"), ["n1", "n2"], handler=judge, nodes=memory.board)
 
     assert planned["plan"] == {
         "name": "p",

@@ -38,12 +38,12 @@ def policy_file(tmp_path: Path, clock: ManualClock) -> PolicyFile:
 @pytest.fixture
 def memory(policy_file: PolicyFile, clock: ManualClock) -> ReplicaState:
     made = make_memory()
-    made.meters.registry.register(Gauges(made, policy_file, clock=clock))
+    made.metrics.registry.register(Gauges(made, policy_file, clock=clock))
     return made
 
 
 def value(memory: ReplicaState, name: str, **labels: str) -> float | None:
-    return memory.meters.registry.get_sample_value(f"bayplan_{name}", labels)
+    return memory.metrics.registry.get_sample_value(f"bayplan_{name}", labels)
 
 
 def states(memory: ReplicaState) -> Iterator[float | None]:
@@ -60,7 +60,7 @@ def test_before_the_first_poll_every_signal_is_missing(memory: ReplicaState) -> 
 
 
 def test_signals_are_counted_by_state_and_grow_old_between_polls(memory: ReplicaState, clock: ManualClock) -> None:
-    memory.census.nodes.update({name: make_node(name) for name in ("n2", "n3")})
+    memory.cache.nodes.update({name: make_node(name) for name in ("n2", "n3")})
     state = np.array([[Freshness.FRESH], [Freshness.NAN], [Freshness.FRESH]], dtype=np.uint8)
     node = Grid.of(
         ("n1", "n2", "gone"),
@@ -82,7 +82,7 @@ def test_signals_are_counted_by_state_and_grow_old_between_polls(memory: Replica
 def test_nodes_loads_pods_and_sleepers_are_counted(memory: ReplicaState) -> None:
     memory.board.take(Readings(history=make_history({"n1": {"cpu": 0.95}})), now=NOW)
     pod = make_pod(bound_at=NOW, requests=make_resources(cpu=400))
-    memory.board.turn(memory.census.put(pod, now=NOW) or "")
+    memory.board.turn(memory.cache.put(pod, now=NOW) or "")
     memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)
 
     assert value(memory, "extender_nodes", confidence="full") == 1
@@ -95,7 +95,7 @@ def test_nodes_loads_pods_and_sleepers_are_counted(memory: ReplicaState) -> None
 
 
 def test_nodes_tell_what_the_product_is_named_after(memory: ReplicaState) -> None:
-    memory.census.nodes["n2"] = make_node("n2")
+    memory.cache.nodes["n2"] = make_node("n2")
     history = make_history({"n1": {"cpu": 0.75}})
     slacks = NodeSlacks(any={"n1": 0.1}, objectives={"p99": SloCompliance(slack=-0.5, compliance=0.75)})
     memory.board.take(Readings(history=history, slacks=slacks), now=NOW)
@@ -112,7 +112,7 @@ def test_nodes_tell_what_the_product_is_named_after(memory: ReplicaState) -> Non
 
 def test_of_many_nodes_the_least_buoyant_are_told(memory: ReplicaState) -> None:
     names = [f"n{at}" for at in range(MOST_NODES + 20)]
-    memory.census.nodes.update({name: make_node(name) for name in names})
+    memory.cache.nodes.update({name: make_node(name) for name in names})
     loads = {name: {"cpu": at / 1000} for at, name in enumerate(names)}
     memory.board.take(Readings(history=make_history(loads)), now=NOW)
 
@@ -156,7 +156,7 @@ def test_every_metric_and_every_text_stands_in_the_reference(memory: ReplicaStat
     listed = set(re.findall(r"^\| `(bayplan_\w+)` \|", page, flags=re.MULTILINE))
 
     families = {
-        family.name + ("_total" if family.type == "counter" else "") for family in memory.meters.registry.collect()
+        family.name + ("_total" if family.type == "counter" else "") for family in memory.metrics.registry.collect()
     }
 
     assert listed == families

@@ -38,9 +38,9 @@ def test_fc_087_pods_nodes_workloads_and_records_that_are_gone_are_forgotten(
     clock.advance(900.0)
     memory.board.age(now=clock.now())
 
-    census, ledger = memory.census, memory.ledger
-    assert (list(census.nodes), len(census), census.requested()) == (["n1"], 0, {})
-    assert census._turns == {}
+    cache, ledger = memory.cache, memory.ledger
+    assert (list(cache.nodes), len(cache), cache.requested()) == (["n1"], 0, {})
+    assert cache._turns == {}
     assert (ledger._by_name, ledger._by_owner) == ({}, {})
     computed = memory.board._computed
     assert computed is not None

@@ -41,8 +41,8 @@ def test_a_deleted_pod_leaves(memory: ReplicaState, follower: WatchDispatcher) -
 
     follower(ObjectChange(cluster.PODS, pod, None))
 
-    assert len(memory.census) == 0
-    assert [turn.ended for turn in memory.census.turns("n1")] == [False, True]
+    assert len(memory.cache) == 0
+    assert [turn.ended for turn in memory.cache.turns("n1")] == [False, True]
 
 
 def test_slot_plan_pods_nodes_and_leader_reach_the_plans(
@@ -54,7 +54,7 @@ def test_slot_plan_pods_nodes_and_leader_reach_the_plans(
     follower(ObjectChange(cluster.NODES, None, make_node("n9")))
     follower(ObjectChange(cluster.LEASES, ("d", "1"), ("d", "2")))
 
-    sight = memory.plans.sight(make_pod("b", node=None), most_held=0, now=clock.monotonic())
+    sight = memory.plans.plan_view(make_pod("b", node=None), most_held=0, now=clock.monotonic())
 
     assert sight is not None
     assert sight.awaited == {"n1": 1, "n9": 1}
@@ -66,7 +66,7 @@ def test_slot_plan_pods_nodes_and_leader_reach_the_plans(
     assert sight.force.promised["n9"].room(0).left["cpu"] == -100
     assert sight.awaited == {"n1": 2, "n9": 1}
     follower(ObjectChange(cluster.SLOTS, PlanSlot(plan="p", plan_uid="u", revision=1), None))
-    assert memory.plans.sight(make_pod("b", node=None), most_held=0, now=clock.monotonic()) is None
+    assert memory.plans.plan_view(make_pod("b", node=None), most_held=0, now=clock.monotonic()) is None
 
 
 @pytest.mark.parametrize("bound", [True, False])
@@ -87,10 +87,10 @@ def test_nodes_come_and_go(memory: ReplicaState, follower: WatchDispatcher) -> N
     node = make_node("n2")
 
     follower(ObjectChange(cluster.NODES, None, node))
-    assert memory.census.nodes.keys() == {"n1", "n2"}
+    assert memory.cache.nodes.keys() == {"n1", "n2"}
 
     follower(ObjectChange(cluster.NODES, node, None))
-    assert memory.census.nodes.keys() == {"n1"}
+    assert memory.cache.nodes.keys() == {"n1"}
 
 
 def test_a_record_steers_until_it_is_gone_and_each_change_is_told(
@@ -120,4 +120,4 @@ def test_what_concerns_nobody_is_passed_over(memory: ReplicaState, follower: Wat
     follower(ObjectChange("secrets", None, object()))
     follower(ObjectChange(cluster.PODS, None, None))
 
-    assert len(memory.census) == 0
+    assert len(memory.cache) == 0

@@ -30,11 +30,13 @@ class Scene:
 
     def __init__(self) -> None:
         policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", signals=SIGNALS)
-        self.census = PodAndNodeCache()
+        self.cache = PodAndNodeCache()
         self.freed = threading.Event()
-        self.rulings = CompiledPolicyCache(CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system"))
-        self.board = NodeScoreCache(self.census, self.rulings, freed=self.freed)
-        self.census.nodes.update({name: make_node(name) for name in ("n1", "n2")})
+        self.compiled_policies = CompiledPolicyCache(
+            CompiledPolicy.of(policy, digest="abc", own_namespace="bayplan-system")
+        )
+        self.board = NodeScoreCache(self.cache, self.compiled_policies, freed=self.freed)
+        self.cache.nodes.update({name: make_node(name) for name in ("n1", "n2")})
 
     def read(self, cpu: float, *, llc: float = 0.1, at: float = NOW) -> SignalHistory:
         """Take in a poll in which n1 has this use."""
@@ -45,7 +47,7 @@ class Scene:
 
     def bind(self, name: str, *, cpu: int, at: float) -> None:
         """Let a pod come to n1."""
-        node = self.census.put(make_pod(name, bound_at=at, requests=make_resources(cpu=cpu)), now=at)
+        node = self.cache.put(make_pod(name, bound_at=at, requests=make_resources(cpu=cpu)), now=at)
         assert node is not None
         self.board.turn(node)
 
@@ -145,7 +147,7 @@ def test_a_node_that_becomes_free_because_a_pod_ended_is_told(scene: Scene) -> N
     scene.read(0.7)
     scene.bind("p", cpu=1500, at=NOW + 1)
 
-    node = scene.census.remove("uid-p", now=NOW + 2)
+    node = scene.cache.remove("uid-p", now=NOW + 2)
     scene.board.turn(node or "")
 
     assert scene.freed.is_set()
@@ -181,12 +183,12 @@ def test_a_poll_that_failed_leaves_the_nodes_as_they_were_until_they_are_stale(s
 
 def test_values_of_a_query_that_was_replaced_are_not_judged_by_its_successor(scene: Scene) -> None:
     scene.read(0.95)
-    policy = scene.rulings.current.policy
+    policy = scene.compiled_policies.current.policy
     llc = SIGNALS.resources["llc"].model_copy(update={"full": 2.0})
     cores = SIGNALS.resources["cpu"].model_copy(update={"node": "cores"})
     signals = SIGNALS.model_copy(update={"resources": {"cpu": cores, "llc": llc}})
     changed = policy.model_copy(update={"signals": signals})
-    scene.rulings.current = CompiledPolicy.of(changed, digest="def", own_namespace="bayplan-system")
+    scene.compiled_policies.current = CompiledPolicy.of(changed, digest="def", own_namespace="bayplan-system")
 
     scene.board.follow(SIGNALS, now=NOW)
 
@@ -214,7 +216,7 @@ def test_a_node_that_nobody_knows_has_no_standing(scene: Scene) -> None:
 
 def test_a_victims_share_is_its_request_by_the_ratio_of_its_workload(scene: Scene) -> None:
     pod = make_pod(bound_at=NOW - 3600, requests=make_resources(cpu=2000), priority=7)
-    scene.census.put(pod, now=NOW)
+    scene.cache.put(pod, now=NOW)
     history = make_history({"n1": {"cpu": 0.9, "llc": 0.1}}, workloads={"default/web-rs": 1.0})
     scene.board.take(Readings(history=history), now=NOW)
 
@@ -229,7 +231,7 @@ def test_a_victims_share_is_its_request_by_the_ratio_of_its_workload(scene: Scen
 
 def test_before_the_first_poll_a_victim_has_no_share(scene: Scene) -> None:
     pod = make_pod(priority=7)
-    scene.census.put(pod, now=NOW)
+    scene.cache.put(pod, now=NOW)
 
     option = scene.board.option("n1", Victims((pod.uid,), 0, {}))
     assert (option.priorities, option.look(), option.most()) == ([7], VictimRelief(), 0.0)
@@ -245,7 +247,7 @@ def test_what_was_measured_is_told_with_its_age(scene: Scene) -> None:
 def test_fc_053_a_burst_spreads_over_nodes_whose_metrics_lag(scene: Scene) -> None:
     """Twelve pods of half a core go, one after another, to the best of three nodes of 8 cores."""
     demand = {"n1": 1.0, "n2": 1.4, "n3": 1.4}
-    scene.census.nodes.update({name: make_node(name, cpu=8000) for name in demand})
+    scene.cache.nodes.update({name: make_node(name, cpu=8000) for name in demand})
     scores = {name: {"cpu": cores / 8, "llc": 0.1} for name, cores in demand.items()}
     scene.board.take(Readings(history=make_history(scores)), now=NOW)
 
@@ -253,7 +255,7 @@ def test_fc_053_a_burst_spreads_over_nodes_whose_metrics_lag(scene: Scene) -> No
         standings = {name: scene.board.standing(name) for name in demand}
         best = max(demand, key=lambda name: standings[name].headroom or 0.0)  # type: ignore[union-attr]  # all are known
         pod = make_pod(f"p{number}", node=best, bound_at=NOW + number / 2, requests=make_resources(cpu=500))
-        scene.board.turn(scene.census.put(pod, now=NOW + number) or "")
+        scene.board.turn(scene.cache.put(pod, now=NOW + number) or "")
         demand[best] += 0.5
 
     assert max(demand.values()) - min(demand.values()) <= 1.0

@@ -43,7 +43,7 @@ def test_only_reads_from_loopback_are_answered(client, path):
 
 def test_viewers_share_a_frame_and_an_unmeasured_node_has_no_headroom(client, memory, clock):
     first = client.get("/page/frame").json
-    memory.census.nodes["n1"] = make_node("n1")
+    memory.cache.nodes["n1"] = make_node("n1")
     assert client.get("/page/frame").json == first
     clock.advance(2)
     assert client.get("/page/frame").json["nodes"][0][:4] == ["n1", None, "missing", None]
@@ -55,7 +55,7 @@ def test_pods_are_found_up_to_a_limit_with_pauses_for_webhooks(client, memory, m
     monkeypatch.setattr(frames, "_WORK", -1)
     monkeypatch.setattr(frames.time, "sleep", pauses.append)
     for name, node in (("a", "n1"), ("b", "n2"), ("c", None)):
-        memory.census.put(make_pod(name, namespace="shop", node=node, owner=None), now=0)
+        memory.cache.put(make_pod(name, namespace="shop", node=node, owner=None), now=0)
 
     for query, name in {
         "node&value=n2": "b",

@@ -145,7 +145,7 @@ def test_the_place_of_a_planned_pod_whose_bind_takes_long_is_kept() -> None:
 
     scene.plans.step(9.0)
     assert scene.ask(pending("b"), now=9.0).passed == ["n2"]
-    claim = scene.plans.sight(pending("a"), most_held=0, now=9.0)
+    claim = scene.plans.plan_view(pending("a"), most_held=0, now=9.0)
 
     assert claim is not None
     assert claim.claims.of("uid-a") is not None
@@ -158,7 +158,7 @@ def test_who_may_preempt_claims_the_room_until_he_is_seen_nominated() -> None:
     pod = pending("a", "api", cpu=200, priority=0)
 
     with scene.plans.lock:
-        scene.plans.preempts(scene.plans.sight(pod, most_held=0, now=0.0), pod, ["n1"], now=0.0)
+        scene.plans.preempts(scene.plans.plan_view(pod, most_held=0, now=0.0), pod, ["n1"], now=0.0)
     assert scene.ask(pending("b", "api", cpu=200)).passed == ["n2"]
 
     scene.put(replace(pod, nominated_node="n1"))
@@ -171,7 +171,7 @@ def test_a_preemption_that_is_vetoed_ends_no_claim() -> None:
     scene.begin()
     scene.ask(pending("a"))
 
-    scene.plans.preempts(scene.plans.sight(pending("a"), most_held=0, now=0.0), pending("a"), [], now=0.0)
+    scene.plans.preempts(scene.plans.plan_view(pending("a"), most_held=0, now=0.0), pending("a"), [], now=0.0)
     scene.plans.preempts(None, pending("a"), ["n1"], now=0.0)
 
     assert scene.plans.figures().claims == 1
@@ -184,7 +184,7 @@ def test_an_answer_that_comes_after_the_bind_claims_nothing_and_lets_nobody_wait
     scene.put(make_pod("b", workload="api"))
 
     for pod in (pending("a"), pending("b", "api")):
-        sight = scene.plans.sight(pod, most_held=50, now=0.0)
+        sight = scene.plans.plan_view(pod, most_held=50, now=0.0)
         scene.plans.answered(sight, pod, decide_filter(pod, NAMES, make_view(plan=sight)), now=0.0)
 
     assert (scene.plans.figures().claims, scene.plans.figures().waiting) == (0, 0)

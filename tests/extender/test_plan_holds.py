@@ -17,7 +17,7 @@ def test_everybody_is_held_while_a_blocking_run_computes() -> None:
 def test_the_hold_of_a_blocking_run_ends_two_seconds_after_our_lease_told_of_it() -> None:
     scene = Scene()
     scene.begin(make_plan(revision=0, phase=PlanPhase.COMPUTING))
-    scene.plans.told(scene.plans.words(synced=True, now=1.0), {}, now=1.0)
+    scene.plans.record_lease_write(scene.plans.lease_annotations(synced=True, now=1.0), {}, now=1.0)
     scene.plans.step(2.9)
     assert scene.ask(pending("a"), now=2.9).passed == []
 
@@ -60,7 +60,7 @@ def test_a_hold_that_began_and_ended_while_nobody_looked_wakes_whom_it_kept_wait
     scene.plans.step(0.0)
     scene.begin(make_plan(revision=0, phase=PlanPhase.COMPUTING))
     assert scene.ask(pending("a")).kept_waiting
-    scene.plans.told(scene.plans.words(synced=True, now=0.0), {}, now=0.0)
+    scene.plans.record_lease_write(scene.plans.lease_annotations(synced=True, now=0.0), {}, now=0.0)
 
     scene.plans.step(2.5)
 

@@ -83,7 +83,7 @@ def test_a_claim_that_kept_nobody_out_ends_silently() -> None:
 
 def test_whom_a_planned_pods_claim_kept_out_is_woken_too() -> None:
     scene = Scene()
-    scene.census.nodes["n2"] = make_node("n2", cpu=0)
+    scene.cache.nodes["n2"] = make_node("n2", cpu=0)
     scene.begin(make_plan(make_quota(), make_quota("api", "n2", requests=BIG)))
     assert scene.ask(pending("a")).passed == ["n1"]
     assert scene.ask(pending("b")).kept_waiting
@@ -110,7 +110,7 @@ def test_whom_a_claim_kept_out_is_woken_when_its_pod_asks_again_and_claims_less(
 
 def test_a_planned_pod_is_woken_when_a_place_of_its_own_that_was_claimed_is_open_again() -> None:
     scene = Scene()
-    scene.census.nodes["n3"] = make_node("n3")
+    scene.cache.nodes["n3"] = make_node("n3")
     scene.begin(make_plan(make_quota(), make_quota(node="n3")))  # n3, where a victim still ends, is not offered
     assert scene.ask(pending("a")).passed == ["n1"]
     assert scene.ask(pending("b")).kept_waiting
@@ -123,7 +123,7 @@ def test_a_planned_pod_is_woken_when_a_place_of_its_own_that_was_claimed_is_open
 
 def test_whoever_asked_before_our_watch_told_of_the_room_is_woken() -> None:
     scene = Scene()
-    scene.census.nodes["n2"] = make_node("n2", cpu=0)
+    scene.cache.nodes["n2"] = make_node("n2", cpu=0)
     scene.begin(make_plan(make_quota(requests=BIG), make_quota("db", "n2", requests=BIG)))
     other = make_pod("o", workload="api", cpu=200)
     scene.put(other)
@@ -150,7 +150,7 @@ def test_whoever_asked_before_our_watch_told_of_a_bind_is_woken_for_the_other_no
 
 def test_whoever_asked_before_our_watch_told_that_a_node_has_grown_is_woken() -> None:
     scene = Scene()
-    scene.census.nodes["n2"] = make_node("n2", cpu=0)
+    scene.cache.nodes["n2"] = make_node("n2", cpu=0)
     scene.begin(make_plan(make_quota(requests=BIG), make_quota("db", "n2", requests=BIG)))
     assert scene.ask(pending("b", "api", cpu=300)).kept_waiting
 

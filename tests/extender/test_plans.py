@@ -41,7 +41,7 @@ def test_a_node_that_grows_is_seen() -> None:
     scene.begin(make_plan(make_quota(requests=BIG)))
     assert scene.ask(pending("a", "api", cpu=300)).passed == ["n2"]
 
-    scene.census.nodes["n1"] = make_node("n1", cpu=8000)
+    scene.cache.nodes["n1"] = make_node("n1", cpu=8000)
     scene.plans.node("n1", make_node("n1", cpu=8000))
 
     assert scene.ask(pending("a", "api", cpu=300)).passed == NAMES
@@ -97,8 +97,8 @@ def test_our_lease_speaks_of_a_plan_once_all_pods_are_known(clock: ManualClock) 
 
     assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: ""}
     assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b"}
-    assert scene.plans.orders.obeyed is not None
-    assert scene.plans.orders.obeyed.told_at == clock.monotonic()
+    assert scene.plans.active_plan.obeyed is not None
+    assert scene.plans.active_plan.obeyed.told_at == clock.monotonic()
 
 
 def test_a_renewal_that_comes_too_late_brings_no_plan_back() -> None:

@@ -45,7 +45,7 @@ class Cluster:
     attempts: int = 0
 
     def __post_init__(self) -> None:
-        self.scene.census.nodes.update(NODES)
+        self.scene.cache.nodes.update(NODES)
         for pod in self.pods.values():
             self.scene.put(pod)
         self.scene.begin(PLAN)
@@ -58,7 +58,7 @@ class Cluster:
             return
         plans = self.scene.plans
         with plans.lock:
-            sight = plans.sight(pod, most_held=50, now=self.now)
+            sight = plans.plan_view(pod, most_held=50, now=self.now)
             decision = decide_filter(pod, feasible, make_view(plan=sight))
             plans.answered(sight, pod, decision, now=self.now)
         if decision.passed:

@@ -22,7 +22,7 @@ def compiled(entries="[{requests: {cpu: 3}, count: 2}]"):
 @pytest.fixture
 def state():
     made = ReplicaState.under(compiled())
-    made.census.nodes.update({name: make_node(name) for name in "abc"})
+    made.cache.nodes.update({name: make_node(name) for name in "abc"})
     made.room.step(synced=True)
     return made
 
@@ -41,20 +41,20 @@ def state():
     ],
 )
 def test_filter(state, pod, offered, changes, passed):
-    ruling, closed = state.rulings.current, state.room.kept.closed_to(pod)
-    view = PlacementView(reach=ruling.reach, buoyancy=ruling.policy.buoyancy, kept_room=closed, **changes)
+    compiled, closed = state.compiled_policies.current, state.room.kept.closed_to(pod)
+    view = PlacementView(scope=compiled.scope, buoyancy=compiled.policy.buoyancy, kept_room=closed, **changes)
     assert decide_filter(pod, [*offered], view).passed == [*passed]
 
 
 def test_places_follow_pods_nodes_and_the_policy(state):
-    state.census.put(replace(SMALL, node="a"), now=NOW)
+    state.cache.put(replace(SMALL, node="a"), now=NOW)
     state.room.pod_changed(SMALL.uid)
-    del state.census.nodes["b"]
+    del state.cache.nodes["b"]
     state.room.node_changed("b")
     state.room.step(synced=True)
     assert state.room.kept.places == (("c",),)
 
-    state.rulings.current = compiled("[{requests: {cpu: 2}}]")
+    state.compiled_policies.current = compiled("[{requests: {cpu: 2}}]")
     state.room.step(synced=True)
     assert state.room.kept.places == (("a",),)
 

@@ -87,7 +87,7 @@ class Replica:
     def admin(self) -> FlaskClient:
         """Return a client of the second listener's application."""
         return create_admin_app(
-            self.service.readiness, self.service.memory.meters.registry, self.service.explain
+            self.service.readiness, self.service.memory.metrics.registry, self.service.explain
         ).test_client()
 
     def filter(self, *names: str) -> Any:
@@ -176,8 +176,8 @@ def test_pods_nodes_and_records_are_followed(replica: Replica) -> None:
     replica.api.put(raw_pod("web-1", node="n2"), raw_node("n3"), encode_record(record, OWN))
     memory = replica.service.memory
 
-    eventually(lambda: len(memory.census) == 2)
-    eventually(lambda: "n3" in memory.census.nodes)
+    eventually(lambda: len(memory.cache) == 2)
+    eventually(lambda: "n3" in memory.cache.nodes)
     eventually(memory.ledger.all)
 
 
@@ -255,7 +255,7 @@ def test_another_object_of_the_slots_kind_is_nobodys_order(replica: Replica) -> 
 
     replica.api.put(other | {"metadata": {"name": "another", "namespace": OWN}})
     replica.api.put(raw_node("n3"))
-    eventually(lambda: "n3" in replica.service.memory.census.nodes)
+    eventually(lambda: "n3" in replica.service.memory.cache.nodes)
 
     assert replica.filter("n1", "n2") == ["n1"]
 

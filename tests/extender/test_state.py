@@ -17,115 +17,115 @@ OWNER = Owner("ReplicaSet", "web-7d4")
 
 
 def test_a_pod_that_is_bound_has_come_to_its_node() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
     pod = make_pod(bound_at=NOW - 5, owner=OWNER, labels=LABELS)
 
-    node = census.put(pod, now=NOW)
+    node = cache.put(pod, now=NOW)
 
     assert node == "n1"
-    assert census.pod(pod.uid) is pod
-    assert census.turns("n1") == (PodTransition(NOW - 5, pod, "default/web"),)
+    assert cache.pod(pod.uid) is pod
+    assert cache.turns("n1") == (PodTransition(NOW - 5, pod, "default/web"),)
 
 
 def test_a_pending_pod_stands_nowhere() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
 
-    assert census.put(make_pod(node=None), now=NOW) is None
-    assert len(census) == 0
+    assert cache.put(make_pod(node=None), now=NOW) is None
+    assert len(cache) == 0
 
 
 def test_a_waiting_pod_is_refused_since_its_first_refusal_was_seen() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
     refused = make_pod(node=None, unschedulable_since=NOW - HOUR)
 
     seen = []
     for at, pod in enumerate((make_pod(node=None), refused, refused, make_pod())):
-        census.put(pod, now=NOW + at)
-        seen.append(census.refused_at(pod.uid))
+        cache.put(pod, now=NOW + at)
+        seen.append(cache.refused_at(pod.uid))
 
     assert seen == [None, NOW + 1, NOW + 1, None]
 
 
 def test_a_pod_made_with_its_nodes_name_came_when_it_was_made() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
 
-    census.put(make_pod(bound_at=None, created_at=NOW - 9), now=NOW)
+    cache.put(make_pod(bound_at=None, created_at=NOW - 9), now=NOW)
 
-    assert census.turns("n1")[0].at == NOW - 9
+    assert cache.turns("n1")[0].at == NOW - 9
 
 
 def test_the_requests_of_a_pod_that_was_adopted_go_to_its_new_workload() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
     requests = make_resources(cpu=2000)
-    census.put(make_pod(requests=requests), now=NOW)
+    cache.put(make_pod(requests=requests), now=NOW)
 
-    census.put(make_pod(requests=requests, owner=OWNER, labels=LABELS), now=NOW)
-    assert census.requested().keys() == {"default/web"}
+    cache.put(make_pod(requests=requests, owner=OWNER, labels=LABELS), now=NOW)
+    assert cache.requested().keys() == {"default/web"}
 
-    census.remove(make_pod().uid, now=NOW)
-    assert census.requested() == {}
+    cache.remove(make_pod().uid, now=NOW)
+    assert cache.requested() == {}
 
 
 @pytest.mark.parametrize("phase", [Phase.SUCCEEDED, Phase.FAILED])
 def test_a_pod_that_ran_to_its_end_has_left(phase: Phase) -> None:
-    census = PodAndNodeCache()
-    census.put(make_pod(), now=NOW)
+    cache = PodAndNodeCache()
+    cache.put(make_pod(), now=NOW)
 
-    node = census.put(make_pod(phase=phase), now=NOW)
+    node = cache.put(make_pod(phase=phase), now=NOW)
 
     assert node == "n1"
-    assert [turn.ended for turn in census.turns("n1")] == [True]
-    assert len(census) == 0
+    assert [turn.ended for turn in cache.turns("n1")] == [True]
+    assert len(cache) == 0
 
 
 def test_a_deleted_pod_has_left_once() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
     pod = make_pod(bound_at=NOW - 1)
-    census.put(pod, now=NOW)
+    cache.put(pod, now=NOW)
 
-    assert census.remove(pod.uid, now=NOW + 3) == "n1"
-    assert census.remove(pod.uid, now=NOW + 4) is None
-    assert [(turn.at, turn.ended) for turn in census.turns("n1")] == [(NOW - 1, False), (NOW + 3, True)]
+    assert cache.remove(pod.uid, now=NOW + 3) == "n1"
+    assert cache.remove(pod.uid, now=NOW + 4) is None
+    assert [(turn.at, turn.ended) for turn in cache.turns("n1")] == [(NOW - 1, False), (NOW + 3, True)]
 
 
 def test_pods_bound_long_ago_leave_no_turn() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
 
-    assert census.put(make_pod(bound_at=NOW - HOUR), now=NOW) is None
-    assert census.turns("n1") == ()
+    assert cache.put(make_pod(bound_at=NOW - HOUR), now=NOW) is None
+    assert cache.turns("n1") == ()
 
 
 def test_turns_are_forgotten_after_their_time() -> None:
-    census = PodAndNodeCache(memory=60.0)
-    census.put(make_pod("a", bound_at=NOW - 50), now=NOW)
-    census.put(make_pod("b", bound_at=NOW), now=NOW)
+    cache = PodAndNodeCache(memory=60.0)
+    cache.put(make_pod("a", bound_at=NOW - 50), now=NOW)
+    cache.put(make_pod("b", bound_at=NOW), now=NOW)
 
-    assert [turn.pod.name for turn in census.all_turns(now=NOW + 30)] == ["b"]
-    assert not census.all_turns(now=NOW + 90)
-    assert census.turns("n1") == ()
+    assert [turn.pod.name for turn in cache.all_turns(now=NOW + 30)] == ["b"]
+    assert not cache.all_turns(now=NOW + 90)
+    assert cache.turns("n1") == ()
 
 
 def test_an_update_that_changes_no_place_is_no_turn() -> None:
-    census = PodAndNodeCache()
-    census.put(make_pod(), now=NOW)
+    cache = PodAndNodeCache()
+    cache.put(make_pod(), now=NOW)
 
-    assert census.put(make_pod(ready=False), now=NOW) is None
+    assert cache.put(make_pod(ready=False), now=NOW) is None
 
 
 def test_requests_add_up_by_workload_and_follow_every_change() -> None:
-    census = PodAndNodeCache()
+    cache = PodAndNodeCache()
     small, large = make_resources(cpu=100), make_resources(cpu=300)
-    census.put(make_pod("a", requests=small, owner=OWNER, labels=LABELS), now=NOW)
-    census.put(make_pod("b", requests=small, owner=OWNER, labels=LABELS), now=NOW)
+    cache.put(make_pod("a", requests=small, owner=OWNER, labels=LABELS), now=NOW)
+    cache.put(make_pod("b", requests=small, owner=OWNER, labels=LABELS), now=NOW)
 
-    census.put(make_pod("a", requests=large, owner=OWNER, labels=LABELS), now=NOW)
-    assert census.requested() == {"default/web": {"cpu": 400}}
+    cache.put(make_pod("a", requests=large, owner=OWNER, labels=LABELS), now=NOW)
+    assert cache.requested() == {"default/web": {"cpu": 400}}
 
-    census.remove("uid-a", now=NOW)
-    assert census.requested() == {"default/web": {"cpu": 100}}
+    cache.remove("uid-a", now=NOW)
+    assert cache.requested() == {"default/web": {"cpu": 100}}
 
-    census.remove("uid-b", now=NOW)
-    assert census.requested() == {}
+    cache.remove("uid-b", now=NOW)
+    assert cache.requested() == {}
 
 
 REPLICAS = WorkloadRef("ReplicaSet", "default", "web-7d4")

@@ -45,11 +45,11 @@ class Storm:
 
     def __init__(self) -> None:
         self.memory = memory = ReplicaState.under(make_ruling(0))
-        memory.census.nodes.update({name: make_node(name) for name in NODES})
+        memory.cache.nodes.update({name: make_node(name) for name in NODES})
         self.follow = WatchDispatcher(memory=memory, clock=CLOCK)
         self.judge = ExtenderHandler(
             HandlerState(
-                rulings=memory.rulings,
+                compiled_policies=memory.compiled_policies,
                 nodes=memory.board,
                 ledger=memory.ledger,
                 holding=memory.holding,
@@ -66,8 +66,8 @@ class Storm:
 
     def change_policy(self, chance: random.Random) -> None:
         """Put another policy in force."""
-        old = self.memory.rulings.current.policy.signals
-        self.memory.rulings.current = make_ruling(chance.randrange(6))
+        old = self.memory.compiled_policies.current.policy.signals
+        self.memory.compiled_policies.current = make_ruling(chance.randrange(6))
         self.memory.board.follow(old, now=CLOCK.now())
 
     def watch(self, chance: random.Random) -> None:
@@ -96,7 +96,7 @@ class Storm:
 
     def explain(self, _chance: random.Random) -> None:
         """Ask why."""
-        explained = explain(make_pod("q1", node=None), NODES, judge=self.judge, nodes=self.memory.board)
+        explained = explain(make_pod("q1", node=None), NODES, handler=self.judge, nodes=self.memory.board)
         assert len(explained["nodes"]) == len(NODES)
 
 

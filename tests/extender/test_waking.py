@@ -125,7 +125,7 @@ def test_pods_that_another_replica_put_to_sleep_are_woken_once(
 ) -> None:
     waker = make_waker(api, memory, clock)
 
-    waker.wake_strangers()
+    waker.wake_untracked_pods()
     waker.run(SteppingEvent(clock, stop_at=5.0))
 
     assert woken(api) == 1
@@ -203,7 +203,7 @@ def test_a_wake_that_failed_is_tried_again_and_told_meanwhile(
     assert waker.step()
 
     assert waker.trouble == ""
-    counted = memory.meters.registry.get_sample_value
+    counted = memory.metrics.registry.get_sample_value
     assert counted("bayplan_extender_wakes_total", {"result": "failed"}) == 2
     assert counted("bayplan_extender_wakes_total", {"result": "woken"}) == 1
 

@@ -48,8 +48,8 @@ def _judge(state: dict[str, Any]) -> ExtenderHandler:
 
 def _plans(told: dict[str, Any]) -> PlanTracker:
     """Put a plan in force over nodes of so many milli-cores, with quotas `[replica set, node, wanted, milli-cores]`."""
-    census = PodAndNodeCache()
-    census.nodes.update({name: make_node(name, cpu=cpu) for name, cpu in told["nodes"].items()})
+    cache = PodAndNodeCache()
+    cache.nodes.update({name: make_node(name, cpu=cpu) for name, cpu in told["nodes"].items()})
     quotas = tuple(
         Quota(
             controller=WorkloadRef("ReplicaSet", "shop", owner),
@@ -60,7 +60,7 @@ def _plans(told: dict[str, Any]) -> PlanTracker:
         for owner, node, wanted, cpu in told["quotas"]
     )
     plan = Plan(name="p", uid="u", phase=PlanPhase.EVICTING, quotas=quotas, hold=told.get("hold", "reservations"))
-    plans = PlanTracker(census)
+    plans = PlanTracker(cache)
     plans.plan(None, plan, now=0.0)
     plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=0.0)
     return plans
