@@ -109,7 +109,7 @@ def write_page(file: Path, runs: Sequence[PageRecorder], *, title: str, notes: S
 
 def _measuring_policy(cluster: SimulatedCluster, text: str | None) -> CompiledPolicy:
     if cluster.extender is not None:
-        return cluster.extender.service.memory.rulings.current
+        return cluster.extender.service.memory.compiled_policies.current
     if text is None:
         raise ValueError("the cluster has no extender; call install() first, or pass a policy")
     loaded = policy_file(text).current
@@ -147,7 +147,7 @@ class _PassiveReplica:
     def __init__(self, cluster: SimulatedCluster, compiled: CompiledPolicy) -> None:
         self._clock = clock = cluster.clock
         self.memory = ReplicaState.under(compiled)
-        census = self.memory.census
+        cache = self.memory.cache
         # Do not watch the plan slot: this replica polls too rarely to see renewals and would warn that they stopped.
         kinds = tuple(kind for kind in watched_kinds(OWN) if kind.name != SLOTS)
         self._watch = ClusterWatch(
@@ -156,8 +156,8 @@ class _PassiveReplica:
             on_change=WatchDispatcher(memory=self.memory, clock=clock),
         )
         sources = Sources(
-            signals=simulated_reader(compiled.policy, cluster.scraper, lambda: Inventory(nodes=census.nodes), clock),
-            slacks=InProcessSlacks(compiled.policy, cluster.scraper, census.pods, clock),
+            signals=simulated_reader(compiled.policy, cluster.scraper, lambda: Inventory(nodes=cache.nodes), clock),
+            slacks=InProcessSlacks(compiled.policy, cluster.scraper, cache.pods, clock),
         )
         self._poller = Poller(self.memory, sources, clock=clock)
         self._poll()
@@ -178,4 +178,4 @@ class _PassiveReplica:
         """Read the signals at every policy step, however rare the frames are, because averages need all samples."""
         self.sync()
         self._poller.poll()
-        self._clock.call_after(self.memory.rulings.current.policy.signals.step, self._poll)
+        self._clock.call_after(self.memory.compiled_policies.current.policy.signals.step, self._poll)

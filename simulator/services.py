@@ -166,7 +166,7 @@ class SimulatedDescheduler:
         stop.wait(_PLAN_INTERVAL)
         while not stop.is_set():
             self.plans.attempts.look(stop, timeout=0.0)
-            self._turns.poll(lambda: self.plans.desk.waits, every=_PLAN_INTERVAL, at_most=_IDLE_PLAN_INTERVAL)
+            self._turns.poll(lambda: self.plans.queue.waits, every=_PLAN_INTERVAL, at_most=_IDLE_PLAN_INTERVAL)
 
     def _paced(self, plan: Plan) -> GuardedSolver:
         pace = self._pace

@@ -193,7 +193,7 @@ class Faults:
     """A thread-safe list of pending faults; the oldest match applies."""
 
     def __init__(self) -> None:
-        self._orders: list[_FaultRule] = []
+        self._rules: list[_FaultRule] = []
         self._lock = threading.Lock()
 
     def add(
@@ -204,25 +204,25 @@ class Faults:
         `method="WATCH"` matches the opening of a watch.
         """
         with self._lock:
-            self._orders.append(_FaultRule(fault=fault, method=method, path=path, user=user, left=times))
+            self._rules.append(_FaultRule(fault=fault, method=method, path=path, user=user, left=times))
 
     def remove(self, fault: InjectedFault) -> None:
         """Remove one fault by identity; an equal fault that was added separately is kept."""
         with self._lock:
-            self._orders = [order for order in self._orders if order.fault is not fault]
+            self._rules = [rule for rule in self._rules if rule.fault is not fault]
 
     def clear(self) -> None:
         """Remove all faults."""
         with self._lock:
-            self._orders.clear()
+            self._rules.clear()
 
     def take(self, call: RecordedCall) -> InjectedFault | None:
         """Return the fault for this call, if any, and use up one of its `times`."""
         method = "WATCH" if call.verb == "watch" else call.method
         with self._lock:
-            for order in self._orders:
-                named = fnmatchcase(method, order.method) and fnmatchcase(call.path, order.path)
-                if order.left > 0 and named and fnmatchcase(call.user, order.user):
-                    order.left -= 1
-                    return order.fault
+            for rule in self._rules:
+                named = fnmatchcase(method, rule.method) and fnmatchcase(call.path, rule.path)
+                if rule.left > 0 and named and fnmatchcase(call.user, rule.user):
+                    rule.left -= 1
+                    return rule.fault
         return None

@@ -48,7 +48,7 @@ def used(cluster):
 
 def kept(cluster):
     labels = {"entry": "0", "requests": f"{GPU}=8", "state": "kept"}
-    return cluster.extender.service.memory.meters.registry.get_sample_value("bayplan_extender_room_places", labels)
+    return cluster.extender.service.memory.metrics.registry.get_sample_value("bayplan_extender_room_places", labels)
 
 
 def test_room_is_made_once_kept_and_given_to_a_pod_that_fits_nowhere_else():

@@ -58,7 +58,7 @@ def moves(cluster):
 
 
 def gauge(cluster, name, **labels):
-    return cluster.extender.service.memory.meters.registry.get_sample_value(f"bayplan_extender_{name}", labels)
+    return cluster.extender.service.memory.metrics.registry.get_sample_value(f"bayplan_extender_{name}", labels)
 
 
 def test_unmeasured_nodes_do_not_stop_evictions_and_still_get_their_own_pods():

@@ -86,7 +86,7 @@ def test_no_room_is_made_where_placeholders_hold_it(shop):
     shop.run(90)
 
     labels = {"entry": "0", "requests": "cpu=7", "state": "kept"}
-    registry = shop.cluster.extender.service.memory.meters.registry
+    registry = shop.cluster.extender.service.memory.metrics.registry
     assert (shop.evicted(), registry.get_sample_value("bayplan_extender_room_places", labels)) == ([], 1)
 
 

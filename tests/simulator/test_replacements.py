@@ -176,6 +176,6 @@ def test_room_is_kept_only_on_nodes_that_the_scheduler_may_use():
 
         labels = {"entry": "0", "requests": "cpu=6", "state": "kept"}
         assert (
-            cluster.extender.service.memory.meters.registry.get_sample_value("bayplan_extender_room_places", labels)
+            cluster.extender.service.memory.metrics.registry.get_sample_value("bayplan_extender_room_places", labels)
             == 1
         )
