@@ -42,19 +42,21 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
 }
 
 
-def diagnose(site: InstallationReader, *, skip: Collection[str] = ()) -> DoctorResult:
+def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) -> DoctorResult:
     """Run the checks."""
     return DoctorResult(
         {
-            name: None if name in skip else tuple(dict.fromkeys(one for step in steps for one in _run(step, site)))
+            name: None
+            if name in skip
+            else tuple(dict.fromkeys(one for step in steps for one in _run(step, installation)))
             for name, steps in CHECKS.items()
         }
     )
 
 
-def _run(step: Step, site: InstallationReader) -> Iterator[Finding]:
+def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
     try:
-        yield from step(site)
+        yield from step(installation)
     except CannotCheckError as problem:
         yield problem.finding
     except Forbidden as problem:
@@ -97,10 +99,10 @@ def doctor(
     """
     url = None if prometheus_url is None else checked_prometheus_url(prometheus_url)
     with cluster_connection(kubeconfig) as api:
-        site = InstallationReader(
+        installation = InstallationReader(
             api, namespace, get_page=partial(get_page, api), scheduler_config=scheduler_config, prometheus_url=url
         )
-        site.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each check
-        diagnosis = diagnose(site, skip=skip)
+        installation.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each check
+        diagnosis = diagnose(installation, skip=skip)
     click.echo(json.dumps(diagnosis.as_json(), indent=2) if output == "json" else "\n".join(diagnosis.lines()))
     raise click.exceptions.Exit(diagnosis.exit_code)

@@ -46,10 +46,10 @@ def render(folder: Path) -> str:
     return json.dumps({crd["metadata"]["name"]: outline(_served(crd)[_VERSION]) for crd in crds}, indent=1) + "\n"
 
 
-def check_crds(site: InstallationReader) -> Iterator[Finding]:
+def check_crds(installation: InstallationReader) -> Iterator[Finding]:
     """Find CRDs that are missing or of another release. Releases add fields without changing the API version."""
     for name, expected in json.loads(OUTLINES.read_text(encoding="utf-8")).items():
-        crd = site.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
+        crd = installation.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
         if crd is None:
             yield error(f"CRD {name} is not installed", _APPLY)
         elif _VERSION not in (served := _served(crd)):

@@ -218,25 +218,25 @@ class InstallationReader:
         return self._listed
 
 
-def check_installed(site: InstallationReader) -> Iterator[Finding]:
+def check_installed(installation: InstallationReader) -> Iterator[Finding]:
     """Find a service that is missing, or installed twice."""
     for service in (EXTENDER, DESCHEDULER):
-        names = [str(one) for one in site.containers if one.service == service]
+        names = [str(one) for one in installation.containers if one.service == service]
         if not names:
             yield error(
-                f"no workload in namespace {site.namespace} runs the {service}",
+                f"no workload in namespace {installation.namespace} runs the {service}",
                 f"pass Bayplan's namespace with --namespace, or {REAPPLY}",
             )
         elif len(names) > 1:
             yield warning(
                 f"the {service} is installed more than once: {', '.join(names)}",
-                f"delete the leftovers of the earlier layout: {site.kubectl} delete KIND/NAME",
+                f"delete the leftovers of the earlier layout: {installation.kubectl} delete KIND/NAME",
             )
 
 
-def check_policy(site: InstallationReader) -> Iterator[Finding]:
+def check_policy(installation: InstallationReader) -> Iterator[Finding]:
     """Validate the installed policy as `policy check` does."""
-    file = site.policy_file
+    file = installation.policy_file
     if file.text is None:
         yield error(f"{file} does not exist", REAPPLY)
         return
@@ -248,8 +248,8 @@ def check_policy(site: InstallationReader) -> Iterator[Finding]:
         return
     # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
     needs_loop = [one for one in loaded.warnings if _NEEDS_LOOP in one.message]
-    if needs_loop and all("--once" in one.words for one in site.containers if one.service == DESCHEDULER):
-        yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=site.kubectl))
+    if needs_loop and all("--once" in one.words for one in installation.containers if one.service == DESCHEDULER):
+        yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
     others = [one for one in loaded.warnings if one not in needs_loop and _OTHER_SCHEDULERS not in one.message]
     for finding, problems in ((error, loaded.broken), (warning, others)):

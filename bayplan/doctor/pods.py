@@ -39,22 +39,22 @@ _FIXES: Final = {
 }
 
 
-def _live(site: InstallationReader) -> list[Pod]:
-    return [pod for pod in site.cluster(PODS).pods.values() if not pod.ended and not pod.terminating]
+def _live(installation: InstallationReader) -> list[Pod]:
+    return [pod for pod in installation.cluster(PODS).pods.values() if not pod.ended and not pod.terminating]
 
 
 def _named(pods: Sequence[Pod]) -> str:
     return first_and_count(sorted(map(str, pods))) if pods else "none so far"
 
 
-def check_scheduler_names(site: InstallationReader) -> Iterator[Finding]:
+def check_scheduler_names(installation: InstallationReader) -> Iterator[Finding]:
     """Find names in `scope.schedulerNames` that belong to no scheduler with the extender."""
-    scope = PodScope.of(site.policy.scope, site.namespace)
-    ours = extended_schedulers(site)
-    for name in site.policy.scope.scheduler_names:
+    scope = PodScope.of(installation.policy.scope, installation.namespace)
+    ours = extended_schedulers(installation)
+    for name in installation.policy.scope.scheduler_names:
         if name not in ours:
-            pods = [pod for pod in _live(site) if pod.scheduler_name == name and scope.exemption(pod) is None]
-            steps = "\n".join(scheduler_steps(site, pods))
+            pods = [pod for pod in _live(installation) if pod.scheduler_name == name and scope.exemption(pod) is None]
+            steps = "\n".join(scheduler_steps(installation, pods))
             yield (error if pods else warning)(
                 f"pods of {name} are in scope ({_named(pods)}), but only {', '.join(ours)} calls the extender: "
                 "an evicted pod may return to its node",
@@ -62,10 +62,10 @@ def check_scheduler_names(site: InstallationReader) -> Iterator[Finding]:
             )
 
 
-def check_placed(site: InstallationReader) -> Iterator[Finding]:
+def check_placed(installation: InstallationReader) -> Iterator[Finding]:
     """Find pods in scope that no scheduler has tried, and pods that the policy names but another scheduler places."""
-    wanted, now, live = site.policy.scope, site.cluster(PODS).now, _live(site)
-    scope = PodScope.of(wanted, site.namespace)
+    wanted, now, live = installation.policy.scope, installation.cluster(PODS).now, _live(installation)
+    scope = PodScope.of(wanted, installation.namespace)
     untried = (pod for pod in live if pod.node is None and not pod.gated and not pod.unscheduled)
     if waiting := [pod for pod in untried if now - pod.created_at > _TRIED_WITHIN and scope.exemption(pod) is None]:
         names = ", ".join(sorted({pod.scheduler_name for pod in waiting}))
@@ -78,58 +78,65 @@ def check_placed(site: InstallationReader) -> Iterator[Finding]:
     if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
         yield warning(
             f"another scheduler places {_named(others)}, which the scope's namespaces and podSelector cover",
-            "\n".join(scheduler_steps(site, others)),
+            "\n".join(scheduler_steps(installation, others)),
         )
 
 
-def check_reservations(site: InstallationReader) -> Iterator[Finding]:
+def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
     """Find pods that may take the room that a plan reserves, because their scheduler is not in scope."""
-    scope = PodScope.of(site.policy.scope, site.namespace)
-    if not site.policy.plan.active or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
+    scope = PodScope.of(installation.policy.scope, installation.namespace)
+    if not installation.policy.plan.active or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
         return
     if others := [
-        pod for pod in _live(site) if pod.scheduler_name == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
+        pod for pod in _live(installation) if pod.scheduler_name == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
     ]:
         yield warning(
             f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, which ends it",
-            "\n".join(scheduler_steps(site, others)),
+            "\n".join(scheduler_steps(installation, others)),
         )
 
 
-def check_bypassed(site: InstallationReader) -> Iterator[Finding]:
+def check_bypassed(installation: InstallationReader) -> Iterator[Finding]:
     """Find pods that were bound while no replica received a call; with `ignorable`, kube-scheduler only logs that."""
-    if any(one.samples is None or one.total("request_seconds_count") for one in site.replicas):
+    if any(one.samples is None or one.total("request_seconds_count") for one in installation.replicas):
         return
-    names = {one.name for one in site.replicas}
-    ready = [pod.ready_since for pod in _live(site) if pod.namespace == site.namespace and pod.name in names]
+    names = {one.name for one in installation.replicas}
+    ready = [
+        pod.ready_since for pod in _live(installation) if pod.namespace == installation.namespace and pod.name in names
+    ]
     # The margins leave out calls to a replica that was being replaced, and calls since the metrics were read.
     since = max((math.inf if at is None else at for at in ready), default=math.inf) + _TRIED_WITHIN
-    until, scope = site.cluster(PODS).now - _TRIED_WITHIN, PodScope.of(site.policy.scope, site.namespace)
-    if bound := [pod for pod in _live(site) if since < (pod.bound_at or 0) < until and scope.exemption(pod) is None]:
+    until, scope = (
+        installation.cluster(PODS).now - _TRIED_WITHIN,
+        PodScope.of(installation.policy.scope, installation.namespace),
+    )
+    if bound := [
+        pod for pod in _live(installation) if since < (pod.bound_at or 0) < until and scope.exemption(pod) is None
+    ]:
         yield error(
             f"the extender has had no call, although pods in scope were placed while it ran: {_named(bound)}",
             "check that kube-scheduler uses this configuration, and read its log for a wrong address or certificate",
         )
 
 
-def check_evictable(site: InstallationReader) -> Iterator[Finding]:
+def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     """Find a policy under which no pod passes the rails, ignoring temporary refusals."""
-    policy = site.policy
+    policy = installation.policy
     if policy.eviction.paused:
         yield warning("evictions are paused", "set `eviction.paused: false` in the policy")
-    cluster = ScaleReader(site.api, site.clock).add_to(site.cluster(NODES, PODS), policy)
-    context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=site.namespace)
-    pods = [pod for pod in _live(site) if pod.node is not None]
-    found = [_none_evictable(site, pods, context, "evicted")]
+    cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
+    context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=installation.namespace)
+    pods = [pod for pod in _live(installation) if pod.node is not None]
+    found = [_none_evictable(installation, pods, context, "evicted")]
     observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
         yield warning(
             "only pods of other schedulers could be evicted: they are observed, but enforcing leaves them alone",
-            f"before you enforce, {_fix(site, pods, context)}",
+            f"before you enforce, {_fix(installation, pods, context)}",
         )
         return
     if policy.plan.active:
-        found.append(_none_evictable(site, pods, order.under_plan(context), "moved by a plan"))
+        found.append(_none_evictable(installation, pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):
         # Allowing only plans, or only single evictions, may be intended.
         intended = not all(found) and finding.severity is Severity.ERROR
@@ -155,18 +162,18 @@ def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
         )
 
 
-def _fix(site: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
+def _fix(installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
     """Return every step that the pod closest to being evictable needs, so that no fix uncovers another refusal."""
-    scope = PodScope.of(site.policy.scope, site.namespace)
+    scope = PodScope.of(installation.policy.scope, installation.namespace)
     eligible = (pod for pod in pods if can_be_in_scope(pod, scope))
     by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}
     tried = sorted(by_workload.values(), key=lambda pod: scope.exemption(pod) is not None)[:_WORKLOADS_TRIED]
     if not tried:
-        names = " or ".join(site.policy.scope.scheduler_names)
+        names = " or ".join(installation.policy.scope.scheduler_names)
         return f"run a workload with `schedulerName: {names}` in a namespace that `scope.namespaces` covers"
     refusals = [(pod, list(dict.fromkeys(one.rail for one in _lasting_refusals(pod, context)))) for pod in tried]
     pod, rails = min(refusals, key=lambda one: (len(set(one[1]) - {SCOPE, *_FIXES}), SCOPE in one[1], len(one[1])))
-    steps = list(scope_steps(site, pod, pods)) if SCOPE in rails else []
+    steps = list(scope_steps(installation, pod, pods)) if SCOPE in rails else []
     fixes = dict(_FIXES)
     if sum(workload_of(one) == workload_of(pod) for one in pods) == 1:
         fixes[READY_FLOOR] = "run more replicas"  # a floor of 0 would be the next finding
@@ -177,7 +184,7 @@ def _fix(site: InstallationReader, pods: Sequence[Pod], context: EvictionContext
 
 
 def _none_evictable(
-    site: InstallationReader, pods: Sequence[Pod], context: EvictionContext, what: str
+    installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext, what: str
 ) -> Finding | None:
     by_rail: dict[str, list[Refusal]] = {}
     for pod in pods:
@@ -196,5 +203,5 @@ def _none_evictable(
     reasons = (f"{len(by_rail[name])} by {by_rail[name][0]}" for name in rails)
     return error(
         "\n".join((f"0 of {len(pods)} pods could ever be {what}{'; first reasons:' if rails else ''}", *reasons)),
-        _fix(site, pods, context),
+        _fix(installation, pods, context),
     )

@@ -101,7 +101,7 @@ def _election_rights(namespace: str, lease: str) -> list[NeededRight]:
     return [NeededRight("create", _LEASES, namespace), *_rights("get update", _LEASES, namespace=namespace, name=lease)]
 
 
-def _scheduler_rights(site: InstallationReader, container: InstalledContainer) -> Iterator[NeededRight]:
+def _scheduler_rights(installation: InstallationReader, container: InstalledContainer) -> Iterator[NeededRight]:
     """Yield the main rights of each built-in role that kube-scheduler is bound to; the rest vary with its version."""
     yield from _rights("list watch", "nodes", "pods", "persistentvolumes", "storageclasses.storage.k8s.io")
     yield from (NeededRight("create", "pods/binding"), NeededRight("patch", "pods/status"))
@@ -109,47 +109,57 @@ def _scheduler_rights(site: InstallationReader, container: InstalledContainer) -
     yield from _rights(
         "get list watch", "configmaps", namespace="kube-system", name="extension-apiserver-authentication"
     )
-    election = scheduler.mounted_configuration(site, container).leader_election
+    election = scheduler.mounted_configuration(installation, container).leader_election
     if election.leader_elect:
         yield from _election_rights(election.resource_namespace, election.resource_name)
 
 
-def _needed(site: InstallationReader, container: InstalledContainer) -> Iterator[NeededRight]:
+def _needed(installation: InstallationReader, container: InstalledContainer) -> Iterator[NeededRight]:
     if container.service == SCHEDULER:
-        return _scheduler_rights(site, container)
+        return _scheduler_rights(installation, container)
     if container.service == EXTENDER:
-        return extender_rights(site.policy, site.namespace)
-    groups = (path_of(site.api, kind) for kind in DESCHEDULER_KINDS if kind.path.endswith("/podgroups"))
-    used = [path for path in groups if path and site.api.request("GET", path, query={"limit": "1"}).body.get("items")]
-    return descheduler_rights(site.policy, site.namespace, once="--once" in container.words, optional=used)
+        return extender_rights(installation.policy, installation.namespace)
+    groups = (path_of(installation.api, kind) for kind in DESCHEDULER_KINDS if kind.path.endswith("/podgroups"))
+    used = [
+        path
+        for path in groups
+        if path and installation.api.request("GET", path, query={"limit": "1"}).body.get("items")
+    ]
+    return descheduler_rights(
+        installation.policy, installation.namespace, once="--once" in container.words, optional=used
+    )
 
 
-def check_rights(site: InstallationReader, *, service: str) -> Iterator[Finding]:
+def check_rights(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
     """Find what the ServiceAccounts of one service lack."""
-    for container in site.running(EXTENDER, DESCHEDULER, SCHEDULER):
+    for container in installation.running(EXTENDER, DESCHEDULER, SCHEDULER):
         if container.service != service:
             continue
-        account, needed = container.account, list(dict.fromkeys(_needed(site, container)))
+        account, needed = container.account, list(dict.fromkeys(_needed(installation, container)))
         with ThreadPoolExecutor(_PARALLEL) as pool:
-            answers = list(pool.map(partial(_allowed, site, account), needed))
+            answers = list(pool.map(partial(_allowed, installation, account), needed))
         missing = _merged([right for right, allowed in zip(needed, answers, strict=True) if not allowed])
         if missing:
             seen = (f"ServiceAccount {account} lacks rights that the {service} needs:", *map(_describe, missing))
-            grants = _grants(missing, container, site.namespace)
+            grants = _grants(missing, container, installation.namespace)
             yield error("\n".join(seen), "\n".join(("add them to your manifests, or grant them now:", *grants)))
         # A review only looks at the name, so it succeeds even for a deleted account.
-        if site.find(f"/api/v1/namespaces/{site.namespace}/serviceaccounts/{account}") is None:
+        if installation.find(f"/api/v1/namespaces/{installation.namespace}/serviceaccounts/{account}") is None:
             yield error(f"ServiceAccount {account} of {container} does not exist", REAPPLY)
 
 
-def _allowed(site: InstallationReader, account: str, right: NeededRight) -> bool:
+def _allowed(installation: InstallationReader, account: str, right: NeededRight) -> bool:
     spec = {
-        "user": f"system:serviceaccount:{site.namespace}:{account}",
-        "groups": ["system:serviceaccounts", f"system:serviceaccounts:{site.namespace}", "system:authenticated"],
+        "user": f"system:serviceaccount:{installation.namespace}:{account}",
+        "groups": [
+            "system:serviceaccounts",
+            f"system:serviceaccounts:{installation.namespace}",
+            "system:authenticated",
+        ],
         "resourceAttributes": right.attributes(),
     }
     review = {"apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": spec}
-    return bool(site.api.request("POST", _REVIEWS, body=review).body.get("status", {}).get("allowed"))
+    return bool(installation.api.request("POST", _REVIEWS, body=review).body.get("status", {}).get("allowed"))
 
 
 def _merged(rights: Sequence[NeededRight]) -> list[NeededRight]:

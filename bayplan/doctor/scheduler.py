@@ -105,44 +105,46 @@ def parse_configuration(text: str | bytes, origin: str) -> KubeSchedulerConfigur
     )
 
 
-def mounted_configuration(site: InstallationReader, container: InstalledContainer) -> KubeSchedulerConfiguration:
+def mounted_configuration(
+    installation: InstallationReader, container: InstalledContainer
+) -> KubeSchedulerConfiguration:
     """Return the configuration of a kube-scheduler in Bayplan's namespace, from its ConfigMap or the given file."""
-    file = site.mounted(container, container.option("--config"))
+    file = installation.mounted(container, container.option("--config"))
     if file is None:
-        return _given_configuration(site)
+        return _given_configuration(installation)
     if file.text is None:
         raise CannotCheckError(f"{file}, which {container} mounts, does not exist", REAPPLY)
     return parse_configuration(file.text, str(file))
 
 
-def _given_configuration(site: InstallationReader) -> KubeSchedulerConfiguration:
-    if site.scheduler_config is None:
+def _given_configuration(installation: InstallationReader) -> KubeSchedulerConfiguration:
+    if installation.scheduler_config is None:
         raise CannotCheckError("kube-scheduler's configuration file cannot be read through the API", _GIVE_FILE)
-    return parse_configuration(site.scheduler_config.read_bytes(), str(site.scheduler_config))
+    return parse_configuration(installation.scheduler_config.read_bytes(), str(installation.scheduler_config))
 
 
-def configurations(site: InstallationReader) -> Iterator[KubeSchedulerConfiguration]:
+def configurations(installation: InstallationReader) -> Iterator[KubeSchedulerConfiguration]:
     """Yield the configuration of every kube-scheduler that should call an extender."""
-    ours = [one for one in site.containers if one.service == SCHEDULER]
-    yield from (mounted_configuration(site, one) for one in ours)
-    if site.scheduler_config or set(map(str, site.running(EXTENDER))) - set(map(str, ours)):
-        yield _given_configuration(site)
+    ours = [one for one in installation.containers if one.service == SCHEDULER]
+    yield from (mounted_configuration(installation, one) for one in ours)
+    if installation.scheduler_config or set(map(str, installation.running(EXTENDER))) - set(map(str, ours)):
+        yield _given_configuration(installation)
 
 
-def _entries(site: InstallationReader, configuration: KubeSchedulerConfiguration) -> list[ExtenderEntry]:
+def _entries(installation: InstallationReader, configuration: KubeSchedulerConfiguration) -> list[ExtenderEntry]:
     """Return the entries that call Bayplan, recognised by port and path, or by name."""
-    ends = tuple(f":{one.option('--port', '8888')}/v1" for one in site.running(EXTENDER))
+    ends = tuple(f":{one.option('--port', '8888')}/v1" for one in installation.running(EXTENDER))
     urls = ((one, one.url_prefix.rstrip("/")) for one in configuration.extenders)
     return [one for one, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]
 
 
-def check_entries(site: InstallationReader) -> Iterator[Finding]:
+def check_entries(installation: InstallationReader) -> Iterator[Finding]:
     """Find a missing or wrong entry for the extender."""
-    for configuration in configurations(site):
-        entries = _entries(site, configuration)
+    for configuration in configurations(installation):
+        entries = _entries(installation, configuration)
         if not entries:
             urls = ", ".join(one.url_prefix for one in configuration.extenders) or "no extender"
-            port = site.running(EXTENDER)[0].option("--port", "8888")
+            port = installation.running(EXTENDER)[0].option("--port", "8888")
             change = f"add your layout's entry to `extenders`; its urlPrefix ends in :{port}/v1"
             yield error(f"kube-scheduler does not call Bayplan: it calls {urls}", configuration.fix(change))
         for entry in entries:
@@ -169,18 +171,18 @@ def _entry_faults(entry: ExtenderEntry) -> Iterator[tuple[str, str]]:
         yield "managedResources is set: pods that request none of them bypass Bayplan", "remove `managedResources`"
 
 
-def check_timeout(site: InstallationReader) -> Iterator[Finding]:
+def check_timeout(installation: InstallationReader) -> Iterator[Finding]:
     """Compare `httpTimeout` with the extender's latency."""
-    for configuration in configurations(site):
-        for entry in _entries(site, configuration):
-            for replica in site.replicas:
+    for configuration in configurations(installation):
+        for entry in _entries(installation, configuration):
+            for replica in installation.replicas:
                 yield from _late_calls(replica, entry.http_timeout, configuration)
-    if not site.replicas or any(replica.samples is None for replica in site.replicas):
+    if not installation.replicas or any(replica.samples is None for replica in installation.replicas):
         yield unchecked(
             "httpTimeout was not compared with the latency of every replica: metrics could not be read",
             "see the check `extender`",
         )
-    elif not any(replica.total("request_seconds_bucket", le="+Inf") for replica in site.replicas):
+    elif not any(replica.total("request_seconds_bucket", le="+Inf") for replica in installation.replicas):
         yield unchecked(
             "the extender has had no call since it started, so there is no latency to compare with httpTimeout",
             "run `bayplan doctor` again after a pod in scope has been scheduled",
@@ -219,17 +221,17 @@ def nodes_searched(percentage: int, nodes: int) -> int:
     return min(nodes, max(_ALWAYS_SEARCHED, nodes * effective // 100))
 
 
-def check_sampling(site: InstallationReader) -> Iterator[Finding]:
+def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
     """Find a `percentageOfNodesToScore` under which a planned node may not be offered to the extender."""
-    if not site.policy.plan.active or site.policy.plan.nominate:
+    if not installation.policy.plan.active or installation.policy.plan.nominate:
         return
-    nodes = len(site.cluster(NODES).nodes)
-    for configuration in configurations(site):
+    nodes = len(installation.cluster(NODES).nodes)
+    for configuration in configurations(installation):
         for profile in configuration.profiles:
             name, own = profile.scheduler_name, profile.percentage_of_nodes_to_score
             percentage = configuration.percentage_of_nodes_to_score if own is None else own
             searched = nodes_searched(percentage, nodes)
-            if searched < nodes and name in site.policy.scope.scheduler_names:
+            if searched < nodes and name in installation.policy.scope.scheduler_names:
                 change = "set `percentageOfNodesToScore: 100`" + ("" if own is None else f" in the profile {name}")
                 yield error(
                     f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes} "
@@ -238,10 +240,10 @@ def check_sampling(site: InstallationReader) -> Iterator[Finding]:
                 )
 
 
-def check_calls(site: InstallationReader) -> Iterator[Finding]:
+def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     """Find calls with whole nodes, which show the configuration in force even where its file cannot be read."""
-    whole = sum(one.total("whole_object_requests_total", verb="filter") for one in site.replicas)
-    calls = sum(one.total("request_seconds_count", verb="filter") for one in site.replicas)
+    whole = sum(one.total("whole_object_requests_total", verb="filter") for one in installation.replicas)
+    calls = sum(one.total("request_seconds_count", verb="filter") for one in installation.replicas)
     if whole:
         finding = error if whole >= calls else warning  # the counters keep their values after a fix
         yield finding(

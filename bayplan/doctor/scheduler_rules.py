@@ -14,14 +14,14 @@ from policies.model.scheduler_profiles import SchedulerProfile
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 
 
-def check_profiles(site: InstallationReader) -> Iterator[Finding]:
+def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
     """Find rules that only kube-scheduler has, and rules that only the policy states."""
-    stated = {profile.scheduler_name: profile for profile in site.policy.scheduler.profiles}
+    stated = {profile.scheduler_name: profile for profile in installation.policy.scheduler.profiles}
     found = {
         entry.scheduler_name: (_hard_rules(entry, configuration.origin), configuration.origin)
-        for configuration in configurations(site)
+        for configuration in configurations(installation)
         for entry in configuration.profiles
-        if entry.scheduler_name in stated or entry.scheduler_name in site.policy.scope.scheduler_names
+        if entry.scheduler_name in stated or entry.scheduler_name in installation.policy.scope.scheduler_names
     }
     fix = _fix([profile for profile, _ in found.values() if _rules(profile)])
     for name, (profile, origin) in found.items():

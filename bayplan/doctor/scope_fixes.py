@@ -11,16 +11,18 @@ from sources.kube.api import ApiError
 from sources.signals.reader import first_and_count
 
 
-def extended_schedulers(site: InstallationReader) -> list[str]:
+def extended_schedulers(installation: InstallationReader) -> list[str]:
     """Return the names of the schedulers that should call the extender."""
-    return sorted({profile.scheduler_name for one in scheduler.configurations(site) for profile in one.profiles})
+    return sorted(
+        {profile.scheduler_name for one in scheduler.configurations(installation) for profile in one.profiles}
+    )
 
 
-def scheduler_steps(site: InstallationReader, pods: Sequence[Pod]) -> Iterator[str]:
+def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iterator[str]:
     """Yield the steps after which the pods' scheduler is in scope and calls the extender."""
-    in_scope, used = site.policy.scope.scheduler_names, sorted({pod.scheduler_name for pod in pods})
+    in_scope, used = installation.policy.scope.scheduler_names, sorted({pod.scheduler_name for pod in pods})
     try:
-        extended = extended_schedulers(site)
+        extended = extended_schedulers(installation)
     except (CannotCheckError, ApiError):
         if others := [name for name in used if name not in in_scope]:
             yield (
@@ -35,9 +37,9 @@ def scheduler_steps(site: InstallationReader, pods: Sequence[Pod]) -> Iterator[s
         yield f"set `schedulerName: {names[0]}` in the pod templates of {first_and_count(others)}"
 
 
-def scope_steps(site: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:
+def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:
     """Yield the steps that bring a pod into scope; its namespace must not be excluded."""
-    scope, affected = PodScope.of(site.policy.scope, site.namespace), {pod.uid: pod}
+    scope, affected = PodScope.of(installation.policy.scope, installation.namespace), {pod.uid: pod}
     if not scope.scope.namespaces.cover(pod.namespace):
         yield f"add `{pod.namespace}` to `scope.namespaces.include` in the policy"
         # Including a namespace asks for all of its pods, so they all need the right scheduler.
@@ -45,7 +47,7 @@ def scope_steps(site: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iter
         affected |= {one.uid: one for one in neighbours if can_be_in_scope(one, scope)}
     if not scope.selector.matches(pod.labels):
         yield f"add labels that match `scope.podSelector` to the pod template of {pod}"
-    yield from scheduler_steps(site, list(affected.values()))
+    yield from scheduler_steps(installation, list(affected.values()))
 
 
 def can_be_in_scope(pod: Pod, scope: PodScope) -> bool:

@@ -33,8 +33,8 @@ def _condition(raw: Raw, kind: str, status: str = "True") -> Raw | None:
     return next((one for one in conditions if (one["type"], one["status"]) == (kind, status)), None)
 
 
-def _age(site: InstallationReader, raw: Raw) -> float:
-    return site.clock.now() - unix_seconds(raw["metadata"]["creationTimestamp"])
+def _age(installation: InstallationReader, raw: Raw) -> float:
+    return installation.clock.now() - unix_seconds(raw["metadata"]["creationTimestamp"])
 
 
 def _pod_troubles(pod: Raw) -> Iterator[str]:
@@ -57,15 +57,18 @@ def _on_lost_node(pod: Raw) -> bool:
     return bool(marked) and not pod["spec"].get("readinessGates")
 
 
-def _check_pods(site: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
-    pods = site.pods_of(container)
+def _check_pods(installation: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
+    pods = installation.pods_of(container)
     if container.workload["spec"].get("replicas") == 0:
-        yield error(f"{container} is scaled to 0", f"{site.kubectl} scale {container} --replicas=2")
+        yield error(f"{container} is scaled to 0", f"{installation.kubectl} scale {container} --replicas=2")
     elif failure := _condition(container.workload, "ReplicaFailure"):
-        yield error(f"{container} cannot create pods: {failure.get('message')}", f"{site.kubectl} describe {container}")
+        yield error(
+            f"{container} cannot create pods: {failure.get('message')}", f"{installation.kubectl} describe {container}"
+        )
     elif not pods:
         yield error(
-            f"{container} has no pods", f"check its node selector and events: {site.kubectl} describe {container}"
+            f"{container} has no pods",
+            f"check its node selector and events: {installation.kubectl} describe {container}",
         )
     for pod in pods:
         name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
@@ -74,74 +77,76 @@ def _check_pods(site: InstallationReader, container: InstalledContainer) -> Iter
         elif not _condition(pod, "Ready"):
             yield error(
                 "\n".join((f"pod {name} is {pod['status'].get('phase')} and not Ready", *_pod_troubles(pod))),
-                f"{site.kubectl} describe pod {name}\n{site.kubectl} logs {name} --all-containers",
+                f"{installation.kubectl} describe pod {name}\n{installation.kubectl} logs {name} --all-containers",
             )
 
 
-def check_extender(site: InstallationReader) -> Iterator[Finding]:
+def check_extender(installation: InstallationReader) -> Iterator[Finding]:
     """Find replicas that do not run, do not answer or are not ready."""
-    for container in site.running(EXTENDER):
-        yield from _check_pods(site, container)
-        running = {pod["metadata"]["name"] for pod in site.pods_of(container) if _condition(pod, "Ready")}
-        if unknown := sorted(running - {one.name for one in site.replicas}):
+    for container in installation.running(EXTENDER):
+        yield from _check_pods(installation, container)
+        running = {pod["metadata"]["name"] for pod in installation.pods_of(container) if _condition(pod, "Ready")}
+        if unknown := sorted(running - {one.name for one in installation.replicas}):
             yield unchecked(
                 f"the admin port of {', '.join(unknown)} was not found",
                 "as shipped, name the container `extender` and the port `admin`, and keep the pods' component label",
             )
-    lost = {pod["metadata"]["name"] for pod in site.pods if _on_lost_node(pod)}
-    for replica in site.replicas:
+    lost = {pod["metadata"]["name"] for pod in installation.pods if _on_lost_node(pod)}
+    for replica in installation.replicas:
         if replica.failure and replica.name not in lost:
-            yield _silent(site, replica)
+            yield _silent(installation, replica)
         if replica.remarks_failure:
             yield unchecked(
                 f"{replica.name} reports problems, but they could not be read: {replica.remarks_failure}",
-                f"run as a user with `get` and `create` on pods/portforward in {site.namespace}",
+                f"run as a user with `get` and `create` on pods/portforward in {installation.namespace}",
             )
         if lacking := replica.readyz.get("lacking"):
-            yield error(f"{replica.name} is not ready; unmet: {', '.join(lacking)}", _logs(site, replica))
+            yield error(f"{replica.name} is not ready; unmet: {', '.join(lacking)}", _logs(installation, replica))
 
 
-def _logs(site: InstallationReader, replica: ReplicaStatus) -> str:
-    return f"{site.kubectl} logs {replica.name} --all-containers"
+def _logs(installation: InstallationReader, replica: ReplicaStatus) -> str:
+    return f"{installation.kubectl} logs {replica.name} --all-containers"
 
 
-def _silent(site: InstallationReader, replica: ReplicaStatus) -> Finding:
+def _silent(installation: InstallationReader, replica: ReplicaStatus) -> Finding:
     """Use its Lease to distinguish a dead replica from one that the API server cannot reach."""
-    leases = f"/apis/coordination.k8s.io/v1/namespaces/{site.namespace}/leases"
-    lease = site.find(f"{leases}/bayplan-extender-{replica.name}")
-    if lease is None or site.clock.now() - written_at(lease) > lease["spec"]["leaseDurationSeconds"]:
+    leases = f"/apis/coordination.k8s.io/v1/namespaces/{installation.namespace}/leases"
+    lease = installation.find(f"{leases}/bayplan-extender-{replica.name}")
+    if lease is None or installation.clock.now() - written_at(lease) > lease["spec"]["leaseDurationSeconds"]:
         return error(
             f"{replica.name} does not answer and does not renew its Lease: {replica.failure}",
-            f"{_logs(site, replica)}\n{site.kubectl} delete pod {replica.name}",
+            f"{_logs(installation, replica)}\n{installation.kubectl} delete pod {replica.name}",
         )
     return unchecked(
         f"{replica.name} renews its Lease, but its policy and metrics could not be read: {replica.failure}",
-        f"run as a user with `get` on pods/proxy, or `get` and `create` on pods/portforward, in {site.namespace}\n"
+        f"run as a user with `get` on pods/proxy, or `get` and `create` on pods/portforward, "
+        f"in {installation.namespace}\n"
         "the API server must reach the pod's admin port or its kubelet",
     )
 
 
-def check_extender_policy(site: InstallationReader) -> Iterator[Finding]:
+def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]:
     """Find replicas that do not run the installed policy, and report their remarks."""
-    answered = [one for one in site.replicas if one.readyz]
+    answered = [one for one in installation.replicas if one.readyz]
     hashes = {one.name: one.readyz.get("policyHash") for one in answered}
-    if behind := [name for name, digest in hashes.items() if digest != site.loaded.hash]:
+    if behind := [name for name, digest in hashes.items() if digest != installation.loaded.hash]:
         differ = len(set(hashes.values())) > 1
         head = "the extender's replicas differ in policy" if differ else "the extender runs a different policy"
         lines = (f"{name} has {digest}" for name, digest in hashes.items())
         release = "" if differ else "\nif this persists, use the installed release's doctor: hashes include defaults"
         yield error(
-            "\n".join((f"{head}; {site.policy_file} has {site.loaded.hash}", *lines)),
-            f"a change may take two minutes to arrive; then: {site.kubectl} delete pod {' '.join(behind)}{release}",
+            "\n".join((f"{head}; {installation.policy_file} has {installation.loaded.hash}", *lines)),
+            "a change may take two minutes to arrive; then: "
+            f"{installation.kubectl} delete pod {' '.join(behind)}{release}",
         )
-    remarks = {text: one for one in answered for text in one.remarks if not about_signals(text, site.policy)}
-    yield from (warning(f"{one.name} reports: {text}", _logs(site, one)) for text, one in remarks.items())
+    remarks = {text: one for one in answered for text in one.remarks if not about_signals(text, installation.policy)}
+    yield from (warning(f"{one.name} reports: {text}", _logs(installation, one)) for text, one in remarks.items())
 
 
-def check_descheduler(site: InstallationReader) -> Iterator[Finding]:
+def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
     """Find a CronJob that is suspended or fails, or a loop whose pods do not run."""
-    for container in site.running(DESCHEDULER):
-        yield from (_check_cron_job if container.kind == "cronjob" else _check_pods)(site, container)
+    for container in installation.running(DESCHEDULER):
+        yield from (_check_cron_job if container.kind == "cronjob" else _check_pods)(installation, container)
 
 
 def _owned_by(raw: Raw, owner: Raw) -> bool:
@@ -159,26 +164,26 @@ def _ran_at_start_of(other: Raw, job: Raw) -> bool:
     return bool(other["metadata"]["creationTimestamp"] < start and unfinished)
 
 
-def _check_cron_job(site: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
+def _check_cron_job(installation: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
     if container.workload["spec"].get("suspend"):
         resume = '{"spec":{"suspend":false}}'
-        yield error(f"{container} is suspended", f"{site.kubectl} patch {container} -p '{resume}'")
-    jobs = [job for job in site.items("batch/v1", "jobs") if _owned_by(job, container.workload)]
+        yield error(f"{container} is suspended", f"{installation.kubectl} patch {container} -p '{resume}'")
+    jobs = [job for job in installation.items("batch/v1", "jobs") if _owned_by(job, container.workload)]
     for job in sorted(jobs, key=lambda one: one["metadata"]["creationTimestamp"], reverse=True):
         if _condition(job, "Complete"):
             return
-        name, pods = job["metadata"]["name"], [pod for pod in site.pods if _owned_by(pod, job)]
+        name, pods = job["metadata"]["name"], [pod for pod in installation.pods if _owned_by(pod, job)]
         if any(map(_found_lease_held, pods)) and any(_ran_at_start_of(other, job) for other in jobs):
             continue  # it yielded to a long run, such as one with a plan
         troubles = [text for pod in pods for text in _pod_troubles(pod)]
         if failed := _condition(job, "Failed"):
             troubles.append(f"{failed.get('reason')}: {failed.get('message')}")
-        elif _age(site, job) > _STARTS_WITHIN and all(pod["status"].get("phase") == "Pending" for pod in pods):
-            troubles.append(f"no pod has started after {duration_text(round(_age(site, job)))}")
+        elif _age(installation, job) > _STARTS_WITHIN and all(pod["status"].get("phase") == "Pending" for pod in pods):
+            troubles.append(f"no pod has started after {duration_text(round(_age(installation, job)))}")
         if troubles:
             yield error(
                 "\n".join((f"{container} fails in job/{name}:", *troubles)),
-                f"{site.kubectl} logs job/{name}\n{site.kubectl} describe job/{name}",
+                f"{installation.kubectl} logs job/{name}\n{installation.kubectl} describe job/{name}",
             )
             return
 
@@ -192,34 +197,37 @@ def longest_gap(schedule: str) -> float:
     return max(gaps, default=60.0 * int(every[1] or 1) if every else 3600.0)
 
 
-def _period(site: InstallationReader, container: InstalledContainer) -> float:
+def _period(installation: InstallationReader, container: InstalledContainer) -> float:
     if container.kind == "cronjob":
         return longest_gap(container.workload["spec"]["schedule"])
     try:
         return seconds(container.option("--interval"))
     except ValueError:
-        return site.policy.signals.step
+        return installation.policy.signals.step
 
 
-def check_last_run(site: InstallationReader) -> Iterator[Finding]:
+def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
     """Find a last run that is missing, overdue, used a different policy, or could not read everything."""
-    container = min(site.running(DESCHEDULER), key=lambda one: _period(site, one))
-    overdue = max(_LEAST_OVERDUE, _MISSED_RUNS * _period(site, container))
-    logs = f"{site.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
-    look = f"{site.kubectl} describe {container}\n{logs}"
-    run = (site.find(reports_path(site.namespace, reporting.NAME)) or {}).get("status", {}).get("lastRun")
+    container = min(installation.running(DESCHEDULER), key=lambda one: _period(installation, one))
+    overdue = max(_LEAST_OVERDUE, _MISSED_RUNS * _period(installation, container))
+    logs = f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
+    look = f"{installation.kubectl} describe {container}\n{logs}"
+    run = (
+        (installation.find(reports_path(installation.namespace, reporting.NAME)) or {}).get("status", {}).get("lastRun")
+    )
     if not run:
-        if _age(site, container.workload) > overdue:
+        if _age(installation, container.workload) > overdue:
             yield error("the descheduler has never reported a run", look)
         else:
             yield unchecked("the descheduler has not reported a run yet", "wait for its first run")
         return
-    if (age := site.clock.now() - unix_seconds(run["at"])) > overdue:
+    if (age := installation.clock.now() - unix_seconds(run["at"])) > overdue:
         yield error(f"the descheduler's last run was {duration_text(round(age))} ago", look)
     if troubles := [f"{step}: {text}" for step, text in run.get("troubles", {}).items()]:
         yield warning("\n".join(("the descheduler's last run reported:", *troubles)), logs)
-    if run.get("policyHash") != site.loaded.hash:
+    if run.get("policyHash") != installation.loaded.hash:
         yield warning(
-            f"the descheduler's last run had policy {run.get('policyHash')}; {site.policy_file} has {site.loaded.hash}",
+            f"the descheduler's last run had policy {run.get('policyHash')}; "
+            f"{installation.policy_file} has {installation.loaded.hash}",
             f"wait for its next run; if this persists: {logs}",
         )

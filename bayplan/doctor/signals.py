@@ -40,34 +40,38 @@ def about_signals(remark: str, policy: Policy) -> bool:
     return remark.startswith(names) or any(word in remark for word in sources)
 
 
-def _from_here(site: InstallationReader) -> Policy:
+def _from_here(installation: InstallationReader) -> Policy:
     """Return the policy for queries from this machine.
 
     Its files are paths in the pods. Read here, they would let a ConfigMap send any local file to any server.
     """
-    url = site.prometheus_url or site.policy.signals.prometheus.url
-    return with_prometheus(site.policy, url=url, bearer_token_file=None, basic_auth=None, ca_file=None)
+    url = installation.prometheus_url or installation.policy.signals.prometheus.url
+    return with_prometheus(installation.policy, url=url, bearer_token_file=None, basic_auth=None, ca_file=None)
 
 
-def _probing_replicas(site: InstallationReader) -> list[ReplicaStatus]:
+def _probing_replicas(installation: InstallationReader) -> list[ReplicaStatus]:
     """Return the replicas that have probed the installed policy's queries from inside the cluster."""
     return [
         one
-        for one in site.replicas
-        if one.readyz.get("policyHash") == site.loaded.hash and one.samples is not None and NOT_YET not in one.remarks
+        for one in installation.replicas
+        if one.readyz.get("policyHash") == installation.loaded.hash
+        and one.samples is not None
+        and NOT_YET not in one.remarks
         if not one.remarks_failure
     ]
 
 
-def _remarks(site: InstallationReader, replica: ReplicaStatus) -> list[str]:
-    return [text for text in replica.remarks if about_signals(text, site.policy)]
+def _remarks(installation: InstallationReader, replica: ReplicaStatus) -> list[str]:
+    return [text for text in replica.remarks if about_signals(text, installation.policy)]
 
 
-def _probes_passed(site: InstallationReader) -> bool:
+def _probes_passed(installation: InstallationReader) -> bool:
     """Return whether the extender's own probes found nothing, which also rules out harmful clock skew."""
-    replicas = _probing_replicas(site)
-    doubtful = any(one.remarks_failure for one in site.replicas) or any(_remarks(site, one) for one in replicas)
-    return site.prometheus_url is None and bool(replicas) and not doubtful
+    replicas = _probing_replicas(installation)
+    doubtful = any(one.remarks_failure for one in installation.replicas) or any(
+        _remarks(installation, one) for one in replicas
+    )
+    return installation.prometheus_url is None and bool(replicas) and not doubtful
 
 
 def _fix(message: str) -> str:
@@ -75,18 +79,24 @@ def _fix(message: str) -> str:
     return f"{advice}\ntest a change with: bayplan policy check --live FILE"
 
 
-def check_signals(site: InstallationReader) -> Iterator[Finding]:
+def check_signals(installation: InstallationReader) -> Iterator[Finding]:
     """Run every query from here. If the source is unreachable, use the extender's results for the same probes."""
-    policy = _from_here(site)
-    listed = replace(site.cluster(NODES, PODS), now=site.clock.now())
-    report = probe_signals(policy, site.untimed_api, listed, namespace=site.namespace, direct=bool(site.prometheus_url))
+    policy = _from_here(installation)
+    listed = replace(installation.cluster(NODES, PODS), now=installation.clock.now())
+    report = probe_signals(
+        policy,
+        installation.untimed_api,
+        listed,
+        namespace=installation.namespace,
+        direct=bool(installation.prometheus_url),
+    )
     if not report.lost:
         yield from (error(text, _fix(text)) for text in report.errors if not text.startswith(_CLOCK))
         yield from (warning(text, _fix(text)) for text in report.warnings)
         if report.errors:
             return
-    for replica in _probing_replicas(site):
-        remarks = [text for text in _remarks(site, replica) if text not in report.warnings]
+    for replica in _probing_replicas(installation):
+        remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
         blind = [name for name in policy.signals.resources if not _has_fresh_nodes(replica, name)]
         if blind:
             yield error(
@@ -95,7 +105,7 @@ def check_signals(site: InstallationReader) -> Iterator[Finding]:
             )
         elif remarks:
             yield warning("\n".join((f"{replica.name} reports:", *remarks)), _fix(remarks[0]))
-    if report.lost and not _probes_passed(site):
+    if report.lost and not _probes_passed(installation):
         fix = f"{_FORWARD}\nor, if it needs credentials: bayplan policy check --live FILE"
         prometheus = policy.signals.source == "prometheus"
         yield unchecked(
@@ -112,32 +122,32 @@ def _apart(offset: float) -> str:
     return f"{abs(offset):.0f} s {side} the API server's; expected at most {_MAX_OFFSET:.0f} s"
 
 
-def check_prometheus_clock(site: InstallationReader) -> Iterator[Finding]:
+def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding]:
     """Compare the Date headers of Prometheus and the API server."""
-    policy = _from_here(site)
+    policy = _from_here(installation)
     if policy.signals.source != "prometheus" or not queries.all_queries(policy):
         return
     why = "its answer has no Date header"
     source, not_proxied = open_prometheus(
         policy.signals.prometheus,
-        site.untimed_api,
-        at=site.clock.now(),
-        namespace=site.namespace,
-        direct=bool(site.prometheus_url),
+        installation.untimed_api,
+        at=installation.clock.now(),
+        namespace=installation.namespace,
+        direct=bool(installation.prometheus_url),
     )
     with closing(source):
         try:
-            source.instant("vector(1)", site.clock.now())
+            source.instant("vector(1)", installation.clock.now())
         except QueryError as problem:
             why = not_proxied or str(problem)
         dated = source.dated
     if dated is not None:
-        offset = dated.date - (site.clock.now() - (site.clock.monotonic() - dated.received))
+        offset = dated.date - (installation.clock.now() - (installation.clock.monotonic() - dated.received))
         if abs(offset) > _MAX_OFFSET:
             yield error(f"{_CLOCK} is {_apart(offset)}", _SYNCHRONISE)
-    elif reported := [text for one in site.replicas for text in one.remarks if _CLOCK in text]:
+    elif reported := [text for one in installation.replicas for text in one.remarks if _CLOCK in text]:
         yield error(f"the extender reports: {reported[0]}", _SYNCHRONISE)
-    elif not _probes_passed(site):
+    elif not _probes_passed(installation):
         yield unchecked(f"{_CLOCK} could not be read: {why}", _FORWARD)
 
 
@@ -151,19 +161,19 @@ def written_at(lease: Raw) -> float:
     return unix_seconds(max(_stamps(lease), default=lease["spec"]["renewTime"]))
 
 
-def check_node_clocks(site: InstallationReader) -> Iterator[Finding]:
+def check_node_clocks(installation: InstallationReader) -> Iterator[Finding]:
     """Compare the time that each kubelet wrote into its Lease with the time at which the API server stored it."""
     offsets = {
         lease["metadata"]["name"]: unix_seconds(lease["spec"]["renewTime"]) - written_at(lease)
-        for lease in list_raw(site.api, _NODE_LEASES).items
+        for lease in list_raw(installation.api, _NODE_LEASES).items
         if _stamps(lease)
     }
     apart = sorted((name for name in offsets if abs(offsets[name]) > _MAX_OFFSET), key=lambda one: -abs(offsets[one]))
     if apart:
         others = f"\nalso out of sync: {first_and_count(apart[1:])}" if apart[1:] else ""
         yield error(f"the clock of node {apart[0]} is {_apart(offsets[apart[0]])}{others}", _SYNCHRONISE)
-    nodes = site.cluster(NODES).nodes
-    known = offsets.keys() | left_out_nodes(nodes, site.policy).keys()  # a virtual node may have no Lease
+    nodes = installation.cluster(NODES).nodes
+    known = offsets.keys() | left_out_nodes(nodes, installation.policy).keys()  # a virtual node may have no Lease
     if unknown := sorted(name for name, node in nodes.items() if node.ready and name not in known):
         yield unchecked(
             f"no Lease shows the clock of node {first_and_count(unknown)}",

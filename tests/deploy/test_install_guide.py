@@ -41,7 +41,7 @@ def test_command_exists(command: str) -> None:
 
 def test_every_named_metric_exists(extender: tuple[ExtenderService, ApiServer]) -> None:
     service, _ = extender
-    families = [*service.memory.meters.registry.collect(), *Metrics().registry.collect()]
+    families = [*service.memory.metrics.registry.collect(), *Metrics().registry.collect()]
     names = {family.name for family in families}
 
     known = names | {f"{name}{suffix}" for name in names for suffix in ("_total", "_count")}

@@ -28,7 +28,7 @@ class PlanSights:
     @property
     def scene(self) -> Scene:
         """The scene."""
-        return self.placing.scene
+        return self.placing.state
 
     @property
     def api(self) -> Api:

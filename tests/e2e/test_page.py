@@ -221,8 +221,8 @@ def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
         for text in ("No nodes are known", "not measured", "no objectives", "No decisions", "has not reported"):
             expect(page.locator("#app")).to_contain_text(text)
         assert_accessible(page)
-        memory.census.nodes["n1"] = make_node("n1")
-        memory.plans.orders.plan(None, PLAN)
+        memory.cache.nodes["n1"] = make_node("n1")
+        memory.plans.active_plan.plan(None, PLAN)
         clock.advance(5)
         page.clock.fast_forward(5000)
         expect(panel(page, "Active plan")).to_contain_text("0 of 1 moved")
@@ -233,8 +233,8 @@ def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
 
 
 def test_5000_nodes_are_drawn_and_searched(page, memory):
-    memory.census.nodes |= {f"n{at}": make_node(f"n{at}") for at in range(5000)}
-    memory.census.put(make_pod("needle", node="n4999"), now=0)
+    memory.cache.nodes |= {f"n{at}": make_node(f"n{at}") for at in range(5000)}
+    memory.cache.put(make_pod("needle", node="n4999"), now=0)
     with served(live_app(memory, ManualClock())) as url:
         page.goto(url)
         expect(page.locator(".cells button")).to_have_count(5000)

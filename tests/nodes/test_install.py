@@ -243,12 +243,12 @@ class TestBase(TwoReplicas):
         wait(lambda: site.custom("evictionrecords") and shop.events("WouldEvict"), "an observed eviction", timeout=600)
 
         with site.checkout.terminal(guide.command("6.", "port-forward"), http_ok("http://127.0.0.1:9090/-/ready")):
-            records, report, events, _, desk = map(site.run, guide.commands("6."))
+            records, report, events, _, queue = map(site.run, guide.commands("6."))
 
         assert "encoder-" in records
         assert "observe" in report
         assert "encoder-" in events
-        assert HOST in desk
+        assert HOST in queue
         assert shop.evicted() == []
 
     def test_refusals_name_their_rail(self, site, shop):

@@ -74,7 +74,7 @@ class RoomReplay:
         self._pods: dict[str, Pod] = {}  # by name, which a replacement keeps
         self._records: list[EvictionRecord] = []
         self._index = RoomIndex(policy.plan.keep_room, nodes, ())
-        self._view = PlacementView(reach=PodScope.of(policy.scope, "bayplan"), buoyancy=policy.buoyancy)
+        self._view = PlacementView(scope=PodScope.of(policy.scope, "bayplan"), buoyancy=policy.buoyancy)
         self._planner = PlanSolver(solver=lambda: solver("bayplan"), clock=SystemClock())
         self._solved = SolvedStates()
         self._now = 0.0
@@ -138,7 +138,7 @@ class RoomReplay:
             return
         situation = self._situation()
         limit = self._policy.plan.time_limit
-        question = SolveInput(situation=situation, time_limit=limit, solved=self._solved, for_room=True)
+        question = SolveInput(context=situation, time_limit=limit, solved=self._solved, for_room=True)
         computed = self._planner.compute(question, Plan(name="room", trigger=KEEP_ROOM), threading.Event())
         if computed.solution is not None:
             self._solved = self._solved.after(computed.state, proven=computed.proven)
