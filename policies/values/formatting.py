@@ -1,0 +1,74 @@
+"""Numbers as messages show them: rounded, and in the units that users think in.
+
+The results are for people. Nothing parses them, and they must not be stored or compared.
+"""
+
+import math
+
+from policies.values.resources import CPU, MEMORY
+
+_TWO_DIGITS = 10
+_BYTE_UNITS = (("Ti", 2**40), ("Gi", 2**30), ("Mi", 2**20), ("Ki", 2**10))
+
+
+def format_number(value: float) -> str:
+    """Round to three significant digits, but keep all whole digits and use no exponent: `0.0645`, `12.3`, `1,234`."""
+    if not math.isfinite(value):
+        return str(value)
+    if value == 0:
+        return "0"
+    decimals = max(0, 2 - math.floor(math.log10(abs(value))))
+    text = f"{value:,.{decimals}f}"
+    return text.rstrip("0").rstrip(".") if decimals else text
+
+
+def format_share(share: float) -> str:
+    """Format a fraction as a percentage: `108%`. Below 10%, one decimal is kept: `0.4%`, `6.5%`."""
+    percent = round(share * 100, 1 if abs(share * 100) < _TWO_DIGITS else 0)
+    return f"{format_number(percent)}%"
+
+
+def format_headroom(headroom: float) -> str:
+    """Format a node's headroom: `12% headroom`, `no headroom (106% loaded)`, or `unknown headroom` for NaN."""
+    if math.isnan(headroom):
+        return "unknown headroom"
+    return (
+        f"no headroom ({format_share(1 - headroom)} loaded)" if headroom < 0 else f"{format_share(headroom)} headroom"
+    )
+
+
+def format_slack(slack: float) -> str:
+    """Format the margin to an SLO: `20% better than its objective`, `35% worse than its objective`."""
+    return f"{format_share(abs(slack))} {'worse' if slack < 0 else 'better'} than its objective"
+
+
+def format_duration(seconds: float) -> str:
+    """Format a duration in the largest unit that reads well: `250 ms`, `90 s`, `3 min`, `2.5 h`, `7 d`."""
+    size = abs(seconds)
+    if 0 < size < 1:
+        return f"{format_number(seconds * 1000)} ms"
+    for unit, length in (("d", 86400), ("h", 3600), ("min", 60)):
+        if size >= 2 * length or size == length:
+            return f"{_format_amount(seconds / length)} {unit}"
+    return f"{_format_amount(seconds)} s"
+
+
+def format_quantity(resource: str, amount: int) -> str:
+    """Format an amount from `Resources` (CPU in millicores) as Kubernetes writes it: `250m`, `2`, `1.5Gi`."""
+    if resource == CPU:
+        return f"{amount}m" if amount % 1000 else str(amount // 1000)
+    if resource in {MEMORY, "ephemeral-storage"} or resource.startswith("hugepages-"):
+        for suffix, size in _BYTE_UNITS:
+            if abs(amount) >= size:
+                return f"{format_number(amount / size).replace(',', '')}{suffix}"
+    return str(amount)
+
+
+def format_count(count: int, noun: str) -> str:
+    """Format a count with a noun whose plural ends in "s": `1 pod`, `3 pods`."""
+    return f"{count} {noun}{'' if count == 1 else 's'}"
+
+
+def _format_amount(value: float) -> str:
+    """Round to one decimal below 10, and to a whole number otherwise."""
+    return format_number(round(value, 1 if abs(value) < _TWO_DIGITS else 0))
