@@ -14,6 +14,7 @@ from simulator.controllers.workloads import (
     kind_named,
 )
 from simulator.kube.objects import Raw, seconds, timestamp
+from simulator.kube.quotas import QUOTAS, quota_use
 from simulator.kube.server import SimulatedController
 from simulator.kube.store import Key, Store, StoreChange, controller_of, key_of, selector_of
 from simulator.kube.writes import PDBS, PODS, DeleteOptions, Writer, is_ready, with_condition
@@ -110,8 +111,22 @@ def _scaled_by(raw: Raw, store: Store) -> Raw | None:
     return (_scaled_by(owner, store) or owner) if owner is not None else None
 
 
+class QuotaController:
+    """Keeps the status of every ResourceQuota up to date."""
+
+    def react(self, change: StoreChange, writer: Writer) -> None:
+        """Recount the quotas in the namespace of a changed pod or quota."""
+        if change.kind is PODS or change.kind is QUOTAS:
+            for quota in writer.store.listed(QUOTAS, change.now["metadata"]["namespace"]):
+                status = {"hard": quota["spec"].get("hard") or {}, "used": quota_use(quota, writer.store)}
+                writer.store.replace(QUOTAS, quota | {"status": status})
+
+
 class Kubelets:
-    """Starts bound pods after `start_after` seconds; they become Ready at once if `gets_ready` returns True."""
+    """Starts bound pods after `start_after` seconds.
+
+    A pod becomes Ready if `gets_ready` returns True, after the `initialDelaySeconds` of its readiness probes.
+    """
 
     def __init__(self, *, start_after: float = 0.0, gets_ready: Callable[[Raw], bool] = bool) -> None:
         self._start_after = start_after
@@ -136,8 +151,26 @@ class Kubelets:
             return
         at = writer.clock.now()
         status = (pod.get("status") or {}) | {"phase": "Running", "startTime": timestamp(at)}
-        ready = "True" if self._gets_ready(pod) else "False"
+        probes = (one.get("readinessProbe") or {} for one in pod["spec"].get("containers") or ())
+        delay = max((probe.get("initialDelaySeconds", 0) for probe in probes), default=0)
+        ready = "True" if not delay and self._gets_ready(pod) else "False"
         writer.store.replace(PODS, pod | {"status": with_condition(status, "Ready", ready, at=at)})
+        if delay:
+            writer.later(delay, lambda: self._probe(key, uid, writer))
+
+    def _probe(self, key: Key, uid: str, writer: Writer) -> None:
+        pod = writer.store.get(PODS, key)
+        if pod is None or pod["metadata"]["uid"] != uid or pod["spec"]["nodeName"] in writer.lost_nodes:
+            return
+        if self._gets_ready(pod):
+            set_ready(key, writer, ready=True)
+
+
+def set_ready(key: Key, writer: Writer, *, ready: bool) -> None:
+    """Let a pod's readiness probe succeed or fail."""
+    pod = writer.require(PODS, key)
+    status = with_condition(pod["status"], "Ready", str(ready), at=writer.clock.now())
+    writer.store.replace(PODS, pod | {"status": status})
 
 
 class Binder:
@@ -221,7 +254,7 @@ def _waits_for_start(pod: Raw) -> bool:
 def standard_controllers(
     place: Callable[[Raw], str | None] | None = None, *, kubelets: Kubelets | None = None
 ) -> tuple[SimulatedController, ...]:
-    """Return the workload and PDB controllers and the kubelets, plus a binder if `place` is given."""
+    """Return the workload, PDB and quota controllers and the kubelets, plus a binder if `place` is given."""
     binder: tuple[SimulatedController, ...] = (Binder(place),) if place is not None else ()
     workloads: tuple[SimulatedController, ...] = (
         Deployments(),
@@ -229,4 +262,4 @@ def standard_controllers(
         StatefulSets(),
         GarbageCollectorController(),
     )
-    return (*workloads, *binder, kubelets or Kubelets(), DisruptionController())
+    return (*workloads, *binder, kubelets or Kubelets(), DisruptionController(), QuotaController())

@@ -5,9 +5,11 @@ from collections.abc import Iterable
 
 import orjson
 
-from simulator.kube.objects import KINDS, Raw, ServedKind
-from simulator.kube.store import Store, StoreChange, controller_of, key_of
-from simulator.kube.writes import ENDED, PODS, DeleteOptions, Writer, is_ready
+from simulator.controllers.ranking import in_deletion_order, ready_since
+from simulator.controllers.rollouts import count_of, grown_size, recreates, shrunk_sizes, size_of
+from simulator.kube.objects import KINDS, Failure, Raw, ServedKind
+from simulator.kube.store import Store, StoreChange, controller_of, key_of, selector_of
+from simulator.kube.writes import ENDED, PODS, DeleteOptions, Writer, is_ready, with_condition
 
 
 def kind_named(plural: str, group: str = "apps") -> ServedKind:
@@ -63,118 +65,220 @@ class GarbageCollectorController:
     """Deletes the dependents of a deleted object; pods get their grace period."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Delete the dependents of a removed object."""
+        """Delete the dependents of a removed object, controlled by it or not, unless another owner is left."""
         if change.type != "DELETED":
             return
         for kind, key in writer.store.dependents(change.now["metadata"]["uid"]):
-            writer.delete(kind, key, DeleteOptions())
+            if not _has_owner(writer.require(kind, key), writer.store):
+                writer.delete(kind, key, DeleteOptions())
+
+
+def _has_owner(raw: Raw, store: Store) -> bool:
+    for reference in raw["metadata"]["ownerReferences"]:
+        for kind in (kind for kind in KINDS if kind.name == reference.get("kind")):
+            owner = store.get(kind, (key_of(raw)[0] if kind.namespaced else "", reference["name"]))
+            if owner is not None and owner["metadata"]["uid"] == reference["uid"]:
+                return True
+    return False
 
 
 REPLICA_SETS = kind_named("replicasets")
+DEPLOYMENTS = kind_named("deployments")
+_HASH = "pod-template-hash"
+_FAILURE = "ReplicaFailure"
+_RETRY_AFTER = 5.0  # seconds until a ReplicaSet tries again to create a pod that was refused
 
 
 class ReplicaSets:
-    """Replaces missing and terminating pods; scales down by deleting unready and young pods first."""
+    """Replaces missing and terminating pods, and deletes the surplus in kube-controller-manager's order.
+
+    A ReplicaSet that selects on `pod-template-hash` also adopts and releases pods.
+    """
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Reconcile the affected ReplicaSet."""
-        current = object_to_reconcile(writer.store, REPLICA_SETS, change, makes=PODS)
-        if current is not None:
-            self._reconcile(current, writer)
+        """Reconcile the affected ReplicaSets."""
+        store = writer.store
+        if change.kind is REPLICA_SETS:
+            self._reconcile(change.now, writer)
+        elif change.kind is PODS:
+            owner = owner_in(store, REPLICA_SETS, change.now) or _adopter(change.now, writer)
+            former = change.before and owner_in(store, REPLICA_SETS, change.before)
+            for affected in filter(None, (owner, former if former is not owner else None)):
+                self._reconcile(affected, writer)
 
     def naming(self, replica_set: str) -> dict[str, str]:
         """Return the metadata that names a ReplicaSet's next pod."""
         return {"generateName": f"{replica_set}-"}
 
-    def _reconcile(self, replica_set: Raw, writer: Writer) -> None:
+    def _reconcile(self, seen: Raw, writer: Writer) -> None:
+        replica_set = writer.store.get(REPLICA_SETS, key_of(seen))
+        if replica_set is None or "deletionTimestamp" in replica_set["metadata"]:
+            return
+        _release_strays(replica_set, writer)
         pods = active(owned(writer.store, PODS, replica_set))
-        wanted = replica_set["spec"].get("replicas", 1)
+        missing, refusal = size_of(replica_set) - len(pods), None
         namespace, name = key_of(replica_set)
-        for _ in range(wanted - len(pods)):
-            pod = pod_from(replica_set["spec"]["template"], replica_set, **self.naming(name))
-            writer.create(PODS, pod, namespace=namespace)
-        for pod in _surplus(pods, len(pods) - wanted):
-            writer.delete(PODS, key_of(pod), DeleteOptions())
-        self._update_status(replica_set, writer)
+        try:
+            for _ in range(missing):
+                pod = pod_from(replica_set["spec"]["template"], replica_set, **self.naming(name))
+                writer.create(PODS, pod, namespace=namespace)
+        except Failure as failure:
+            refusal = failure.message
+        if missing < 0:
+            related = _related_pods(replica_set, writer.store)
+            for pod in in_deletion_order(pods, related=related, now=writer.clock.now())[:-missing]:
+                writer.delete(PODS, key_of(pod), DeleteOptions())
+        self._update_status(replica_set, refusal, writer)
 
-    def _update_status(self, replica_set: Raw, writer: Writer) -> None:
-        pods = active(owned(writer.store, PODS, replica_set))
-        ready = sum(map(is_ready, pods))
-        counts = {"replicas": len(pods), "fullyLabeledReplicas": len(pods)}
-        status = counts | {"readyReplicas": ready, "availableReplicas": ready}
-        seen = {"observedGeneration": replica_set["metadata"].get("generation", 1)}
-        writer.store.replace(REPLICA_SETS, replica_set | {"status": status | seen})
+    def _update_status(self, replica_set: Raw, refusal: str | None, writer: Writer) -> None:
+        pods, now = active(owned(writer.store, PODS, replica_set)), writer.clock.now()
+        ready = [*filter(is_ready, pods)]
+        waits = []
+        if least := replica_set["spec"].get("minReadySeconds"):
+            waits = [wait for pod in ready if (wait := (ready_since(pod) or 0.0) + least - now) > 0]
+        status: Raw = {
+            "replicas": len(pods),
+            "fullyLabeledReplicas": len(pods),
+            "readyReplicas": len(ready),
+            "availableReplicas": len(ready) - len(waits),
+            "observedGeneration": replica_set["metadata"].get("generation", 1),
+        }
+        if refusal is not None:
+            first = with_condition({}, _FAILURE, "True", at=now, reason="FailedCreate", message=refusal)
+            status["conditions"] = _failures(replica_set) or first["conditions"]
+        changed = writer.store.replace(REPLICA_SETS, replica_set | {"status": status}) is not replica_set
+        if waits and changed:
+            writer.later(min(waits), lambda: self._reconcile(replica_set, writer))
+        if refusal is not None and not _failures(replica_set):
+            self._retry(replica_set, writer)
+
+    def _retry(self, replica_set: Raw, writer: Writer) -> None:
+        def again() -> None:
+            self._reconcile(replica_set, writer)
+            if _failures(writer.store.get(REPLICA_SETS, key_of(replica_set)) or {}):
+                self._retry(replica_set, writer)
+
+        writer.later(_RETRY_AFTER, again)
 
 
-def _surplus(pods: list[Raw], count: int) -> list[Raw]:
-    if count <= 0:
-        return []
-    order = sorted(pods, key=lambda pod: (not is_ready(pod), pod["metadata"]["creationTimestamp"]), reverse=True)
-    return order[:count]
+def _failures(replica_set: Raw) -> list[Raw]:
+    return [one for one in (replica_set.get("status") or {}).get("conditions") or () if one["type"] == _FAILURE]
 
 
-DEPLOYMENTS = kind_named("deployments")
-_HASH = "pod-template-hash"
+def _hash_selected(replica_set: Raw) -> str | None:
+    return ((replica_set["spec"].get("selector") or {}).get("matchLabels") or {}).get(_HASH)
+
+
+def _adopter(seen: Raw, writer: Writer) -> Raw | None:
+    """Let a ReplicaSet adopt a pod that it selects and that has no controller; return the ReplicaSet."""
+    pod = writer.store.get(PODS, key_of(seen))
+    if pod is None or controller_of(pod) is not None or not active([pod]):
+        return None
+    labels = pod["metadata"].get("labels") or {}
+    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]) if _HASH in labels else ():
+        selector = selector_of(replica_set["spec"]["selector"]) if _hash_selected(replica_set) else None
+        if selector is not None and selector.matches(labels):
+            _set_reference(pod, replica_set, writer, controls=True)
+            return replica_set
+    return None
+
+
+def _release_strays(replica_set: Raw, writer: Writer) -> None:
+    if (digest := _hash_selected(replica_set)) is not None:
+        for pod in active(owned(writer.store, PODS, replica_set)):
+            if (pod["metadata"].get("labels") or {}).get(_HASH) != digest:
+                _set_reference(pod, replica_set, writer, controls=False)
+
+
+def _set_reference(pod: Raw, owner: Raw, writer: Writer, *, controls: bool) -> None:
+    others = [one for one in pod["metadata"].get("ownerReferences") or () if one["uid"] != owner["metadata"]["uid"]]
+    references = [*others, reference_to(owner)] if controls else others
+    writer.patch(PODS, key_of(pod), {"metadata": {"ownerReferences": references or None}})
+
+
+def _related_pods(replica_set: Raw, store: Store) -> list[Raw]:
+    deployment = owner_in(store, DEPLOYMENTS, replica_set)
+    sets = [] if deployment is None else owned(store, REPLICA_SETS, deployment)
+    return active(pod for one in sets for pod in owned(store, PODS, one))
 
 
 class Deployments:
-    """Keeps one ReplicaSet per template: the new one surges to full size, old ones shrink as it becomes ready."""
+    """Keeps one ReplicaSet per template, and rolls out by the strategy: `RollingUpdate` at 25% unless given."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Reconcile the affected Deployment."""
         current = object_to_reconcile(writer.store, DEPLOYMENTS, change, makes=REPLICA_SETS)
+        if change.kind is PODS and change.type == "DELETED":
+            replica_set = owner_in(writer.store, REPLICA_SETS, change.now)
+            deployment = replica_set and owner_in(writer.store, DEPLOYMENTS, replica_set)
+            current = deployment if deployment and recreates(deployment) else None
         if current is not None:
             self._reconcile(current, writer)
 
+    def digest(self, template: Raw) -> str:
+        """Return the `pod-template-hash` of a template."""
+        return hashlib.sha256(orjson.dumps(template, option=orjson.OPT_SORT_KEYS)).hexdigest()[:8]
+
     def _reconcile(self, deployment: Raw, writer: Writer) -> None:
         sets = owned(writer.store, REPLICA_SETS, deployment)
-        wanted = deployment["spec"].get("replicas", 1)
-        template = deployment["spec"]["template"]
-        new = next(
-            (
-                entry
-                for entry in sets
-                if _without_hash_label(entry["spec"]["template"]) == _without_hash_label(template)
-            ),
-            None,
-        )
-        new = self._scaled(new, wanted, writer) if new is not None else self._made(deployment, writer)
-        left = wanted - (new.get("status") or {}).get("readyReplicas", 0)
-        for old in sets:
-            if old["metadata"]["uid"] != new["metadata"]["uid"]:
-                left = max(min(left, old["spec"].get("replicas", 1)), 0)
-                self._scaled(old, left, writer)
+        sets.sort(key=lambda one: one["metadata"]["creationTimestamp"])
+        template = _without_hash_label(deployment["spec"]["template"])
+        new = next((one for one in sets if _without_hash_label(one["spec"]["template"]) == template), None)
+        old = [one for one in sets if one is not new]
+        if deployment["spec"].get("paused"):
+            if len(scaled := [*filter(size_of, sets)] or sets[-1:]) == 1:
+                _resize(scaled[0], size_of(deployment), writer)
+        elif recreates(deployment) and any(size_of(one) or owned(writer.store, PODS, one) for one in old):
+            for one in old:
+                _resize(one, 0, writer)
+        else:
+            new = self._roll(deployment, new, old, writer)
         self._update_status(deployment, new, writer)
 
-    def _made(self, deployment: Raw, writer: Writer) -> Raw:
+    def _roll(self, deployment: Raw, new: Raw | None, old: list[Raw], writer: Writer) -> Raw:
+        size = grown_size(deployment, 0 if new is None else size_of(new), old)
+        new = self._create(deployment, size, writer) if new is None else _resize(new, size, writer)
+        if (least := deployment["spec"].get("minReadySeconds")) != new["spec"].get("minReadySeconds"):
+            new = writer.patch(REPLICA_SETS, key_of(new), {"spec": {"minReadySeconds": least}})
+        for one, size in zip(old, shrunk_sizes(deployment, new, old), strict=True):
+            _resize(one, size, writer)
+        complete = count_of(new, "availableReplicas") == size_of(deployment)
+        if complete and not any(size_of(one) or count_of(one, "replicas") for one in old):
+            for one in old[: max(len(old) - deployment["spec"].get("revisionHistoryLimit", 10), 0)]:
+                writer.delete(REPLICA_SETS, key_of(one), DeleteOptions())
+        return new
+
+    def _create(self, deployment: Raw, size: int, writer: Writer) -> Raw:
         template = deployment["spec"]["template"]
-        digest = hashlib.sha256(orjson.dumps(template, option=orjson.OPT_SORT_KEYS)).hexdigest()[:8]
+        digest = self.digest(template)
         labels = (template["metadata"].get("labels") or {}) | {_HASH: digest}
+        selector = deployment["spec"].get("selector") or {"matchLabels": labels}
         spec = {
-            "replicas": deployment["spec"].get("replicas", 1),
-            "selector": {"matchLabels": labels},
+            "replicas": size,
+            "selector": selector | {"matchLabels": (selector.get("matchLabels") or {}) | {_HASH: digest}},
             "template": template | {"metadata": template["metadata"] | {"labels": labels}},
         }
         meta = {"name": f"{deployment['metadata']['name']}-{digest}", "labels": labels}
         raw = {"metadata": meta | {"ownerReferences": [reference_to(deployment)]}, "spec": spec}
         return writer.create(REPLICA_SETS, raw, namespace=deployment["metadata"]["namespace"])
 
-    def _scaled(self, replica_set: Raw, wanted: int, writer: Writer) -> Raw:
-        if replica_set["spec"].get("replicas", 1) == wanted:
-            return replica_set
-        patch = {"spec": {"replicas": wanted}}
-        return writer.patch(REPLICA_SETS, key_of(replica_set), patch)
-
-    def _update_status(self, deployment: Raw, new: Raw, writer: Writer) -> None:
+    def _update_status(self, deployment: Raw, new: Raw | None, writer: Writer) -> None:
         sets = owned(writer.store, REPLICA_SETS, deployment)
         status: Raw = {
-            name: sum((entry.get("status") or {}).get(name, 0) for entry in sets)
+            name: sum(count_of(one, name) for one in sets)
             for name in ("replicas", "readyReplicas", "availableReplicas")
         }
-        new = writer.require(REPLICA_SETS, key_of(new))
-        status["updatedReplicas"] = (new.get("status") or {}).get("replicas", 0)
+        status["updatedReplicas"] = 0 if new is None else count_of(new, "replicas")
         status["observedGeneration"] = deployment["metadata"].get("generation", 1)
+        if failures := [failure for one in sets for failure in _failures(one)]:
+            status["conditions"] = failures[:1]
         writer.store.replace(DEPLOYMENTS, deployment | {"status": status})
+
+
+def _resize(replica_set: Raw, size: int, writer: Writer) -> Raw:
+    if size_of(replica_set) == size:
+        return replica_set
+    return writer.patch(REPLICA_SETS, key_of(replica_set), {"spec": {"replicas": size}})
 
 
 def _without_hash_label(template: Raw) -> Raw:

@@ -180,6 +180,7 @@ pods Pod status
 persistentvolumeclaims PersistentVolumeClaim status
 replicationcontrollers ReplicationController status
 services Service status
+resourcequotas ResourceQuota status
 configmaps ConfigMap
 secrets Secret
 serviceaccounts ServiceAccount
@@ -214,6 +215,7 @@ KINDS: tuple[ServedKind, ...] = (
     *_kinds("apps", "v1", _APPS),
     *_kinds("batch", "v1", _BATCH),
     *_kinds("policy", "v1", "poddisruptionbudgets PodDisruptionBudget status conditional"),
+    *_kinds("networking.k8s.io", "v1", "networkpolicies NetworkPolicy"),
     *_kinds("coordination.k8s.io", "v1", "leases Lease conditional"),
     *_kinds("storage.k8s.io", "v1", _STORAGE),
     *_kinds("scheduling.k8s.io", "v1", "priorityclasses PriorityClass cluster"),

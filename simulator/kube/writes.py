@@ -20,6 +20,7 @@ from simulator.kube.objects import (
     seconds,
     timestamp,
 )
+from simulator.kube.quotas import check_quotas
 from simulator.kube.store import Key, Store, key_of, selector_of
 from sources.runtime import Clock
 
@@ -137,6 +138,8 @@ class Writer:
             raise not_found("namespaces", key[0])
         content = {name: value for name, value in raw.items() if name != "status" or not kind.status}
         wanted = self._with_gated_condition(kind, admit(kind, content | {"metadata": meta}, self.store))
+        if kind is PODS:
+            check_quotas(wanted, self.store)
         return wanted if dry_run else self.store.add(kind, wanted)
 
     def _with_gated_condition(self, kind: ServedKind, raw: Raw) -> Raw:
@@ -189,9 +192,13 @@ class Writer:
         return self._remove_if_finalized(kind, written)
 
     def patch(self, kind: ServedKind, key: Key, patch: Raw, *, subresource: str = "", dry_run: bool = False) -> Raw:
-        """Apply a JSON merge patch; a resourceVersion or UID in it is a precondition."""
+        """Apply a JSON merge patch; another resourceVersion in it fails with 409, another UID alone with 422."""
         current = self.require(kind, key)
-        return self.update(kind, key, merged(current, patch), subresource=subresource, dry_run=dry_run)
+        wanted = merged(current, patch)
+        given, meta = wanted.get("metadata") or {}, current["metadata"]
+        if given.get("uid") not in {None, "", meta["uid"]} and given.get("resourceVersion") == meta["resourceVersion"]:
+            raise invalid(kind.qualified, key[1], f'metadata.uid: Invalid value: "{given["uid"]}": field is immutable')
+        return self.update(kind, key, wanted, subresource=subresource, dry_run=dry_run)
 
     def delete(self, kind: ServedKind, key: Key, options: DeleteOptions) -> Raw:
         """Delete an object: pods after their grace period, others at once or once their finalizers are gone."""

@@ -42,8 +42,8 @@ def test_rollout_replaces_all_pods_and_shows_itself_on_the_way(clock: ManualCloc
 
     assert midway["metadata"]["generation"] == 2
     assert (midway["status"]["replicas"], midway["status"]["updatedReplicas"], midway["status"]["readyReplicas"]) == (
-        4,
-        2,
+        3,
+        1,
         2,
     )
     assert found(api, "deployments", "web")["status"]["replicas"] == 2

@@ -1,0 +1,58 @@
+"""The arithmetic of a Deployment's strategy: how large its ReplicaSets are after the next step of a rollout.
+
+Scaling during a rollout is not spread over the revisions in proportion, as kube-controller-manager does.
+"""
+
+import math
+from collections.abc import Sequence
+
+from simulator.kube.objects import Raw
+
+
+def size_of(workload: Raw) -> int:
+    """Return the desired replicas of a Deployment or ReplicaSet."""
+    return int(workload["spec"].get("replicas", 1))
+
+
+def count_of(workload: Raw, name: str) -> int:
+    """Return a count from a workload's status, which omits zeros."""
+    return int((workload.get("status") or {}).get(name, 0))
+
+
+def recreates(deployment: Raw) -> bool:
+    """Whether all old pods must be gone before the first new one is created."""
+    return (deployment["spec"].get("strategy") or {}).get("type") == "Recreate"
+
+
+def grown_size(deployment: Raw, current: int, old: Sequence[Raw]) -> int:
+    """Return the next size of the newest ReplicaSet, which now has `current` replicas."""
+    wanted = size_of(deployment)
+    room = wanted + _limits(deployment)[0] - sum(map(size_of, old))
+    return min(wanted, max(current, room))
+
+
+def shrunk_sizes(deployment: Raw, new: Raw, old: Sequence[Raw]) -> list[int]:
+    """Return the next sizes of the old ReplicaSets, given oldest first: unavailable replicas go before others."""
+    sizes = [*map(size_of, old)]
+    available = [min(count_of(one, "availableReplicas"), size_of(one)) for one in old]
+    spare = count_of(new, "availableReplicas") - (size_of(deployment) - _limits(deployment)[1])
+    for floors, excess in ((available, spare + sum(sizes)), ([0] * len(old), spare + sum(available))):
+        left = max(excess, 0)
+        for index, floor in enumerate(floors):
+            step = min(left, sizes[index] - floor)
+            sizes[index] -= step
+            left -= step
+    return sizes
+
+
+def _limits(deployment: Raw) -> tuple[int, int]:
+    """Return `maxSurge` and `maxUnavailable` in pods; if both round to 0, one pod may be unavailable."""
+    given = (deployment["spec"].get("strategy") or {}).get("rollingUpdate") or {}
+    wanted = size_of(deployment)
+    surge = math.ceil(_in_pods(given.get("maxSurge", "25%"), wanted))
+    unavailable = math.floor(_in_pods(given.get("maxUnavailable", "25%"), wanted))
+    return surge, min(unavailable if surge or unavailable else 1, wanted)
+
+
+def _in_pods(value: int | str, whole: int) -> float:
+    return value if isinstance(value, int) else int(value.rstrip("%")) * whole / 100
