@@ -119,7 +119,7 @@ class EvictionRight:
 def _namespaces_in_scope(context: EvictionContext) -> set[str]:
     """Return the namespaces that the policy names, or else those with pods in scope, without the protected ones."""
     policy = context.policy
-    scope = PodScope.of(policy.scope, context.own_namespace)
+    scope = PodScope.of(policy.scope, context.own_namespace, context.cluster)
     named = policy.scope.namespaces.include
     namespaces = named or (pod.namespace for pod in context.cluster.pods.values() if scope.exemption(pod) is None)
     return set(namespaces) - set(policy.eviction.protected_namespaces)

@@ -1,11 +1,13 @@
 """Which pods Bayplan places, and which nodes steering keeps an evicted pod's replacement away from."""
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field
 from typing import Final
 
+from policies.enrolment import next_scheduler, opts_out, was_enrolled
 from policies.model.scope import Scope
-from policies.values.cluster import WorkloadRef
+from policies.values.cluster import Cluster, WorkloadRef
+from policies.values.enrolment import ENROLL
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.pods import Owner, Pod
 from policies.values.resources import LabelSelector
@@ -21,52 +23,77 @@ _HASH_LABEL: Final = "pod-template-hash"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodScope:
-    """The scope of a policy, compiled once; `own_namespace` is where Bayplan itself runs."""
+    """The scope of a policy, compiled once; `own_namespace` is where Bayplan itself runs.
+
+    With a `cluster`, a running pod counts under the scheduler that enrolment would give its replacement.
+    """
 
     scope: Scope
     selector: LabelSelector
     own_namespace: str
+    cluster: Cluster | None = field(default=None, repr=False, compare=False)
 
     @staticmethod
-    def of(scope: Scope, own_namespace: str) -> "PodScope":
+    def of(scope: Scope, own_namespace: str, cluster: Cluster | None = None) -> "PodScope":
         """Compile the scope's selector."""
-        return PodScope(scope=scope, selector=scope.pod_selector.compiled(), own_namespace=own_namespace)
+        return PodScope(
+            scope=scope, selector=scope.pod_selector.compiled(), own_namespace=own_namespace, cluster=cluster
+        )
 
     def exemption(self, pod: Pod) -> str | None:
         """Return why a pod is exempt from Bayplan's placement, or None.
 
         DaemonSet pods are tied to their node; system-critical pods and Bayplan's own must always be able to run.
         """
+        return self._always_exempt(pod) or self._outside(pod, self._scheduler(pod))
+
+    def _scheduler(self, pod: Pod) -> str:
+        return pod.scheduler_name if self.cluster is None else next_scheduler(pod, self.cluster)
+
+    def _always_exempt(self, pod: Pod) -> str | None:
         if pod.owner is not None and pod.owner.kind == "DaemonSet":
             return "DaemonSet pod"
         if pod.priority_class in SYSTEM_CRITICAL or pod.priority >= SYSTEM_PRIORITY:
             return "system-critical pod"
         if pod.namespace == self.own_namespace:
             return "Bayplan's own namespace"
-        return self._outside(pod)
+        return None
 
     def explained(self, pod: Pod) -> str | None:
         """Return the exemption together with the setting behind it, where there is one."""
         why = self.exemption(pod)
-        if why is None or why != self._outside(pod):
+        if why is None or self._always_exempt(pod):
             return why
         if not self.scope.namespaces.cover(pod.namespace):
             return f"{why} (scope.namespaces)"
-        if pod.scheduler_name not in self.scope.scheduler_names:
-            return f"{why} (scope.schedulerNames has {', '.join(self.scope.scheduler_names)})"
+        if self._scheduler(pod) not in self.scope.scheduler_names:
+            names = ", ".join(self.scope.scheduler_names)
+            return f"{why} (scope.schedulerNames has {names}{self._why_not_enrolled(pod)})"
         return f"{why} (scope.podSelector)"
+
+    def _why_not_enrolled(self, pod: Pod) -> str:
+        cluster = self.cluster
+        if cluster is None or pod.node is None or not (self.scope.enrolment or was_enrolled(pod)):
+            return ""
+        if opts_out(pod, cluster):
+            return f"; its workload opts out by {ENROLL}=false"
+        if pod.namespace in cluster.enrolled:
+            return ""
+        if cluster.namespace_labels.get(pod.namespace, {}).get(ENROLL) == "true":
+            return f"; enrolment is not in force in {pod.namespace}"
+        return f"; {pod.namespace} lacks the label {ENROLL}=true"
 
     def only_scheduler_differs(self, pod: Pod) -> bool:
         """Tell whether nothing but its scheduler name keeps a pod out of scope."""
         names = self.scope.scheduler_names
-        return pod.scheduler_name not in names and self.exemption(replace(pod, scheduler_name=names[0])) is None
+        return self._scheduler(pod) not in names and not (self._always_exempt(pod) or self._outside(pod, names[0]))
 
-    def _outside(self, pod: Pod) -> str | None:
+    def _outside(self, pod: Pod, scheduler: str) -> str | None:
         namespaces = self.scope.namespaces
         if pod.namespace in namespaces.exclude or (namespaces.include and pod.namespace not in namespaces.include):
             return f"out of scope: namespace {pod.namespace}"
-        if pod.scheduler_name not in self.scope.scheduler_names:
-            return f"out of scope: scheduler {pod.scheduler_name}"
+        if scheduler not in self.scope.scheduler_names:
+            return f"out of scope: scheduler {scheduler}"
         if not self.selector.matches(pod.labels):
             return "out of scope: podSelector"
         return None

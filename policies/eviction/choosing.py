@@ -129,7 +129,7 @@ def _with_other_schedulers(
     """Where a proposal has no victim, judge the candidates that only their scheduler name keeps out of scope."""
     if outcome.victim is not None:
         return outcome
-    scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace)
+    scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace, forecast.context.cluster)
     mark = ONLY_IF + " or ".join(scope.scope.scheduler_names)
     others = {
         each.pod.uid: replace(each, reason=f"{mark}: {each.reason}", hypothetical=True)

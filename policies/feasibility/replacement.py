@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import cached_property, lru_cache, reduce
 from typing import Final, TypeVar
 
+from policies.enrolment import scheduler_by_enrolment
 from policies.model.scheduler_profiles import SchedulerProfile
 from policies.model.scope import Scheduler
 from policies.values.cluster import BUILT_IN, Cluster
@@ -149,7 +150,10 @@ class Replacements:
     def of(self, pod: Pod) -> Pod:
         """Return a bound pod's replacement, or a pending pod itself, with the rules of its scheduler's profile."""
         if pod.node is not None:
+            scheduler = scheduler_by_enrolment(pod, self._cluster)
             pod = expected_replacement(pod, self._template(pod))
+            if scheduler is not None and scheduler != pod.scheduler_name:
+                pod = replace(pod, scheduler_name=scheduler)
         profile = self._profiles.get(pod.scheduler_name)
         if profile is None:
             return pod

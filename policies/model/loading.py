@@ -56,6 +56,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "placeholder_room"),
     ("plan", "for_negative_priority"),
     ("plan", "repairs"),
+    ("scope", "enrolment"),
     ("steering", "require_extender"),
 )
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud

@@ -170,6 +170,12 @@ class Scope(Section):
         "judges other schedulers' pods, and marks them `only if placed by` one of these.",
         min_length=1,
     )
+    enrolment: bool = Field(
+        default=False,
+        description="Whether the label `bayplan.dev/enroll=true` on a namespace gives new pods of its ReplicaSets and "
+        "StatefulSets to `bayplan-scheduler`, and so brings their running pods into scope. Default: false, because it "
+        "needs the component `enrolment`.",
+    )
     exclude_nodes: tuple[Selector, ...] = Field(
         default=(),
         description="Nodes that match any of these label selectors are left out: no pod is evicted from them or moved "

@@ -171,6 +171,7 @@ class Cluster:
     by namespace. `groups` are those that have an object of their own, by their text (`PodGroup ml/train`).
     `dra_resources` are the extended resources that a DeviceClass serves. `templates` are those of the controllers that
     want pods, by the controller's UID.
+    `enrolled` are the namespaces in which admission is known to give new pods to the second scheduler.
     `workload_of` gives the workload of each pod that has a controller (by pod UID). `unreadable` names the kinds
     that could not be listed, with the cause: such a list is unknown, never empty, and what depends on it refuses.
     """
@@ -192,6 +193,7 @@ class Cluster:
     dra_resources: frozenset[str] = frozenset()
     unreadable: Mapping[str, str] = field(default_factory=dict)
     templates: Mapping[str, PodTemplate] = field(default_factory=dict)
+    enrolled: frozenset[str] = frozenset()
 
     def described(self, group: Group) -> Group:
         """Return a group as its object describes it, or as its pods do where no object is known."""

@@ -13,6 +13,7 @@ from typing import Any, Final
 
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.values.cluster import REMOVAL_TAINTS, SCALE
+from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.pods import POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
 from policies.values.resources import RequestParts
 from policies.values.volumes import ATTACHMENTS
@@ -63,6 +64,8 @@ _WORDS: Final = frozenset(
         "controller-revision-hash",
         "statefulset.kubernetes.io/pod-name",
         "apps.kubernetes.io/pod-index",
+        ENROLL,
+        ENROLLED,
         *REMOVAL_TAINTS,
         *VETO_KEYS,
     }

@@ -57,6 +57,7 @@ class SnapshotDocument:
     volume_attachments: tuple[VolumeAttachment, ...] = ()
     dra_resources: tuple[str, ...] = ()
     namespace_labels: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    enrolled: tuple[str, ...] = ()
     groups: tuple[Group, ...] = ()
     unreadable: Mapping[str, str] = field(default_factory=dict)
     records: tuple[EvictionRecord, ...] = ()
@@ -88,6 +89,7 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
         volume_attachments=tuple(cluster.volume_attachments.values()),
         dra_resources=tuple(sorted(cluster.dra_resources)),
         namespace_labels=cluster.namespace_labels,
+        enrolled=tuple(sorted(cluster.enrolled)),
         groups=tuple(cluster.groups.values()),
         unreadable=cluster.unreadable,
         records=snapshot.records,
@@ -116,6 +118,7 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
         volume_attachments={each.name: each for each in saved.volume_attachments},
         dra_resources=frozenset(saved.dra_resources),
         namespace_labels=saved.namespace_labels,
+        enrolled=frozenset(saved.enrolled),
         groups={str(group): group for group in saved.groups},
         unreadable=saved.unreadable,
     )

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
+from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.values import cluster
 from policies.values.evictions import Candidate, Refusal, Scope
@@ -122,7 +123,11 @@ def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | 
     cluster and renewed its Lease within 6 s; it serves the `scope.schedulerNames` of its policy. Observing runs only
     remark on it. `steering.requireExtender: false` lifts this rail.
     """
-    served, scheduler, policy = context.controls.schedulers, candidate.pod.scheduler_name, context.policy
+    served, scheduler, policy = (
+        context.controls.schedulers,
+        next_scheduler(candidate.pod, context.cluster),
+        context.policy,
+    )
     if served is None or scheduler in served or scheduler not in policy.scope.scheduler_names:
         return None
     if context.observing or not candidate.needs_extender or not policy.steering.require_extender:

@@ -85,13 +85,14 @@ def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | Non
     """Pods outside the policy's `scope` are left alone: by namespace, by label, by scheduler name.
 
     A pod that another scheduler places is out of scope because nothing would keep its replacement off the node it left.
+    With `scope.enrolment` the scheduler of the replacement counts, as long as admission is known to work.
 
     With `eviction.mode: observe` such a pod is judged all the same, where no pod in scope would be evicted for the same
     trouble. Its reason then begins with "only if placed by" and the names in `scope.schedulerNames`. These observations
     use up no limit of pods in scope, steer nothing and ask for no plan. Under `enforce`, and in plans, this rail
     refuses them.
     """
-    scope = PodScope.of(context.policy.scope, context.own_namespace)
+    scope = PodScope.of(context.policy.scope, context.own_namespace, context.cluster)
     if context.observing and context.hypothetical and scope.only_scheduler_differs(candidate.pod):
         return None
     why = scope.explained(candidate.pod)

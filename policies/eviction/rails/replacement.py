@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from policies.enrolment import scheduler_by_enrolment
 from policies.eviction.context import EvictionContext
 from policies.feasibility.replacement import replacement_scheduler
 from policies.values.evictions import Candidate, Refusal
@@ -21,7 +22,8 @@ def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | 
     template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
     if pod.owner is None or template is None:
         return None
-    scheduler, why = replacement_scheduler(pod, template), None
+    enrolled = scheduler_by_enrolment(pod, context.cluster) is not None  # then the rail `scope` judges the scheduler
+    scheduler, why = pod.scheduler_name if enrolled else replacement_scheduler(pod, template), None
     if template.node is not None:
         why = f"sets nodeName, so the replacement can only run on {template.node}"
     elif scheduler != pod.scheduler_name and scheduler not in scope.scheduler_names:

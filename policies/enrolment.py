@@ -1,0 +1,89 @@
+"""Which namespaces and pods admission gives to the second scheduler, and when it must stop doing so."""
+
+from dataclasses import replace
+
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster
+from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
+from policies.values.pods import DEFAULT_SCHEDULER, Pod
+
+
+def excluded_namespaces(policy: Policy, own_namespace: str) -> tuple[str, ...]:
+    """Return the namespaces that are never enrolled: the protected ones and those that the scope excludes."""
+    signals = policy.signals
+    metrics = signals.prometheus.namespace if signals.source == "prometheus" else None
+    names = {own_namespace, "kube-system", *policy.eviction.protected_namespaces, *policy.scope.namespaces.exclude}
+    return tuple(sorted(names | {metrics} if metrics else names))
+
+
+def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace: str, live: bool) -> Enrolment:
+    """Return what admission should be told; `live` is whether the second scheduler is.
+
+    Without a valid policy nothing says which namespaces are protected, so enrolment can only be switched off.
+    """
+    gone = "" if live else f"{SECOND_SCHEDULER} does not renew its Lease"
+    if policy is None:
+        return replace(current, enabled=False, working=False, message=gone) if gone else current
+    if current.stopped:
+        why = "stopped by `bayplan enrolment stop`"
+    elif not policy.scope.enrolment:
+        why = "scope.enrolment is not set in the policy"
+    elif SECOND_SCHEDULER not in policy.scope.scheduler_names:
+        why = f"scope.schedulerNames lacks {SECOND_SCHEDULER}"
+    else:
+        why = gone
+    return Enrolment(
+        enabled=not why,
+        stopped=current.stopped,
+        include=policy.scope.namespaces.include,
+        exclude=excluded_namespaces(policy, own_namespace),
+        message=why,
+    )
+
+
+def labelled_namespaces(cluster: Cluster) -> list[str]:
+    """Return the namespaces that ask to be enrolled, sorted."""
+    return sorted(name for name, labels in cluster.namespace_labels.items() if labels.get(ENROLL) == "true")
+
+
+def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:
+    """Return the cluster with its enrolled namespaces, of which there are none unless admission is known to work."""
+    enrolled: frozenset[str] = frozenset()
+    if enrolment is not None and enrolment.admits and enrolment.working:
+        enrolled = frozenset(filter(enrolment.covers, labelled_namespaces(cluster)))
+    return cluster if enrolled == cluster.enrolled else replace(cluster, enrolled=enrolled)
+
+
+def was_enrolled(pod: Pod) -> bool:
+    """Return whether admission, and not its template, gave a pod to the second scheduler."""
+    return ENROLLED in pod.labels and pod.scheduler_name == SECOND_SCHEDULER
+
+
+def opts_out(pod: Pod, cluster: Cluster) -> bool:
+    """Return whether a pod or its controller's template declines enrolment."""
+    template = None if pod.owner is None else cluster.templates.get(pod.owner.uid)
+    return "false" in (pod.labels.get(ENROLL), template and template.labels.get(ENROLL))
+
+
+def scheduler_by_enrolment(pod: Pod, cluster: Cluster) -> str | None:
+    """Return the scheduler of a bound pod's replacement if enrolment, or its end, decides that; otherwise None."""
+    enrols = pod.namespace in cluster.enrolled
+    if pod.node is None or not (was_enrolled(pod) or (enrols and pod.scheduler_name == DEFAULT_SCHEDULER)):
+        return None
+    if pod.owner is None or pod.owner.kind not in ENROLLED_KINDS:
+        return None
+    template = cluster.templates.get(pod.owner.uid)
+    if template is not None and template.scheduler_name != DEFAULT_SCHEDULER:
+        return None
+    return SECOND_SCHEDULER if enrols and not opts_out(pod, cluster) else DEFAULT_SCHEDULER
+
+
+def next_scheduler(pod: Pod, cluster: Cluster) -> str:
+    """Return the scheduler by which a pod is in scope or not: its own, unless enrolment changes its replacement's."""
+    return scheduler_by_enrolment(pod, cluster) or pod.scheduler_name
+
+
+def is_stranded(pod: Pod) -> bool:
+    """Return whether a pod needs the second scheduler only through enrolment, and can be recreated without loss."""
+    recreated = pod.owner is not None and pod.owner.kind in ENROLLED_KINDS
+    return pod.node is None and was_enrolled(pod) and recreated and not pod.terminating
