@@ -1,5 +1,6 @@
 """The report of `bayplan simulate` and `bayplan replay`, as text or as JSON."""
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, field
@@ -40,6 +41,7 @@ _TOTALS: Final = {
     "waitingPodSeconds": "pod-minutes of waiting",
     "oversubscribedNodeSeconds": "node-minutes oversubscribed",
     "missedObjectivePodSeconds": "pod-minutes with a missed objective",
+    "belowWantedWorkloadSeconds": "workload-seconds short of Ready pods",
 }
 
 
@@ -168,7 +170,7 @@ def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
     table = Table("", *columns, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     totals, rails = [*map(_totals, outcomes)], [*map(_refusals_by_rail, outcomes)]
     for key in totals[0]:
-        cells = (f"{one[key] / 60:.1f}" if key.endswith("Seconds") else str(one[key]) for one in totals)
+        cells = (f"{one[key] / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(one[key])) for one in totals)
         table.add_row(_TOTALS[key], *cells)
     for rail in sorted({rail for one in rails for rail in one}):
         table.add_row(f"refused by {rail}", *(str(one[rail]) for one in rails))

@@ -64,6 +64,18 @@ class ServiceLatency(Section):
     at_most: Seconds = Field(gt=0, examples=["250ms"])
 
 
+class PodReadiness(Section):
+    """Whether pods have a readiness probe, and how long after their start it succeeds."""
+
+    probe: Flag = True
+    after: Seconds = Field(default=0.0, le=MAX_DURATION)
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Reject a delay without a probe."""
+        if self.after and not self.probe:
+            yield Remark(at=("after",), message="needs a probe: without one, a pod is Ready once it has started")
+
+
 class WorkloadSpec(Section):
     """A Deployment whose pods are labelled `app: <name>`."""
 
@@ -76,6 +88,8 @@ class WorkloadSpec(Section):
     priority: Count = Field(default=0, le=1_000_000_000)
     max_unavailable: Count | None = None
     spread: Flag = False
+    strategy: Literal["RollingUpdate", "Recreate"] = "RollingUpdate"
+    readiness: PodReadiness = Field(default_factory=PodReadiness)
     annotations: dict[LabelKey, str] = Field(default_factory=dict)
 
 

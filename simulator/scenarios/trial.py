@@ -18,9 +18,11 @@ from simulator import cluster, loads
 from simulator.controllers.standard import DisruptionController, Kubelets
 from simulator.controllers.workloads import DEPLOYMENTS, Deployments, ReplicaSets, active
 from simulator.kube.encoding import manifest
-from simulator.kube.objects import Raw
+from simulator.kube.objects import Raw, merged
+from simulator.kube.store import controller_of
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.prometheus import contentions, running
+from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
 from simulator.trials.outcome import selection_warnings
 from sources.recordings.format import with_queries
@@ -53,6 +55,14 @@ class _NumberingReplicaSets(ReplicaSets):
         return {"name": f"{replica_set}-{self._created[replica_set]}"}
 
 
+class _ProbeBlindDeployments(Deployments):
+    """Leaves probes out of the hash, so that `readiness` changes neither the names of pods nor their noise."""
+
+    def digest(self, template: Raw) -> str:
+        containers = [merged(one, {"readinessProbe": None}) for one in template["spec"]["containers"]]
+        return super().digest(merged(template, {"spec": {"containers": containers}}))
+
+
 class ScenarioTrial:
     """A `Trial` of a policy on a scenario; unless `installed`, kube-scheduler runs alone."""
 
@@ -68,15 +78,19 @@ class ScenarioTrial:
         self.measures = {"oversubscribedNodeSeconds": 0.0}
         if any(one.latency for one in scenario.workloads):
             self.measures["missedObjectivePodSeconds"] = 0.0
+        self.measures["belowWantedWorkloadSeconds"] = 0.0
         self.cluster = cluster.SimulatedCluster(
             seed=seed,
             machine=Machine(cores=milli(scenario.nodes.cpu) / 1000),
             loads=DemandModel(profiles={one.name: _profile(one) for one in scenario.workloads}),
         )
-        controllers = Deployments(), _NumberingReplicaSets(), Kubelets(start_after=2.0), DisruptionController()
+        self._gaps = GapMeter(self.cluster.clock)
+        workloads = _ProbeBlindDeployments(), _NumberingReplicaSets()
+        controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
         self.cluster.server.replace_controllers(*controllers, self.cluster.kube_scheduler)
         self.cluster.server.put(*_objects(scenario))
-        self.cluster.run(_WARM_UP)
+        self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
+        self._gaps.take()
         if installed:
             self.cluster.install(dump(self.policy))
 
@@ -141,13 +155,16 @@ class ScenarioTrial:
     def _assign_surges(self) -> None:
         """Keep each surge on its pods. A replacement inherits it, as evicting a busy pod does not end its work."""
         self._surges = [one for one in self._surges if one.until > self.cluster.clock.monotonic()]
-        pods = running(active(self.cluster.server.peek("pods"))) if self._surges else []
+        alive = active(self.cluster.server.peek("pods")) if self._surges else []
+        pods = running(alive)
+        detached = {raw["metadata"]["name"] for raw in alive if controller_of(raw) is None}
         extra: dict[str, list[PodUsage]] = {}
         for surge in self._surges:
             names = [pod.name for pod in pods if pod.app == surge.action.workload and pod.name not in surge.spared]
             names.sort(key=lambda name: name not in surge.pods)  # used at once
             surge.pods = names[: surge.action.pods]
-            surge.spared.update(names[surge.action.pods :])
+            if detached.isdisjoint(surge.pods):  # otherwise a new pod is the replacement, which inherits it later
+                surge.spared.update(names[surge.action.pods :])
             for name in surge.pods:
                 extra.setdefault(name, []).append(surge.action)
         self.cluster.loads.surges = {name: _total(usages) for name, usages in extra.items()}
@@ -159,6 +176,7 @@ class ScenarioTrial:
         nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)
         oversubscribed = sum(max(one.cpu, one.cache, one.bandwidth) > 1 for one in nodes.values())
         self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
+        self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
         for pod in pods:
             latency = self._workloads[pod.app].latency
             if latency is not None and nodes[pod.node].latency(latency.idle) > latency.at_most:
@@ -188,15 +206,20 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
         node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
         yield node
     for one in scenario.workloads:
-        spec: Raw = {"containers": [{"name": "main", "resources": {"requests": one.requests.model_dump()}}]}
+        container: Raw = {"name": "main", "resources": {"requests": one.requests.model_dump()}}
+        if one.readiness.probe:
+            delay = math.ceil(one.readiness.after)
+            container["readinessProbe"] = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": delay}
+        spec: Raw = {"containers": [container]}
         if one.spread:
             spec |= cluster.spread_over_nodes(one.name)
         if one.priority:
             spec["priorityClassName"] = f"priority-{one.priority}"
             yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}
-        yield cluster.deployment(
+        deployment = cluster.deployment(
             one.name, namespace=one.namespace, replicas=one.replicas, cores=0, annotations=one.annotations, spec=spec
         )
+        yield merged(deployment, {"spec": {"strategy": {"type": one.strategy}}})
         if one.max_unavailable is not None:
             yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
 

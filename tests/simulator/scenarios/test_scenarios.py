@@ -72,6 +72,18 @@ def test_outages_evict_nothing_and_keep_no_pod_waiting():
     assert outcome.troubles["list/evictionrecords"] > 0
 
 
+@pytest.mark.parametrize(("readiness", "gap"), [({}, 2), ({"probe": False}, 2), ({"after": "20s"}, 22)])
+def test_a_lost_pod_leaves_its_workload_short_until_the_replacement_is_ready(readiness, gap):
+    workloads = [{"name": "web", "replicas": 1, "readiness": readiness}]
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "30s", "nodes": {"count": 1}}
+    scenario = ScenarioSpec.model_validate(head | {"workloads": workloads})
+    trial = ScenarioTrial(scenario, _default_policy(), installed=False)
+
+    trial.cluster.server.remove("pods", trial.cluster.server.all("pods")[0]["metadata"]["name"])
+
+    assert run(trial).measures["belowWantedWorkloadSeconds"] == gap
+
+
 def test_a_surge_passes_to_the_replacement_of_its_pod():
     trial = shipped("noisy-neighbour", installed=False, duration=90)
     for events in trial.steps():

@@ -1,0 +1,44 @@
+"""Measures how long workloads have fewer Ready pods than they want, from every write and not from samples."""
+
+from collections import defaultdict
+
+from simulator.clock import ManualClock
+from simulator.controllers.workloads import DEPLOYMENTS, active
+from simulator.kube.store import StoreChange
+from simulator.kube.writes import PODS, Writer, is_ready
+
+
+class GapMeter:
+    """Follows Deployments and their pods, which are labelled `app: <name>`. A detached pod counts: it still serves."""
+
+    def __init__(self, clock: ManualClock) -> None:
+        self._clock = clock
+        self._wanted: dict[str, int] = {}
+        self._ready: dict[str, set[str]] = defaultdict(set)
+        self._short: set[str] = set()
+        self._seconds, self._counted_until = 0.0, clock.monotonic()
+
+    def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
+        """Note a change in the wanted or Ready pods of a workload."""
+        meta = change.now["metadata"]
+        if change.kind is DEPLOYMENTS:
+            app = meta["name"]
+            self._wanted[app] = change.now["spec"]["replicas"]
+        elif change.kind is PODS and (app := (meta.get("labels") or {}).get("app")):
+            serves = change.type != "DELETED" and active([change.now]) and is_ready(change.now)
+            (self._ready[app].add if serves else self._ready[app].discard)(meta["uid"])
+        else:
+            return
+        self._count()
+        (self._short.add if len(self._ready[app]) < self._wanted.get(app, 0) else self._short.discard)(app)
+
+    def take(self) -> float:
+        """Return the seconds that workloads were short since the last call, summed over workloads."""
+        self._count()
+        seconds, self._seconds = self._seconds, 0.0
+        return seconds
+
+    def _count(self) -> None:
+        now = self._clock.monotonic()
+        self._seconds += len(self._short) * (now - self._counted_until)
+        self._counted_until = now
