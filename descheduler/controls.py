@@ -1,4 +1,4 @@
-"""Reads what can halt evictions from outside the policy in force. Nothing is cached: a pause must hold at once."""
+"""Reads the controls that can halt evictions, such as the pause. Nothing is cached, so a pause applies at once."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -31,6 +31,6 @@ class ControlsReader:
         return replace(controls, rejection=self.rejection())
 
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
-        """Read the controls and return why they forbid this eviction, or None. For the moment before the call."""
+        """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
         context = EvictionContext(cluster=Cluster(now=0.0), policy=policy, observing=False, controls=self.read(policy))
         return first_halt(candidate, context)

@@ -50,11 +50,11 @@ class ClusterSource(Protocol):
     """Where snapshots come from: a watch in the loop, lists in a single run."""
 
     def snapshot(self) -> Cluster:
-        """Return the cluster; kinds that are not known are in `unreadable`."""
+        """Return the cluster; kinds that could not be read are listed in `unreadable`."""
         ...
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with everything that protects this victim as it is now, not as it was last seen."""
+        """Return the cluster, rereading every object that protects this victim."""
         ...
 
 
@@ -73,7 +73,7 @@ class CycleDependencies:
     `signals` returns the reader for a policy, restricted to an inventory; it is reused while the policy is unchanged.
     `policy` returns the current policy, which may be newer than the cycle's. `gate` keeps single evictions and plans
     apart. `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements
-    to the planner. `rejection` returns what is wrong with the newest policy, if it is not in force.
+    to the planner. `rejection` returns what is wrong with the newest policy, if it is not in effect.
     """
 
     api: KubeApi
@@ -133,7 +133,7 @@ class Recheck:
             now = self.again(cluster, ledger)
             if not _proposes(now, victim, rules):
                 return Refusal(
-                    NO_LONGER_PROPOSED, f"decided {age:.0f} s ago; the signals of now do not propose it any more"
+                    NO_LONGER_PROPOSED, f"decided {age:.0f} s ago; current signals no longer justify the eviction"
                 )
         elif not all(rule.needs_signals for rule in rules) and not _proposes(now, victim, rules):
             return Refusal(NO_LONGER_PROPOSED, f"the cluster has changed; {victim.candidate.rule} no longer applies")
@@ -152,7 +152,7 @@ def _proposes(state: CycleState, victim: Victim, rules: Iterable[Rule]) -> bool:
 
 
 class Cycle:
-    """Runs descheduling cycles. Between them it keeps only caches and what it has logged."""
+    """Runs descheduling cycles. Between cycles it keeps only caches and a record of what it has logged."""
 
     def __init__(self, deps: CycleDependencies) -> None:
         self._deps = deps
@@ -160,7 +160,7 @@ class Cycle:
         self._right = EvictionRight(deps.api, deps.clock)
         self._decision_log = decisions.DecisionLogger()
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
-        self._rng = random.Random(deps.seed)  # noqa: S311  # jitter against retries in step, not a secret
+        self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
         """Run one cycle under this policy and return what it did.
@@ -215,7 +215,7 @@ class Cycle:
             return state, self._check(proposals, state)
 
     def settle(self) -> Ledger | LedgerUnreadable:
-        """Read the ledger and close what this process left open in it."""
+        """Read the ledger and resolve the records that this process left open."""
         keeper = self._deps.keeper
         try:
             return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
@@ -323,13 +323,13 @@ class Cycle:
     # ------------------------------------------------------------------ report
 
     def _status(self, state: CycleState, outcomes: tuple[Outcome, ...], *, acted: bool) -> Status:
-        if acted:  # which may have taken minutes, or been halted
+        if acted:  # evicting may have taken minutes, or been halted
             state = replace(state, controls=self._deps.controls.read(state.policy))
         context = state.context(own_namespace=self._deps.own_namespace)
         return status_of(state, context, outcomes, denied=self._right.check(context))
 
     def report_blind(self, cause: str) -> None:
-        """Report that there was no whole cycle, so that the last one's state does not stay."""
+        """Report that no cycle could complete, so that the previous state is not shown as current."""
         deps, status = self._deps, Status({State.BLIND: cause})
         deps.metrics.show_state(status.state)
         if deps.leads():

@@ -35,7 +35,7 @@ class CycleSignals:
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
 
     def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy) -> CycleState:
-        """Read the signals of this moment, and compute what follows from them."""
+        """Read and analyse the current signals."""
         policy = loaded.policy
         reader = self._reader(
             cluster, loaded, observing.history_scope(cluster, ledger, policy) if self._scoped else None

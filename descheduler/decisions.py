@@ -36,7 +36,7 @@ _LANDING_REASONS: Final = {
 
 
 class DecisionKind(StrEnum):
-    """What became of one candidate or proposal."""
+    """The outcome for one candidate or proposal."""
 
     EVICTED = "evicted"
     OBSERVED = "observed"
@@ -93,17 +93,17 @@ class CycleResult:
         return Counter(decision.rail for decision in self.decisions if decision.kind is DecisionKind.REFUSED)
 
     def counted(self, *kinds: DecisionKind) -> int:
-        """Count the decisions of some kinds."""
+        """Count the decisions of the given kinds."""
         return sum(decision.kind in kinds for decision in self.decisions)
 
     @property
     def candidates(self) -> int:
-        """Return how many candidates were looked at."""
+        """The number of candidates that were checked."""
         return sum(decision.pod is not None for decision in self.decisions)
 
     @property
     def evictable(self) -> int:
-        """Return how many candidates passed every rail."""
+        """The number of candidates that passed every rail."""
         return self.counted(DecisionKind.EVICTED, DecisionKind.OBSERVED, DecisionKind.UNKNOWN)
 
     def summary(self) -> str:
@@ -118,7 +118,7 @@ class CycleResult:
 
 
 def decisions_of(outcomes: Iterable[Outcome], attempts: Iterable[EvictionAttempt]) -> tuple[EvictionDecision, ...]:
-    """Return what became of every candidate, in the order of the proposals, refusals before the victim they led to."""
+    """Return a decision for every candidate, in proposal order; a proposal's refusals precede its victim."""
     by_pod = {attempt.victim.candidate.pod.uid: attempt for attempt in attempts}
     found: list[EvictionDecision] = []
     for outcome in outcomes:
@@ -196,7 +196,7 @@ def _refusal_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) 
         message = f"not evicted ({line.rail}): {line.message}. {_why(line, policy_hash)}"
         yield events.about_pod(line.pod, reason=reason, message=message, key=line.rail)
         return
-    message = f"nobody evicted ({line.rail}): {line.message}. {_why(line, policy_hash)}"
+    message = f"no pod evicted ({line.rail}): {line.message}. {_why(line, policy_hash)}"
     if line.workload is not None:
         # One event per missed objective: `trouble` names both the objective and the workload.
         yield from _to_workload(line.workload, cluster.workloads, reason, message, f"{line.rail}/{line.trouble}")
@@ -211,7 +211,7 @@ def _eviction_events(
     if line.pod is None:
         return
     verb = {DecisionKind.EVICTED: "evicted", DecisionKind.OBSERVED: "would be evicted"}.get(
-        line.kind, f"perhaps evicted ({line.answer})"
+        line.kind, f"may have been evicted ({line.answer})"
     )
     route = f"from {line.node} to {line.destination or 'wherever it fits'}"
     message = f"{line.pod} {verb} {route}. {_why(line, policy_hash)}"
@@ -259,10 +259,10 @@ class DecisionLogger:
         for record, seen in result.landed:
             _LOG.info("eviction %s of %s/%s: %s", record.name, record.namespace, record.pod, seen.landing)
         for step, text in result.troubles.items():
-            # What is wrong with a signal was logged where it was seen.
+            # Signal errors were already logged by the signal reader.
             known = step.startswith("signal") or ("", f"{step}{text}") in self._said
             level = logging.DEBUG if known else logging.WARNING
-            _LOG.log(level, "no eviction rests on what is not known: %s: %s", step, text)
+            _LOG.log(level, "input unavailable, skipping the evictions that depend on it: %s: %s", step, text)
         self._said = frozenset(said | {("", f"{step}{text}") for step, text in result.troubles.items()})
         if (status := result.status) is not None and status.state is not self._state:
             self._state = status.state

@@ -20,9 +20,9 @@ from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.eventing")
 COMPONENT: Final = "bayplan-descheduler"
-_LONGEST_MESSAGE: Final = 1024  # the API refuses longer ones
+_LONGEST_MESSAGE: Final = 1024  # the API rejects longer messages
 _LONGEST_NAME: Final = 220  # leaves room for the hash within 253
-_NAMESPACE: Final = "default"  # of events about objects that have none themselves; the API allows no other
+_NAMESPACE: Final = "default"  # for events about cluster-scoped objects; the API allows no other namespace
 _API_VERSIONS: Final = {
     "Pod": "v1",
     "Node": "v1",
@@ -55,7 +55,7 @@ class Notice:
 
     @property
     def event_name(self) -> str:
-        """Return the name of the event, the same in every run."""
+        """The name of the event, which is the same in every run."""
         words = f"{self.kind}/{self.namespace}/{self.name}/{self.uid}/{self.reason}/{self.key}"
         return f"{self.name[:_LONGEST_NAME]}.{hashlib.sha256(words.encode()).hexdigest()[:16]}"
 
@@ -122,7 +122,7 @@ class EventWriter:
         except api.ApiError as error:
             self.failed += 1
             self._on_failure()
-            _LOG.warning("the event %s on %s %s was not written: %s", notice.reason, notice.kind, notice.name, error)
+            _LOG.warning("failed to write event %s on %s %s: %s", notice.reason, notice.kind, notice.name, error)
             return False
         self._remember(notice.event_name)
         return True

@@ -29,7 +29,7 @@ LEDGER: Final = "ledger"
 STOPPING: Final = "stopping"
 STALE: Final = "stale-decision"
 POLICY: Final = "policy-changed"
-# The figures that a move is to improve; verifying measures the same ones afterwards.
+# The values that a move should improve; verification measures them again afterwards.
 _BEFORE: Final = ("headroom", "slack")
 
 PLAN_ACTIVE: Final = "plan-active"
@@ -48,7 +48,7 @@ class RetryBackoff:
     jitter: float = 0.5
 
     def after(self, failures: int, *, retry_after: float | None, rng: random.Random) -> float:
-        """Return the pause after so many failures (from 1 on), at least what the server's `retry_after`."""
+        """Return the delay after `failures` failures (1 or more), which is at least the server's `retry_after`."""
         # The exponent is capped: 2.0**1100 would overflow long after the pause stopped growing.
         grown = min(self.longest, self.first * self.factor ** min(failures - 1, 64))
         return max(grown, retry_after or 0.0) * (1.0 + self.jitter * rng.random())
@@ -56,7 +56,7 @@ class RetryBackoff:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionAttempt:
-    """What became of one victim: its record and the API's answer, or the refusal that came before."""
+    """The result for one victim: its record and the API's response, or the refusal that prevented the call."""
 
     victim: Victim
     record: EvictionRecord | None = None
@@ -65,7 +65,7 @@ class EvictionAttempt:
 
     @property
     def happened(self) -> bool:
-        """Whether later victims must count this eviction: it was not refused for certain."""
+        """Whether later victims must count this eviction, which they do unless it was definitely refused."""
         return self.answer is not None and self.answer.state is not RecordState.REFUSED
 
 
@@ -165,7 +165,7 @@ class _PendingEviction:
         """Try once, then set the result or schedule a retry."""
         now = self._deps.clock.monotonic()
         if self._began is None and now > self._good_until:
-            text = f"decided more than {self._options.good_for:.0f} s ago; the next cycle decides anew"
+            text = f"decided more than {self._options.good_for:.0f} s ago; the next cycle will decide again"
             self.attempt = EvictionAttempt(victim=self._victim, refusal=Refusal(STALE, text, Scope.CLUSTER))
             return
         self._began = now if self._began is None else self._began
@@ -183,16 +183,16 @@ class _PendingEviction:
         pause = self._deps.pauses.after(self._failures, retry_after=answer.retry_after, rng=self._deps.rng)
         now = self._deps.clock.monotonic()
         if now - since + pause > self._options.retry_for:
-            text = f"{self._failures} tries in {now - since:.0f} s, the last answer was {answer}"
+            text = f"{self._failures} attempts in {now - since:.0f} s; last response: {answer}"
             return EvictionAnswer(AnswerKind.GIVEN_UP, text)
-        _LOG.info("%s is tried again in %.1f s: %s", self._victim.candidate.pod, pause, answer)
+        _LOG.info("retrying the eviction of %s in %.1f s: %s", self._victim.candidate.pod, pause, answer)
         self.due = now + pause
         return None
 
     def _try(self, done: tuple[Victim, ...]) -> EvictionAnswer | Refusal:
         checked = self._barred() or self._check(done)
         if isinstance(checked, Refusal):
-            # A budget that fell to 0 since the last try comes back as it did after a 429: wait for it.
+            # A budget that dropped to 0 since the last attempt can recover, as after a 429, so keep retrying.
             waits = self._record is not None and checked.rail in self._options.waited_for
             return EvictionAnswer(AnswerKind.BARRED, str(checked)) if waits else checked
         self._victim = checked
@@ -200,15 +200,15 @@ class _PendingEviction:
 
     def _barred(self) -> Refusal | None:
         if self._deps.stopping():
-            return Refusal(STOPPING, "the process is ending", Scope.CLUSTER)
+            return Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
         if not self._options.observing and not self._deps.leads():
             return Refusal(LEASE, "this process does not hold the lease", Scope.CLUSTER)
         if self._deps.outdated():
-            return Refusal(POLICY, "another policy has come into force since the decision", Scope.CLUSTER)
+            return Refusal(POLICY, "the policy has changed since the decision", Scope.CLUSTER)
         return None
 
     def _check(self, done: tuple[Victim, ...]) -> Victim | Refusal:
-        """Check on the newest ledger and cluster, then write the record if there is none yet."""
+        """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""
         try:
             ledger = self._deps.keeper.read()
         except LedgerUnreadable as error:
@@ -224,7 +224,7 @@ class _PendingEviction:
         return checked
 
     def _writes(self) -> bool:
-        """Whether this run writes records: only an observing one without the lease does not."""
+        """Return whether this run writes records; only an observing run without the lease does not."""
         return not self._options.observing or self._deps.leads()
 
     def _write(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
@@ -236,14 +236,14 @@ class _PendingEviction:
         try:
             return self._deps.keeper.write(self._options.draft(victim), name=name, state=state)
         except api.AlreadyExists:
-            return Refusal(LEDGER, f"the record {name} was written by another process: not evicted twice")
+            return Refusal(LEDGER, f"another process already wrote record {name}; a pod is never evicted twice")
         except api.ApiError as error:
-            return Refusal(LEDGER, f"the record {name} could not be written, so nothing is called: {error}")
+            return Refusal(LEDGER, f"failed to write record {name}, so the pod is not evicted: {error}")
 
     def _call(self) -> EvictionAnswer | Refusal:
         barred = self._barred()
         if barred is not None:
-            return replace(barred, message=f"{barred.message}; seen after the record was written")
+            return replace(barred, message=f"{barred.message}; detected after the record was written")
         if self._record is not None:
             self._deps.keeper.calling(self._record)
         return self._options.evictor.evict(self._victim.candidate.pod)
@@ -261,7 +261,7 @@ class _PendingEviction:
 
 
 def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
-    """Return a victim's record as far as it follows from the victim alone."""
+    """Return a draft record with the fields that depend only on the victim."""
     candidate = victim.candidate
     pod, owner = candidate.pod, candidate.pod.owner
     headroom = {} if victim.destination_headroom is None else {DESTINATION: victim.destination_headroom}
@@ -292,7 +292,7 @@ class EvictionGate:
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._plan = ""
-        self._wanted = False  # by a cycle that waits
+        self._wanted = False  # true while a cycle is waiting
 
     @contextmanager
     def single(self, *, wait: Callable[[], bool] = lambda: False) -> Iterator[Refusal | None]:
@@ -303,7 +303,7 @@ class EvictionGate:
         """
         if not self._wait_with(wait):
             name = f"the plan {self._plan}" if self._plan else "another cycle"
-            yield Refusal(PLAN_ACTIVE, f"{name} is being carried out; single evictions wait for its end", Scope.CLUSTER)
+            yield Refusal(PLAN_ACTIVE, f"{name} is running; single evictions wait until it ends", Scope.CLUSTER)
             return
         try:
             yield None
@@ -321,13 +321,13 @@ class EvictionGate:
             self._wanted = False
 
     def enter(self, plan: str) -> bool:
-        """Enter for a plan; False while a cycle evicts, or waits to."""
+        """Acquire the gate for a plan; return False while a cycle is evicting or waiting to evict."""
         if self._wanted or not self._lock.acquire(blocking=False):
             return False
         self._plan = plan
         return True
 
     def leave(self) -> None:
-        """Let single evictions go on."""
+        """Release the gate, so that single evictions can resume."""
         self._plan = ""
         self._lock.release()

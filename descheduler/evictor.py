@@ -17,24 +17,24 @@ from sources.kube import api
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerError, TooManyRequests, Unanswered, Unreachable
 
 BUDGET_CAUSE: Final = "DisruptionBudget"
-# What `details.kind` says of a budget: the resource in singular (403) or plural (404, 409).
+# The values of `details.kind` for a budget: the resource name in the singular (403) or plural (404, 409).
 _BUDGETS: Final = frozenset({"poddisruptionbudget", "poddisruptionbudgets"})
 _SEVERAL_BUDGETS: Final = re.compile(r"more than one PodDisruptionBudget", re.IGNORECASE)
 _BUDGET_UNWRITTEN: Final = re.compile(r"could(n't| not) update PodDisruptionBudget", re.IGNORECASE)
-# The handler and the storage below it word it differently.
+# The API handler and the storage layer word this error differently.
 _OTHER_UID: Final = re.compile(r"\bUID in (the )?precondition", re.IGNORECASE)
 # KubeVirt refuses the eviction of a virtual machine's pod with this text when it begins to migrate (descheduler#1397).
 _BACKGROUND: Final = "triggered evacuation"
 # kube-apiserver puts these before a webhook's own text, whatever status code the webhook chose.
 _WEBHOOK: Final = re.compile(r"admission webhook .*denied the request|failed calling webhook", re.IGNORECASE)
 
-# A paused or slow call may still arrive after it has ended here; 2 s keeps that inside the lease's own margin.
+# A delayed request may reach the server after it has timed out here; 2 s keeps that within the lease's safety margin.
 CALL_SECONDS: Final = 2.0
 READ_SECONDS: Final = 5.0
 
 
 class AnswerKind(StrEnum):
-    """The answers a caller has to tell apart."""
+    """The results of an eviction call that callers must distinguish."""
 
     ACCEPTED = "201 accepted"
     BACKGROUND = "429 begun in the background"
@@ -98,12 +98,12 @@ class EvictionAnswer:
 
     @property
     def state(self) -> RecordState:
-        """What the record becomes: everything that is neither done nor open is a refusal."""
+        """The record's resulting state; any answer that is not accepted, observed or uncertain counts as refused."""
         return _STATES.get(self.kind, RecordState.REFUSED)
 
     @property
     def may_try_again(self) -> bool:
-        """Whether the same call may succeed a little later. An unknown outcome is never tried again."""
+        """Whether the same call may succeed a little later. An unknown outcome is never retried."""
         return self.kind in _WORTH_ANOTHER_TRY
 
 
@@ -162,7 +162,7 @@ class Evictor(Protocol):
     """Evicts one pod, or records that it would have."""
 
     def evict(self, pod: Pod) -> EvictionAnswer:
-        """Ask for the eviction of the pod with this UID; never raises, whatever happens is an answer."""
+        """Request the eviction of the pod with this UID. Errors are returned as answers, never raised."""
         ...
 
 
@@ -184,7 +184,7 @@ class ApiEvictor:
         self._halted = halted
 
     def evict(self, pod: Pod) -> EvictionAnswer:
-        """Read the pod, then evict it if it is still the one that was meant."""
+        """Read the pod, then evict it if it is still the pod that was chosen."""
         return recheck_pod(self._api, pod) or self._check_controls(pod) or self._too_late() or self._call(pod)
 
     def _check_controls(self, pod: Pod) -> EvictionAnswer | None:
@@ -198,7 +198,9 @@ class ApiEvictor:
     def _too_late(self) -> EvictionAnswer | None:
         """Check `barred` right before the call: the lease may have expired while the pod was read."""
         why = self._barred()
-        return None if why is None else EvictionAnswer(AnswerKind.NOT_CALLED, f"{why}, seen once the pod was read")
+        return (
+            None if why is None else EvictionAnswer(AnswerKind.NOT_CALLED, f"{why} (detected after the pod was read)")
+        )
 
     def _call(self, pod: Pod) -> EvictionAnswer:
         body = {
@@ -221,10 +223,10 @@ def last_check_for(
 
     def why() -> str | None:
         if stopping():
-            return "the process is ending"
+            return "the process is shutting down"
         if not leads():
             return "the lease was lost"
-        return "another policy has come into force" if outdated() else None
+        return "the policy has changed" if outdated() else None
 
     return why
 
@@ -237,7 +239,7 @@ class RecordingEvictor:
         self.recorded: list[Pod] = []
 
     def evict(self, pod: Pod) -> EvictionAnswer:
-        """Read the pod and note it."""
+        """Read the pod and add it to `recorded`."""
         seen = recheck_pod(self._api, pod)
         if seen is not None:
             return seen
@@ -268,9 +270,9 @@ def _changed(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
     metadata = seen.get("metadata", {})
     phase = seen.get("status", {}).get("phase")
     if metadata.get("uid") != pod.uid:
-        return EvictionAnswer(AnswerKind.REPLACED, f"{pod} now has UID {metadata.get('uid')}, decided on was {pod.uid}")
+        return EvictionAnswer(AnswerKind.REPLACED, f"{pod} now has UID {metadata.get('uid')}, expected {pod.uid}")
     if metadata.get("deletionTimestamp"):
-        return EvictionAnswer(AnswerKind.TERMINATING, f"{pod} is being deleted by somebody else")
+        return EvictionAnswer(AnswerKind.TERMINATING, f"{pod} is already being deleted")
     if phase in {Phase.SUCCEEDED, Phase.FAILED}:
         return EvictionAnswer(AnswerKind.GONE, f"{pod} has ended ({phase})")
     veto = veto_since_decision(pod.annotations, metadata.get("annotations") or {})
@@ -278,7 +280,7 @@ def _changed(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
 
 
 def still_runs(api: KubeApi, pod: Pod) -> bool | None:
-    """Return whether the pod with this UID still runs; None where it could not be read."""
+    """Return whether the pod with this UID is still running, or None if it could not be read."""
     seen = recheck_pod(api, pod)
     if seen is None or seen.kind is AnswerKind.VETOED:
         return True
@@ -286,7 +288,7 @@ def still_runs(api: KubeApi, pod: Pod) -> bool | None:
 
 
 def recorded_pod_runs(api: KubeApi, record: EvictionRecord) -> bool | None:
-    """Return whether a record's victim still runs; None where it could not be read."""
+    """Return whether a record's victim is still running, or None if it could not be read."""
     return still_runs(api, Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid))
 
 

@@ -25,8 +25,8 @@ _GROUP: Final = "/apis/coordination.k8s.io/v1"
 class LeaseSettings:
     """The Lease's name and times in seconds.
 
-    `duration` is how long others leave an unchanged Lease alone; `deadline` how long we act on one renewal;
-    `retry` the pace of renewing and of asking again.
+    `duration` is how long other processes wait before taking over an unchanged Lease. `deadline` is how long one
+    renewal lets this process lead. `retry` is the interval between attempts to acquire or renew.
     """
 
     namespace: str
@@ -39,8 +39,8 @@ class LeaseSettings:
     def __post_init__(self) -> None:
         if not 0 < self.retry < self.deadline < self.duration:
             raise ValueError(
-                f"lease times {self.retry} s, {self.deadline} s, {self.duration} s: "
-                "allowed is 0 < retry < deadline < duration"
+                f"invalid lease times {self.retry} s, {self.deadline} s, {self.duration} s: "
+                "expected 0 < retry < deadline < duration"
             )
 
 
@@ -54,17 +54,17 @@ class _Seen:
 
 
 class Elector:
-    """Takes, renews and frees the Lease. `step` is driven by one thread; `leads` may be asked by any."""
+    """Acquires, renews and releases the Lease. One thread calls `step`; any thread may call `leads`."""
 
     def __init__(self, api: KubeApi, terms: LeaseSettings, *, clock: Clock, seed: int = 0) -> None:
         self.terms = terms
         self._api = api
         self._clock = clock
-        self._rng = random.Random(seed)  # noqa: S311  # spreads retries, keeps no secret
+        self._rng = random.Random(seed)  # noqa: S311  # retry jitter, not cryptography
         self._renewed: float | None = None
         self._seen: _Seen | None = None
         self._alive = False
-        self.trouble: ApiError | None = None  # what kept the last try from succeeding
+        self.trouble: ApiError | None = None  # why the last attempt failed
         self._writing = threading.Lock()
         self._closed = False
 
@@ -79,7 +79,10 @@ class Elector:
         return None if self._seen is None else self._seen.holder
 
     def step(self) -> bool:
-        """Take or renew the Lease once; True while we lead. An API error changes nothing: the deadline decides."""
+        """Try once to acquire or renew the Lease, and return whether this process leads.
+
+        An API error does not end the leadership; only the deadline does.
+        """
         with self._writing:
             if self._closed:
                 return False
@@ -94,11 +97,11 @@ class Elector:
                 self.trouble = None
             after = self.leads()
         if before is not after:
-            _LOG.info("leadership %s", "taken" if after else "lost", extra={"lease": self.terms.name})
+            _LOG.info("leadership %s", "acquired" if after else "lost", extra={"lease": self.terms.name})
         return after
 
     def run(self, stop: threading.Event) -> None:
-        """Keep taking and renewing until `stop`; to be run under supervise()."""
+        """Keep acquiring and renewing the Lease until `stop` is set. Run this under `supervise()`."""
         while not stop.is_set():
             self.step()
             stop.wait(self._pace())
@@ -116,7 +119,7 @@ class Elector:
         return True
 
     def release(self) -> None:
-        """Give the Lease up, so that the next leader need not wait; afterwards this elector never leads again."""
+        """Release the Lease, so that the next leader need not wait. This elector never leads again afterwards."""
         with self._writing:
             self._closed = True
             led, self._renewed = self._renewed is not None, None
@@ -127,7 +130,7 @@ class Elector:
                 if lease is not None and self._is_ours(lease):
                     self._write(lease, holder="")
             except ApiError as error:
-                _LOG.warning("the lease %s could not be freed and will run out: %s", self.terms.name, error)
+                _LOG.warning("the lease %s could not be released and will expire: %s", self.terms.name, error)
 
     def _pace(self) -> float:
         return self.terms.retry * (1.0 + 0.2 * self._rng.random())
@@ -162,7 +165,7 @@ class Elector:
         if self._seen is None or self._seen.version != version:
             self._alive = self._seen is not None
             self._seen = _Seen(version, holder, now)
-        # The other side's own duration counts where it is longer than ours.
+        # Use the holder's lease duration if it is longer than ours.
         rests = max(self.terms.duration, float(lease["spec"].get("leaseDurationSeconds") or 0))
         return now - self._seen.since >= rests
 

@@ -27,7 +27,7 @@ from sources.runtime import Clock
 _LOG: Final = logging.getLogger(__name__)
 
 OBSERVED_PREFIX: Final = "observed-"
-# kube-apiserver ends a request after 60 s; 10 s more for clocks that run apart and a slow connection (arbitrary).
+# kube-apiserver times out a request after 60 s; an arbitrary 10 s more allows for clock skew and slow connections.
 SETTLES_AFTER: Final = 70.0
 
 StillRuns: TypeAlias = Callable[[EvictionRecord], bool | None]
@@ -38,15 +38,15 @@ _SETTLE_EVERY: Final = 5.0
 # only its own fields, so neither overwrites the other.
 _ATTEMPT_FIELDS: Final = frozenset({"state", "answer", "endedAt"})
 _LANDING_FIELDS: Final = frozenset({"landing", "replacement", "node", "readyAt", "after"})
-# A backlog is forgotten over several cycles, so that none of them becomes long (the number is arbitrary).
+# A backlog is deleted over several cycles, to keep each cycle short. The number is arbitrary.
 _FORGET_AT_ONCE: Final = 100
 
 
 def name_for(pod_uid: str, records: Iterable[EvictionRecord], *, observing: bool) -> str | Refusal:
-    """Return the name of the next record of a pod, or why there must be none.
+    """Return the name for a pod's next record, or a refusal if the pod must not get another.
 
-    One record per pod, so that no process, however late, evicts twice: a next number exists only after the last
-    attempt was refused for certain.
+    Each pod has one record, so even a delayed process cannot evict it twice. A numbered follow-up record is allowed
+    only after the previous attempt was definitely refused.
     """
     name = f"{OBSERVED_PREFIX}{pod_uid}" if observing else pod_uid
     similar = [record for record in records if name in record.name]
@@ -56,12 +56,12 @@ def name_for(pod_uid: str, records: Iterable[EvictionRecord], *, observing: bool
     last = attempts[max(attempts)]
     if last.state is RecordState.REFUSED:
         return f"{name}-{max(attempts) + 1}"
-    seen = f"the record {last.name} of this pod says {last.state}"
-    return Refusal(RECORDED, f"{seen}; a pod is {'observed' if observing else 'evicted'} once")
+    seen = f"this pod already has record {last.name} in state {last.state}"
+    return Refusal(RECORDED, f"{seen}; a pod is {'observed' if observing else 'evicted'} only once")
 
 
 def _number(record_name: str, name: str) -> int:
-    """Return which attempt a record is for the pod, 0 where it is about another one."""
+    """Return the attempt number in a record's name, or 0 if the record is for another pod."""
     if record_name == name:
         return 1
     rest = record_name.removeprefix(f"{name}-")
@@ -78,7 +78,7 @@ def settled(*, runs: bool, since_call: float) -> RecordState | None:
 def retention(policy: Policy) -> float:
     """Return how long (s) a record may still matter: the longest window, cool-down, steering or wait.
 
-    Twice the longest cool-down: it has just ended when the next eviction asks how the last one went.
+    The longest cool-down counts twice, because an eviction just after a cool-down needs the previous one's outcome.
     """
     eviction, plans = policy.eviction, policy.plan.eviction
     limits = (*eviction.limits, *plans.limits) if policy.plan.active else eviction.limits
@@ -90,10 +90,10 @@ def retention(policy: Policy) -> float:
 
 
 def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: float) -> tuple[EvictionRecord, ...]:
-    """Return the records that nothing reads any more, oldest first.
+    """Return the records that are no longer needed, oldest first.
 
-    The back-off counts the moves of a workload off a node that did not help in a row, so these are kept together:
-    none is forgotten before the newest of them.
+    The back-off counts consecutive unhelpful moves of a workload off a node, so the records of such a series expire
+    together with the newest one.
     """
     horizon = now - retention(policy)
     newest: dict[object, float] = {}
@@ -115,7 +115,7 @@ def deletable_records(
     expired = expired_records(records, policy, now=cluster.now)
     view, times = ClusterIndex(cluster, records), LandingTimes.of(policy)
     broken = {record.workload for record in expired if not can_judge(record, view) or has_failed(record, view, times)}
-    # The workload's other records stay too: they tell which new pods replaced other victims.
+    # Keep the workload's other records too: they show which new pods replaced other victims.
     return tuple(record for record in expired if record.workload not in broken or not record.counts)
 
 
@@ -134,7 +134,7 @@ class LedgerUnreadable(Exception):  # noqa: N818  # named after the condition
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Ledger:
-    """All records at one moment; `now` is the server's time of that answer."""
+    """All records at one moment; `now` is the server's time when they were listed."""
 
     records: tuple[EvictionRecord, ...]
     now: float
@@ -161,14 +161,14 @@ class LedgerKeeper:
         self._api = api
         self._namespace = namespace
         self._clock = clock
-        self._written: dict[str, tuple[float, float]] = {}  # the server's time of the record, and ours (monotonic)
+        self._written: dict[str, tuple[float, float]] = {}  # per record: the server's timestamp and our monotonic time
         self._decode = ListDecoder(custom_resources.decode_record)
         self._called: dict[str, float] = {}
         self._timed_out: set[str] = set()
         self._unwritten: dict[str, EvictionAnswer] = {}
 
     def read(self) -> Ledger:
-        """List every record, at one version that holds all earlier writes.
+        """List all records, at a resource version that includes every earlier write.
 
         Raises:
             LedgerUnreadable: not every record could be read, so the usage of the limits is unknown.
@@ -183,11 +183,11 @@ class LedgerKeeper:
         return Ledger(records=tuple(records), now=self._clock.now() if page.date is None else page.date)
 
     def write(self, draft: EvictionRecord, *, name: str, state: RecordState) -> EvictionRecord:
-        """Create a record and return it with the server's time; it counts from here.
+        """Create a record and return it with the server's timestamp. From now on it counts against the limits.
 
         Raises:
-            AlreadyExists: another attempt has a record for this pod; it is not attempted twice.
-            ApiError: it may exist or not; without the record there is no eviction.
+            AlreadyExists: another attempt already has a record for this pod.
+            ApiError: the record may or may not exist; the pod must not be evicted.
         """
         record = replace(draft, name=name, state=state, writer=self.writer)
         body = custom_resources.encode_record(record, self._namespace)
@@ -200,11 +200,11 @@ class LedgerKeeper:
         return written
 
     def calling(self, record: EvictionRecord) -> None:
-        """Note that the eviction call of a record begins now: from here on it may happen."""
+        """Note that a record's eviction call is starting, so the pod may be evicted from now on."""
         self._called[record.name] = self._clock.monotonic()
 
     def conclude(self, record: EvictionRecord, answer: EvictionAnswer) -> EvictionRecord:
-        """Write what came of our own record; where that fails it is kept and written in the next cycle."""
+        """Write the outcome of one of this process's records; a failed write is retried in the next cycle."""
         if answer.timed_out and answer.state is RecordState.UNKNOWN:
             self._timed_out.add(record.name)
         ended = self._ended(record, answer.state)
@@ -213,9 +213,9 @@ class LedgerKeeper:
         try:
             self._patch(done, _ATTEMPT_FIELDS)
         except api.NotFound:
-            _LOG.warning("the record %s is gone, its outcome %s is not kept", record.name, answer)
+            _LOG.warning("record %s no longer exists; discarding its outcome (%s)", record.name, answer)
         except api.ApiError as error:
-            _LOG.warning("the outcome of record %s was not written and will be: %s", record.name, error)
+            _LOG.warning("failed to write the outcome of record %s, will retry: %s", record.name, error)
             self._unwritten[record.name] = answer
             return done
         if done.state is not RecordState.UNKNOWN:
@@ -225,7 +225,7 @@ class LedgerKeeper:
         return done
 
     def _ended(self, record: EvictionRecord, state: RecordState) -> float | None:
-        """Return when an attempt ended, by the server's clock: a refusal now, anything else at its last call."""
+        """Return when an attempt ended, in server time: now for a refusal, otherwise the time of its last call."""
         if record.name not in self._written:
             return record.ended_at
         at, written = self._written[record.name]
@@ -234,9 +234,9 @@ class LedgerKeeper:
         return at + max(0.0, moment - written)
 
     def settle(self, ledger: Ledger, *, runs: StillRuns) -> Ledger:
-        """Close what this very process left open, and return the ledger with it.
+        """Resolve the records that this process left open, and return the updated ledger.
 
-        `runs` tells whether the pod of a record still runs (None: it could not be read).
+        `runs` returns whether a record's pod is still running, or None if it could not be read.
         """
         return replace(ledger, records=tuple(self._settle(record, runs) for record in ledger.records))
 
@@ -246,8 +246,8 @@ class LedgerKeeper:
         if record.name in self._unwritten:
             return self.conclude(record, self._unwritten.pop(record.name))
         if record.state is RecordState.INTENT and record.name not in self._called:
-            # The create call gave no answer, so the attempt ended there; nothing was evicted.
-            return self.conclude(record, EvictionAnswer(AnswerKind.NOT_CALLED, "the record's creation gave no answer"))
+            # The create call got no response, so the attempt stopped there and nothing was evicted.
+            return self.conclude(record, EvictionAnswer(AnswerKind.NOT_CALLED, "creating the record got no response"))
         if record.state in {RecordState.INTENT, RecordState.UNKNOWN} and record.name in self._called:
             return self._settle_call(record, runs)
         return record
@@ -261,7 +261,7 @@ class LedgerKeeper:
             case RecordState.ACCEPTED:
                 return self.conclude(record, EvictionAnswer(AnswerKind.ACCEPTED, "no answer, but the pod is gone"))
             case RecordState.REFUSED if record.name in self._timed_out:
-                # The call's time is shorter than a webhook's, so a webhook that hangs never gets to say so.
+                # Our timeout is shorter than a webhook's, so a hanging webhook never shows up in the response.
                 text = f"timed out, perhaps in an admission webhook; the pod still runs {since:.0f} s later"
                 return self.conclude(record, EvictionAnswer(AnswerKind.DENIED, text))
             case RecordState.REFUSED:
@@ -272,7 +272,7 @@ class LedgerKeeper:
 
     @property
     def open_calls(self) -> bool:
-        """Whether some call of this process has no answer yet."""
+        """Whether any eviction call of this process still has no recorded outcome."""
         return bool(self._called) or bool(self._unwritten)
 
     def see_settled(self, settle: Callable[[], object], *, stop: Event) -> None:
@@ -282,16 +282,16 @@ class LedgerKeeper:
             settle()
 
     def land(self, record: EvictionRecord, verification: Verification) -> bool:
-        """Write where the replacement landed; False when that failed (the next run finds it again)."""
+        """Write where the replacement landed. Return False on failure; the next run tries again."""
         try:
             self._patch(replace(record, verification=verification), _LANDING_FIELDS)
         except api.ApiError as error:
-            _LOG.warning("the landing of record %s was not written: %s", record.name, error)
+            _LOG.warning("failed to write the landing of record %s: %s", record.name, error)
             return False
         return True
 
     def forget(self, records: tuple[EvictionRecord, ...]) -> int:
-        """Delete records that nothing reads any more; the oldest first, not too many at once."""
+        """Delete expired records, oldest first, up to a limit per call."""
         gone = 0
         for record in records[:_FORGET_AT_ONCE]:
             body = {"preconditions": {"resourceVersion": record.resource_version}}
@@ -300,7 +300,7 @@ class LedgerKeeper:
                 self._api.request("DELETE", path, body=body, timeout=_WRITE_SECONDS)
                 gone += 1
             except api.ApiError as error:
-                _LOG.warning("the record %s was not deleted: %s", record.name, error)
+                _LOG.warning("failed to delete record %s: %s", record.name, error)
         return gone
 
     def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> None:
@@ -313,5 +313,5 @@ class EmptyLedgerKeeper(LedgerKeeper):
     """The ledger of a cluster without Bayplan's CRDs, for an observing run that does not lead and so writes nothing."""
 
     def read(self) -> Ledger:
-        """Return no records, and a time that leaves the cluster's in force."""
+        """Return an empty ledger with time 0, so that the cluster's time is used."""
         return Ledger(records=(), now=0.0)

@@ -1,4 +1,4 @@
-"""A snapshot of a live cluster with its ledger and signals, as `snapshot save` and `plan solve --live` take it."""
+"""Takes a snapshot of a live cluster with its ledger and signals, for `snapshot save` and `plan solve --live`."""
 
 from collections.abc import Callable, Mapping
 from typing import TypeAlias
@@ -60,7 +60,7 @@ def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements,
 
 
 def _use(seen: LoadMeasurements, cluster: Cluster, policy: Policy) -> Use:
-    """Return what each live pod uses or is expected to, so that a saved snapshot needs no names of workloads for it."""
+    """Return each live pod's measured or expected usage, so that a saved snapshot needs no workload names."""
     additive = [name for name, one in policy.signals.resources.items() if one.additive]
     live = [pod for pod in cluster.pods.values() if not pod.ended]
     return {name: {pod.uid: seen.use_of(pod, name) for pod in live} for name in additive}

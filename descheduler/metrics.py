@@ -41,13 +41,15 @@ class Metrics:
         def counter(name: str, words: str, *labels: str) -> Counter:
             return Counter(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
 
-        self.cycles = counter("cycles", "Cycles by how they ended.", "result")
-        self.decisions = counter("decisions", "Proposals by what the check made of them.", "rule", "decision")
+        self.cycles = counter("cycles", "Cycles by result.", "result")
+        self.decisions = counter("decisions", "Proposals by rule and decision.", "rule", "decision")
         self.refusals = counter("refusals", "Candidates and proposals refused, by rail.", "rail", "rule")
-        self.evictions = counter("evictions", "Evictions asked for, by the API's answer.", "rule", "answer", "mode")
-        self.outcomes = counter("outcomes", "Accepted evictions by what became of the replacement.", "rule", "outcome")
+        self.evictions = counter("evictions", "Eviction requests, by the API's response.", "rule", "answer", "mode")
+        self.outcomes = counter(
+            "outcomes", "Accepted evictions by the outcome for the replacement pod.", "rule", "outcome"
+        )
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
-        self.errors = counter("errors", "Troubles that ended in no eviction, by step.", "step")
+        self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
         self.events_failed = counter("events_failed", "Events that could not be written.")
 
     def _gauges(self) -> None:
@@ -55,20 +57,22 @@ class Metrics:
             return Gauge(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
 
         self.leader = gauge("leader", "1 while this process holds the Lease.")
-        self.enforcing = gauge("enforcing", "1 while the policy says enforce and is not paused.")
+        self.enforcing = gauge("enforcing", "1 while the policy is in enforce mode and not paused.")
         self.state = gauge("state", "1 for the descheduler's state, 0 for the others.", "state")
         self.evictable = gauge("candidates_evictable", "Candidates of the last cycle that passed every rail.")
         self.candidates = gauge("candidates", "Candidates that the rules proposed in the last cycle.")
-        self.signal_age = gauge("signal_age_seconds", "Age of the oldest newest sample over the objects.", "signal")
+        self.signal_age = gauge("signal_age_seconds", "Largest age of any object's latest sample.", "signal")
         self.signal_state = gauge("signal_objects", "Objects of a signal by the state of its value.", "signal", "state")
-        self.signal_failed = gauge("signal_failed", "1 for a query that gave nothing usable.", "signal")
-        self.budget_used = gauge("budget_used", "Largest use of a limit by one member of its scope.", "scope", "window")
-        self.budget_max = gauge("budget_max", "What the limit allows.", "scope", "window")
-        self.task_restarts = gauge("task_restarts", "How often a background task was started again.", "task")
+        self.signal_failed = gauge("signal_failed", "1 for a query that returned no usable data.", "signal")
+        self.budget_used = gauge(
+            "budget_used", "Highest usage of a limit by any one member of its scope.", "scope", "window"
+        )
+        self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
+        self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
         self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for a kind that could not be listed.", "kind")
         self.policy_changes = gauge("policy_changes", "Changes of the policy file since the start.", "result")
-        self.policy = gauge("policy_info", "1 for the content hash of the policy in force.", "hash")
+        self.policy = gauge("policy_info", "1 for the content hash of the active policy.", "hash")
         self.cycle_seconds = Histogram(
             "bayplan_descheduler_cycle_seconds",
             "Duration of a cycle, by step.",
@@ -92,13 +96,13 @@ class Metrics:
         self.workload_evictions.labels(ref.namespace, f"{ref.kind}/{ref.name}").inc()
 
     def saw_signal(self, signal: str, states: Mapping[Freshness, int], age: float | None) -> None:
-        """Set the figures of one signal: objects by state, and the largest age (None: unknown)."""
+        """Set one signal's gauges: objects by state, and the largest sample age (None if unknown)."""
         for state in Freshness:
             self.signal_state.labels(signal, state.name.lower()).set(states.get(state, 0))
         self.signal_age.labels(signal).set(float("nan") if age is None else age)
 
     def text(self) -> bytes:
-        """Return the exposition."""
+        """Return the metrics in Prometheus text format."""
         return generate_latest(self.registry)
 
 

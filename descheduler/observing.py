@@ -32,11 +32,11 @@ from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 
-_UNTRACED: Final = "what pods took lately could not be read, so that load that is gone may be in it: not judged"
+_UNTRACED: Final = "recent pod usage could not be read; not evaluated, as the load may come from departed pods"
 
 SEVERAL_CLUSTERS: Final = "several-clusters"
 Landed: TypeAlias = tuple[tuple[EvictionRecord, Verification], ...]
-_RELIEF_TRIES: Final = 3  # each is a solve of its own; arbitrary
+_RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,17 +66,17 @@ class CycleState:
 
     @property
     def troubled(self) -> frozenset[str]:
-        """Name the nodes in trouble, which are no destinations."""
+        """The nodes in trouble, which cannot be destinations."""
         return frozenset() if self.analysis is None else self.analysis.contention.troubled
 
     @property
     def wanted(self) -> tuple[str, ...]:
-        """Name the resources whose pod use the rules need."""
+        """The resources whose per-pod usage the rules need."""
         return () if self.analysis is None else tuple(sorted(analysis.resources_to_query(self.analysis)))
 
     @property
     def compared(self) -> frozenset[str]:
-        """Name the pods whose use the rules need."""
+        """The pods whose usage the rules need."""
         return frozenset() if self.analysis is None else analysis.pods_to_compare(self.analysis)
 
     def context(self, *, own_namespace: str) -> EvictionContext:
@@ -209,7 +209,7 @@ def _neighbours(pods: Iterable[Pod], turns: Iterable[PodTransition]) -> list[Pod
 
 
 def requested_by_workload(pods: Iterable[Pod]) -> Mapping[str, Mapping[str, int]]:
-    """Return what the pods of each workload request in sum, by resource."""
+    """Return the total requests of each workload's pods, by resource."""
     alike: defaultdict[object, list[Pod]] = defaultdict(list)
     for pod in pods:  # the pods of one template share these parts, so each template is added up once
         alike[pod.namespace, id(pod.owner or pod), id(pod.labels), id(pod.requests)].append(pod)
@@ -227,7 +227,7 @@ def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:
     if history.lost:
         troubles["signals"] = history.lost
     elif not len(history.times):
-        troubles["signals"] = "the source gave no evaluation at all"
+        troubles["signals"] = "the signal source returned no data"
     return troubles
 
 
@@ -247,7 +247,7 @@ def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistorySc
 
 
 def propose(state: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal, ...]:
-    """Return the proposals of the rules, in their order; all refused if signals mix clusters."""
+    """Return the rules' proposals in rule order. All are refused if the signals mix several clusters."""
     given = RuleInput(state.cluster, state.policy, state.analysis)
     proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
     if state.mixed is None:
@@ -278,7 +278,7 @@ def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:
 
 
 def settling_time(policy: Policy) -> float:
-    """Return after how many seconds every window of the policy has seen nothing but the new placement."""
+    """Return the seconds after a move until every window of the policy covers only the new placement."""
     windows = [signal.rate_window for signal in policy.signals.resources.values()]
     windows += [slo.window for slo in policy.slos]
     return max(windows, default=0.0) + policy.signals.step
@@ -287,7 +287,7 @@ def settling_time(policy: Policy) -> float:
 def without_destination(outcome: Outcome) -> tuple[str, ...]:
     """Return the UIDs of a proposal's first candidates that lack only a destination; none if it has a real victim.
 
-    A plan moves several pods to seat one, so that one must relieve its node by itself.
+    A plan moves several pods to make room for one candidate, so that candidate alone must relieve its node.
     """
     if outcome.victim is not None and not outcome.victim.candidate.hypothetical:
         return ()

@@ -24,7 +24,7 @@ _STYLES: Final = {
 
 
 def as_json(result: CycleResult, planned: PlanningResult | None = None) -> str:
-    """Return everything about a cycle, and the plan after it if there was an attempt, as one JSON object."""
+    """Return a cycle's result as one JSON object, including the plan if planning was attempted."""
     whole: dict[str, Any] = {
         "at": rfc3339(result.at),
         "mode": result.mode,
@@ -80,7 +80,7 @@ def print_table(result: CycleResult, console: Console) -> None:
         console.print(Text(f"{record.namespace}/{record.pod} from {record.node}: {seen.landing}{where}"))
     for step, text in result.troubles.items():
         if step.startswith("signal/") and "signals" in result.troubles:
-            continue  # nothing was measured: one line says it for all
+            continue  # nothing was measured, so one line covers all signals
         console.print(Text(f"no eviction ({step}): {text}", style="bold red"))
     if (status := result.status) is not None:
         shown = status.state if status.cause in result.troubles.values() else status
@@ -89,7 +89,7 @@ def print_table(result: CycleResult, console: Console) -> None:
 
 
 def print_planned(planned: PlanningResult, console: Console) -> None:
-    """Print what came of the attempt at a plan."""
+    """Print the result of the planning attempt."""
     if planned.plan is not None:
         from descheduler.plans import printing  # noqa: PLC0415  # a run without plans does not load the planner
 

@@ -26,7 +26,7 @@ class ProbeCallbacks:
 
 
 class ProbeServer:
-    """Listens on one port; `run` is to be driven by supervise()."""
+    """An HTTP server on one port. Call `run` under `supervise()`."""
 
     def __init__(self, pages: ProbeCallbacks, *, host: str, port: int, private_diagnostics: bool = False) -> None:
         self._server = ThreadingHTTPServer((host, port), _handler(pages, private_diagnostics=private_diagnostics))
@@ -34,7 +34,7 @@ class ProbeServer:
 
     @property
     def port(self) -> int:
-        """Return the port that is listened on; differs from what was asked for only where that was 0."""
+        """The listening port; it differs from the requested port only if that was 0."""
         return int(self._server.server_address[1])
 
     def run(self, stop: threading.Event) -> None:
@@ -49,7 +49,7 @@ def _handler(pages: ProbeCallbacks, *, private_diagnostics: bool = False) -> typ
     class Handler(BaseHTTPRequestHandler):
         """Answers probes and scrapes."""
 
-        timeout = 10.0  # a client that says nothing must not keep a thread
+        timeout = 10.0  # an idle client must not hold a thread
 
         def handle(self) -> None:
             """Serve a connection. A probe that times out hangs up, which is not worth a traceback in the log."""
@@ -70,7 +70,7 @@ def _handler(pages: ProbeCallbacks, *, private_diagnostics: bool = False) -> typ
                 case "/metrics":
                     self._answer(HTTPStatus.OK, pages.metrics(), CONTENT_TYPE_LATEST)
                 case _:
-                    text = b"allowed are /healthz, /readyz and /metrics\n"
+                    text = b"not found: expected /healthz, /readyz or /metrics\n"
                     self._answer(HTTPStatus.NOT_FOUND, text, "text/plain; charset=utf-8")
 
         def _is_loopback(self) -> bool:

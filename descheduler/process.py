@@ -63,7 +63,7 @@ class CrdsMissing(Exception):  # noqa: N818  # named after the condition
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CycleRunner:
-    """Runs cycles under the policy of the moment. `interval` None means the policy's own step."""
+    """Runs cycles under the current policy. If `interval` is None, the policy's step is used."""
 
     cycle: Cycle
     keeper: LedgerKeeper
@@ -97,8 +97,8 @@ class CycleRunner:
             return None
         try:
             result = self._run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))
-        except Exception:  # noqa: BLE001  # the cycle boundary: what went wrong ends this cycle, not the process
-            _LOG.exception("the cycle failed, nothing more is evicted in it")
+        except Exception:  # noqa: BLE001  # an error ends this cycle, not the process
+            _LOG.exception("the cycle failed; its remaining evictions are skipped")
             self.metrics.cycles.labels("failed").inc()
             return None
         self.metrics.cycles.labels("done").inc()
@@ -117,24 +117,26 @@ class CycleRunner:
         """Run a single cycle, with the Lease if it is available, then wait for unanswered calls to settle.
 
         Raises:
-            NotLeading: the policy says enforce, and another process holds the Lease.
-            ApiError: the policy says enforce, and whether anybody holds the Lease cannot be told.
+            NotLeading: the policy is in enforce mode, and another process holds the Lease.
+            ApiError: the policy is in enforce mode, and the Lease's holder cannot be determined.
         """
         loaded = self.policy()
         if not self.elector.take(self.stop.wait) and loaded.policy.eviction.mode == "enforce":
             if self.elector.trouble is not None:
                 raise self.elector.trouble
-            raise NotLeading(f"the lease {self.elector.terms.name} is held by {self.elector.other or 'nobody yet'}")
+            raise NotLeading(
+                f"the lease {self.elector.terms.name} is held by {self.elector.other or 'an unknown process'}"
+            )
         result = self._run(loaded)
         self.keeper.see_settled(self.cycle.settle, stop=self.stop)
         return result
 
 
 def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: str) -> None:
-    """Put a start that failed on its policy into the report, unless another process leads.
+    """Record in the report that the policy was rejected at start-up, unless another process leads.
 
     Raises:
-        ApiError: there is no report that could look healthy, or it cannot be read.
+        ApiError: the report does not exist (so it cannot look healthy) or cannot be read.
     """
     api.request("GET", custom_resources.reports_path(namespace, reporting.NAME), timeout=2.0)
     elector = Elector(api, LeaseSettings(namespace=namespace, holder=holder), clock=SystemClock())
@@ -154,39 +156,39 @@ class OpenSignals(Protocol):
 
 
 class PolicySource(Protocol):
-    """Where the policy comes from, which may change while we run."""
+    """The source of the policy, which may change while the process runs."""
 
     @property
     def current(self) -> LoadedPolicy:
-        """The policy in force."""
+        """The active policy."""
         ...
 
     @property
     def trouble(self) -> str | None:
-        """What is wrong with its newest version, None where nothing is."""
+        """Why the newest version was rejected, or None."""
         ...
 
     @property
     def reloaded(self) -> int:
-        """How often another policy came into force."""
+        """The number of successful reloads."""
         ...
 
     @property
     def rejected(self) -> int:
-        """How often a change was refused."""
+        """The number of rejected changes."""
         ...
 
     def run(self, stop: threading.Event) -> None:
-        """Keep looking for a new version."""
+        """Watch for new versions until `stop` is set."""
         ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeschedulerConfig:
-    """What a process runs with. `holder` is unique to it; `interval` None means the policy's own step.
+    """The configuration of a process. `holder` is its unique ID; `interval` defaults to the policy's step.
 
-    `failed_solves` is where problems are kept whose answer the independent check refused, None: nowhere.
-    `open_solver` None opens the policy's solver in a worker process. Without `run_probes` queries are not checked.
+    `failed_solves` is the directory, if any, for problems whose solution failed validation. By default `open_solver`
+    opens the policy's solver in a worker process. Without `run_probes`, queries are not checked.
     """
 
     api: KubeApi
@@ -228,7 +230,7 @@ class Process:
         self._keeper = LedgerKeeper(
             setting.api, namespace=setting.namespace, writer=setting.holder, clock=setting.clock
         )
-        self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run asks
+        self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run checks
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
         self._plans: PlanService | None = None
@@ -240,14 +242,14 @@ class Process:
         )
 
     def run_once(self) -> CycleResult:
-        """Run a single cycle, then make the one plan that the policy wants, and free the Lease.
+        """Run a single cycle, make at most one plan if the policy calls for it, and release the Lease.
 
-        What became of the plan is in `planned`. Without Bayplan's CRDs, an observing run takes no Lease, decides as
-        with an empty ledger and writes nothing.
+        The planning result is stored in `planned`. Without Bayplan's CRDs, an observing run takes no Lease, assumes an
+        empty ledger and writes nothing.
 
         Raises:
-            CrdsMissing: the policy says enforce, and the cluster has no EvictionRecords.
-            NotLeading: the policy says enforce, and another process holds the Lease.
+            CrdsMissing: the policy is in enforce mode, and the cluster has no EvictionRecords.
+            NotLeading: the policy is in enforce mode, and another process holds the Lease.
             ApiError: the cluster cannot be read at all.
         """
         api, clock = self.setting.api, self.setting.clock
@@ -290,12 +292,12 @@ class Process:
         return result
 
     def run_loop(self, *, host: str, port: int, private_diagnostics: bool = False) -> None:
-        """Run cycles until the stop event is set, then finish the write in hand and free the Lease."""
+        """Run cycles until the stop event is set, then finish the current write and release the Lease."""
         stop, parts = self.setting.stop, self.assemble()
         plans = parts.plans
         callbacks = ProbeCallbacks(metrics=self.exposition, readiness=self.readiness)
         probes = ProbeServer(callbacks, host=host, port=port, private_diagnostics=private_diagnostics)
-        # Lease and slot are renewed until the last write is done: their threads end after cycles and plans.
+        # The Lease and the plan slot are renewed until the last write is done, so their threads stop last.
         done = threading.Event()
         last = self._renewing(plans, until=done)
         tasks = [
@@ -326,7 +328,7 @@ class Process:
         return LoopComponents(watch=watch, plans=plans, runner=self._runner(WatchedClusters(watch), plans.queue))
 
     def _renewing(self, plans: PlanService | None, *, until: threading.Event) -> list[threading.Thread]:
-        """Return the threads that keep Lease and slot, not started yet."""
+        """Return the unstarted threads that renew the Lease and the plan slot."""
         elector = self._thread("elector", lambda: self.elector.run(until), stop=until)
         return [elector, *self._threads(plans.last_tasks if plans else (), stop=until)]
 
@@ -441,7 +443,7 @@ class Process:
         return [self._thread(name, partial(run, stop), stop=stop) for name, run in tasks]
 
     def _signals(self, loaded: LoadedPolicy, inventory: Inventory) -> OpenReader:
-        """Return the reader of this policy; another policy gets another one, as its queries may differ."""
+        """Return the policy's signal reader. A new policy gets a new reader, as its queries may differ."""
         self._inventory = inventory
         if self._reader is not None and self._reader[0] == loaded.hash:
             return self._reader[1]

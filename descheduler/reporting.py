@@ -24,10 +24,10 @@ NAME: Final = "descheduler"
 MOST_DECISIONS: Final = 100
 _LONGEST_TEXT: Final = 512
 _TRIES: Final = 3
-# A report is stale after three missed runs. A CronJob's run does not know its schedule, so the last gap stands for it.
+# A report is stale after three missed runs. A CronJob does not know its schedule, so the last interval is used.
 _MISSED_RUNS: Final = 3
 _SHORTEST_PERIOD: Final = 200.0
-_LONGEST_PERIOD: Final = 3600.0  # a longer gap is taken for an outage
+_LONGEST_PERIOD: Final = 3600.0  # a longer gap is treated as an outage
 
 
 class Reporter:
@@ -40,7 +40,7 @@ class Reporter:
         self._written: dict[str, Any] | None = None  # saves a read: if it is outdated, the server refuses the write
 
     def write(self, result: CycleResult) -> bool:
-        """Replace the last run and add to the totals; False where that failed, which stops nothing."""
+        """Replace the last run and update the totals. Return False if the write failed, which is not fatal."""
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
             run = {"lastRun": last_run(result), "totals": updated_totals(status.get("totals") or {}, result)}
@@ -50,11 +50,11 @@ class Reporter:
         return self._change(change)
 
     def write_status(self, new: Status) -> bool:
-        """Replace the state alone, where there was no run to report; False if the write failed."""
+        """Update only the state, when there is no run to report. Return False if the write failed."""
         return self._change(lambda status: status | encode_state(new, status, at=self._clock.now()))
 
     def write_plan(self, plan: Plan, *, outcome: str) -> bool:
-        """Replace the last plan and count it; False where that failed, which stops nothing."""
+        """Replace the last plan and count it. Return False if the write failed, which is not fatal."""
         key = f"plans/{plan.trigger}/{outcome}"
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
@@ -74,7 +74,7 @@ class Reporter:
         return self._change(_without_no_plan)
 
     def _change(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> bool:
-        """Read, change and write the report; cycles and plans write it from threads of their own."""
+        """Read, modify and write the report, retrying on conflicts: cycles and plans write it from separate threads."""
         try:
             for _ in range(_TRIES):
                 try:
@@ -83,9 +83,9 @@ class Reporter:
                     continue
                 return True
         except api.ApiError as error:
-            _LOG.warning("the report was not written: %s", error)
+            _LOG.warning("failed to write the report: %s", error)
             return False
-        _LOG.warning("the report was not written: somebody else wrote it each time")
+        _LOG.warning("failed to write the report: every attempt conflicted with another writer")
         return False
 
     def _try(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
@@ -175,7 +175,7 @@ def last_plan(plan: Plan) -> dict[str, Any]:
 
 
 def last_run(result: CycleResult) -> dict[str, Any]:
-    """Return the part of the report about one run. Victims come first, so that cutting leaves out refusals only."""
+    """Return the report's section for one run. Victims come first, so that truncation drops only refusals."""
     lines = sorted(result.decisions, key=lambda line: line.kind is DecisionKind.REFUSED)
     return {
         "at": rfc3339(result.at),

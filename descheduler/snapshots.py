@@ -13,14 +13,14 @@ from sources.kube.informers import ClusterWatch
 from sources.kube.refreshing import RefreshTarget
 from sources.runtime import COLLECTOR, Clock
 
-# A list of ten thousand pods costs seconds: several victims of one run share it when they follow each other at once.
+# Listing ten thousand pods takes seconds, so victims evicted in quick succession share one list.
 _FRESH_FOR: Final = 5.0
-_LONG_LIST: Final = 5_000  # fewer pods are listed again in the second or two that a watch waits for its bookmark
+_LONG_LIST: Final = 5_000  # below this, listing again is as fast as waiting a second or two for a watch bookmark
 
 
 @dataclass(frozen=True, slots=True)
 class WatchedClusters:
-    """Snapshots of a watch, which are as new as its newest event: good to decide on, not to act on."""
+    """Snapshots from a watch. They may lag, so they are good enough for deciding but not for evicting."""
 
     watch: ClusterWatch
 
@@ -32,7 +32,7 @@ class WatchedClusters:
         """Return the cluster with the objects this eviction depends on reread; a watch can stall for a minute.
 
         Raises:
-            ApiError: something of it could not be read.
+            ApiError: one of the objects could not be read.
         """
         candidate = victim.candidate
         focus = RefreshTarget(pod=candidate.pod, workload=candidate.workload, destination=victim.destination)
@@ -62,7 +62,7 @@ class ListedClusters:
         return lists.cluster()
 
     def fresh(self, _victim: Victim) -> Cluster:
-        """Return the last fresh list if it was begun a moment ago, else a new one; never what `snapshot` gave.
+        """List the cluster again, unless the previous call did so moments ago. Never reuses an earlier `snapshot`.
 
         Raises:
             ApiError: nothing at all can be read.
@@ -74,7 +74,7 @@ class ListedClusters:
         return self._last[1]
 
     def _caught_up(self) -> Cluster | None:
-        """Read the changes of the pods, then list the other kinds, so that those do not age during the watch."""
+        """Catch up on pod changes first and list the other kinds afterwards, so that those are as fresh as possible."""
         if self._pods is None or len(self._pods.values) < _LONG_LIST:
             return None
         self._pods = catch_up(self.api, listing.PODS, self._pods)

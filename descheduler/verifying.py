@@ -18,7 +18,7 @@ from policies.values.pods import Pod
 def verify(
     records: Iterable[EvictionRecord], cluster: Cluster, patience: LandingTimes
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
-    """Return the records of which something new is known, each with its new verification."""
+    """Return the records whose verification changed, each with its new verification."""
     records = sorted(records, key=lambda record: (record.at, record.name))
     if PODS in cluster.unreadable:
         return ()
@@ -69,9 +69,9 @@ class HeadroomAndSlack:
 
 
 def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
-    """Return the landed records whose figures can be taken now and were not yet.
+    """Return the landed records that are ready to be measured and have not been measured yet.
 
-    `settled_after` is how long (s) after a replacement became ready every sample rests on the new placement alone.
+    `settled_after` is the seconds from a replacement becoming ready until samples reflect only the new placement.
     """
     landed = {Landing.MOVED, Landing.RETURNED}
     return tuple(
@@ -99,7 +99,7 @@ def measure(
 
 
 def _after(record: EvictionRecord, figures: HeadroomAndSlack) -> dict[str, float]:
-    # Trouble that only moved is no gain: of the two nodes, the one that stands worse counts.
+    # Moving the overload elsewhere is no gain, so use the lower headroom of the two nodes.
     nodes = {record.node, record.verification.node or record.node}
     rooms = [figures.headroom[node] for node in nodes if node in figures.headroom]
     headroom = min(rooms) if len(rooms) == len(nodes) else None
@@ -156,7 +156,7 @@ class _ReplacementFinder:
         workload = self.cluster.workloads.get(owner)
         living = len(self._pods_of.get(owner, ()))
         if workload is None:
-            # An owner that is read through its scale is found by its pods: without any, it may well be there.
+            # An owner read through its scale subresource is found via its pods, so it may exist without any.
             return living == 0 and (below or owner.kind) in cluster.BUILT_IN
         return workload.wanted is not None and living >= workload.wanted
 

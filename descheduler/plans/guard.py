@@ -90,7 +90,7 @@ class PlanGuard:
         if not self.deps.leads():
             return StopReason(word="lease", reason="this process does not hold the lease")
         if self.deps.policy().hash != self.policy_hash:
-            return StopReason(word="policy-changed", reason="another policy has come into force")
+            return StopReason(word="policy-changed", reason="the policy has changed")
         if (rejection := self.deps.rejection()) is not None:
             return StopReason(word=POLICY_REJECTED, reason=f"the newest policy was rejected: {rejection}")
         if self.deps.clock.monotonic() > self.good_until:

@@ -294,7 +294,7 @@ class SlotKeeper:
                     self._put(_emptied(seen))
                     self._held = None
             except api.ApiError as error:
-                _SLOT_LOG.warning("the slot could not be freed and will run out: %s", error)
+                _SLOT_LOG.warning("the slot could not be released and will expire: %s", error)
                 return False
         return True
 

@@ -56,7 +56,7 @@ def test_pods_that_cannot_be_traced_evict_nobody_and_it_is_said() -> None:
     result = site.process().run()
 
     assert site.evictions() == []
-    assert "load that is gone may be in it" in result.troubles["signal/cpu.pod"]
+    assert "the load may come from departed pods" in result.troubles["signal/cpu.pod"]
 
 
 def test_names_that_several_clusters_share_evict_nobody() -> None:
@@ -76,7 +76,7 @@ def test_a_source_without_any_evaluation_evicts_nobody() -> None:
 
     result = site.process().run()
 
-    assert result.troubles["signals"] == "the source gave no evaluation at all"
+    assert result.troubles["signals"] == "the signal source returned no data"
     assert site.evictions() == []
 
 

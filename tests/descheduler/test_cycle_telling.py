@@ -52,7 +52,7 @@ def test_a_refusal_of_the_rule_itself_is_told_on_the_workload(caplog: pytest.Log
     assert "p99 of Deployment default/web refused by not-a-placement-problem: " in caplog.text
     ((where, message),) = site.events("EvictionRefused")
     assert where == "Deployment/web"
-    assert message.startswith("nobody evicted (not-a-placement-problem): not a placement problem: 3 of 3 measured ")
+    assert message.startswith("no pod evicted (not-a-placement-problem): not a placement problem: 3 of 3 measured ")
     assert process.count("refusals_total", rail="not-a-placement-problem", rule="soft-slo") == 1
     (shown,) = site.server.all("deschedulerreports")
     assert shown["status"]["lastRun"]["decisions"][0]["workload"] == "Deployment default/web"
@@ -72,7 +72,7 @@ def test_a_refusal_about_a_node_is_told_on_it_and_logged_once(caplog: pytest.Log
 
     ((where, message),) = site.events("EvictionRefused")
     assert where == "Node/n1"
-    assert message.startswith("nobody evicted (no-candidate): no pod on n1 has a fresh and verified score for cpu")
+    assert message.startswith("no pod evicted (no-candidate): no pod on n1 has a fresh and verified score for cpu")
     (event,) = site.server.all("events")
     node = next(raw for raw in site.server.all("nodes") if raw["metadata"]["name"] == "n1")
     assert event["metadata"]["namespace"] == "default"

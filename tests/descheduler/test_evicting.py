@@ -110,7 +110,7 @@ def test_without_a_written_record_there_is_no_eviction(server: ApiServer, put_po
     (attempt,) = process.act(put_pod())
 
     assert attempt.refusal is not None
-    assert "could not be written, so nothing is called" in attempt.refusal.message
+    assert "failed to write record uid-web-0, so the pod is not evicted" in attempt.refusal.message
     assert calls(server) == 0
 
 
@@ -125,7 +125,7 @@ def test_a_pod_that_has_a_record_is_not_evicted_twice(server: ApiServer, put_pod
     (attempt,) = Process(server).act(put_pod())
 
     assert attempt.refusal is not None
-    assert f"the record {record.name} of this pod says {state}" in attempt.refusal.message
+    assert f"this pod already has record {record.name} in state {state}" in attempt.refusal.message
     assert calls(server) == 0
 
 
@@ -149,7 +149,7 @@ def test_a_record_that_appears_between_list_and_create_wins(server: ApiServer, p
     (attempt,) = process.act(pod)
 
     assert attempt.refusal is not None
-    assert "was written by another process: not evicted twice" in attempt.refusal.message
+    assert "another process already wrote record uid-web-0; a pod is never evicted twice" in attempt.refusal.message
     assert calls(server) == 0
 
 
@@ -158,7 +158,7 @@ def test_single_evictions_wait_for_a_plan() -> None:
     assert gate.enter("plan-1")
 
     with gate.single() as refusal:
-        assert str(refusal) == ("plan-active: the plan plan-1 is being carried out; single evictions wait for its end")
+        assert str(refusal) == ("plan-active: the plan plan-1 is running; single evictions wait until it ends")
 
     gate.leave()
     with gate.single() as refusal:

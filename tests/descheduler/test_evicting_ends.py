@@ -57,7 +57,7 @@ def test_a_process_told_to_end_while_it_waits_records_what_it_has(server: ApiSer
     (attempt,) = process.act(put_pod())
 
     assert attempt.refusal is not None
-    assert records(server) == {"uid-web-0": ("Refused", "not called: stopping: the process is ending")}
+    assert records(server) == {"uid-web-0": ("Refused", "not called: stopping: the process is shutting down")}
 
 
 @pytest.mark.parametrize(
@@ -114,7 +114,7 @@ def test_a_leader_paused_before_its_call_neither_doubles_nor_exceeds(
 
     assert late.happened
     assert taken[0].refusal is not None
-    assert "the record uid-web-0 of this pod says Intent" in taken[0].refusal.message
+    assert "this pod already has record uid-web-0 in state Intent" in taken[0].refusal.message
     assert len(new.seen[0][0].records) == 1
     assert (calls(server), states(server)) == (1, {"uid-web-0": "Accepted"})
 

@@ -27,7 +27,7 @@ def test_a_lease_lost_while_the_record_is_written_stops_the_call(
     (attempt,) = process.act(pod)
 
     assert (attempt.happened, calls(server)) == (False, 0)
-    text = "not called: lease: this process does not hold the lease; seen after the record was written"
+    text = "not called: lease: this process does not hold the lease; detected after the record was written"
     assert records(server) == {"uid-web-0": ("Refused", text)}
 
 

@@ -52,7 +52,7 @@ def test_another_pod_of_the_same_name_costs_no_disruption(server: ApiServer, put
 
     answer = door(server).evict(make_pod())
 
-    assert str(answer) == "409 another pod of that name: default/web-0 now has UID uid-new, decided on was uid-web-0"
+    assert str(answer) == "409 another pod of that name: default/web-0 now has UID uid-new, expected uid-web-0"
     pdb = server.find("poddisruptionbudgets", "web")
     assert pdb is not None
     assert pdb["status"]["disruptionsAllowed"] == 1
@@ -165,7 +165,7 @@ def test_a_lease_that_ran_out_while_the_pod_was_read_stops_the_call(server: ApiS
         server, barred=last_check_for(leads=elector.leads, stopping=lambda: False, outdated=lambda: False)
     ).evict(put_pod())
 
-    assert str(answer) == "not called: the lease was lost, seen once the pod was read"
+    assert str(answer) == "not called: the lease was lost (detected after the pod was read)"
     assert server.calls.of("create", "pods/eviction") == []
 
 
@@ -173,9 +173,9 @@ def test_a_lease_that_ran_out_while_the_pod_was_read_stops_the_call(server: ApiS
     ("leads", "stopping", "outdated", "why"),
     [
         (True, False, False, None),
-        (True, True, False, "the process is ending"),
+        (True, True, False, "the process is shutting down"),
         (False, False, True, "the lease was lost"),
-        (True, False, True, "another policy has come into force"),
+        (True, False, True, "the policy has changed"),
     ],
 )
 def test_what_bars_single_evictions_to_the_last(

@@ -132,7 +132,7 @@ def test_one_that_never_led_frees_nothing_and_trouble_while_freeing_is_only_logg
 
     first.release()
 
-    assert "could not be freed and will run out" in caplog.text
+    assert "could not be released and will expire" in caplog.text
 
 
 def test_a_lease_that_somebody_deleted_is_left_to_its_holder_for_as_long_as_that_may_act(
@@ -262,6 +262,6 @@ def test_there_are_never_two_leaders(events: list[tuple[str, float, bool]]) -> N
 
 def test_times_that_could_overlap_are_refused() -> None:
     with pytest.raises(
-        ValueError, match=r"lease times 2\.0 s, 20.0 s, 15.0 s: allowed is 0 < retry < deadline < duration"
+        ValueError, match=r"lease times 2\.0 s, 20.0 s, 15.0 s: expected 0 < retry < deadline < duration"
     ):
         LeaseSettings(namespace="x", holder="a", deadline=20.0)

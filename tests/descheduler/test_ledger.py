@@ -143,7 +143,7 @@ def test_an_outcome_whose_record_is_gone_is_only_logged(server: ApiServer, caplo
 
     ledger.conclude(record, EvictionAnswer(AnswerKind.ACCEPTED))
 
-    assert "the record uid-web-0 is gone, its outcome 201 accepted is not kept" in caplog.text
+    assert "record uid-web-0 no longer exists; discarding its outcome (201 accepted)" in caplog.text
     assert not ledger.open_calls
 
 
@@ -210,7 +210,7 @@ def test_a_record_whose_creation_gave_no_answer_was_never_called_for(server: Api
     ledger.settle(ledger.read(), runs=runs(True))
 
     assert states(server) == {"uid-web-0": "Refused"}
-    assert ledger.read().records[0].answer == "not called: the record's creation gave no answer"
+    assert ledger.read().records[0].answer == "not called: creating the record got no response"
 
 
 def test_the_landing_and_the_outcome_do_not_undo_each_other(server: ApiServer) -> None:
@@ -267,7 +267,9 @@ def test_the_first_record_of_a_pod_is_named_by_its_uid() -> None:
 def test_a_pod_with_any_record_that_is_not_refused_is_not_evicted_twice(state: RecordState) -> None:
     name = ledger.name_for("uid-web-0", [make_record(state=state)], observing=False)
 
-    assert name == Refusal("recorded", f"the record uid-web-0 of this pod says {state}; a pod is evicted once")
+    assert name == Refusal(
+        "recorded", f"this pod already has record uid-web-0 in state {state}; a pod is evicted only once"
+    )
 
 
 def test_after_refusals_the_name_counts_up_from_the_last_one() -> None:

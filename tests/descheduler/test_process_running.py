@@ -71,7 +71,7 @@ def test_a_cycle_that_fails_ends_nothing_but_itself(caplog: pytest.LogCaptureFix
     done = runner(process).step(LoadedPolicy(policy=site.policy, hash="abc"))
 
     assert (failed, done is not None) == (None, True)
-    assert "the cycle failed, nothing more is evicted in it" in caplog.text
+    assert "the cycle failed; its remaining evictions are skipped" in caplog.text
     assert "KeyError: 'api'" in caplog.text
     assert process.count("cycles_total", result="failed") == 1
 

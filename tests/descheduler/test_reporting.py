@@ -107,7 +107,7 @@ def test_a_report_that_cannot_be_written_stops_nothing(
     server.faults.add(fault, method="PUT", times=math.inf)
 
     assert not reporter.write(result())
-    assert "the report was not written: " in caplog.text
+    assert "failed to write the report: " in caplog.text
 
 
 def test_a_plan_and_a_run_that_write_at_once_lose_neither(server: ApiServer) -> None:

@@ -79,7 +79,7 @@ def test_what_no_move_would_mend_is_refused_by_name_everywhere(course: Course, a
 
     assert [name for name in soft.evicted if name.startswith(f"{app}-")] == []
     (event,) = soft.told("EvictionRefused", app)
-    assert event.startswith(f"nobody evicted ({NOT_PLACEMENT}): not a placement problem: ")
+    assert event.startswith(f"no pod evicted ({NOT_PLACEMENT}): not a placement problem: ")
     assert words in event
     assert f"/{app} refused by {NOT_PLACEMENT}: " in soft.log
     assert soft.refused >= 2

@@ -105,4 +105,4 @@ def test_policy_that_changes_meanwhile_aborts() -> None:
     def change() -> None:
         site.policy_hash = "def"
 
-    assert drifted(site, change) == "another policy has come into force"
+    assert drifted(site, change) == "the policy has changed"

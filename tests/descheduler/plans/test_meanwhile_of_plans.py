@@ -83,8 +83,8 @@ class Event:
 
 
 EVENTS = {
-    "policy observes": Event(observe, "Aborted", "another policy has come into force"),
-    "plans are switched off": Event(switch_off, "Aborted", "another policy has come into force"),
+    "policy observes": Event(observe, "Aborted", "the policy has changed"),
+    "plans are switched off": Event(switch_off, "Aborted", "the policy has changed"),
     "a victim is made again under its name": Event(
         made_again, "Aborted", "on nodes where the plan does not want them: 1"
     ),

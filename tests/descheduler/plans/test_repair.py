@@ -101,7 +101,7 @@ def lose_replica(site):
     ("trouble", "reason"),
     [
         (abort, "abort requested: maintenance"),
-        (lambda site: setattr(site, "policy_hash", "new"), "another policy has come into force"),
+        (lambda site: setattr(site, "policy_hash", "new"), "the policy has changed"),
         (lambda site: site.processes[0].stop.set(), "the descheduler is ending"),
         (lambda site: site.server.remove("planslots", "active", "bayplan-system"), "the slot was deleted"),
         (lambda site: site.replica("late", deaf=True), "not acknowledged within 5 s"),

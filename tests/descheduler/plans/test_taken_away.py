@@ -123,7 +123,7 @@ def test_slot_that_is_lost_while_the_pod_is_read_is_named() -> None:
     assert (result.outcome, site.evictions()) == ("Aborted", [])
     assert result.detail.endswith("not evicted: the slot was deleted")
     (record,) = site.server.all("evictionrecords")
-    assert record["status"]["answer"] == "not called: the slot was deleted, seen once the pod was read"
+    assert record["status"]["answer"] == "not called: the slot was deleted (detected after the pod was read)"
 
 
 def test_replica_that_is_lost_while_the_pod_is_read_is_named() -> None:

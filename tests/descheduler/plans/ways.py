@@ -128,7 +128,7 @@ WAYS: Final = {
     ),
     "another policy": Way(
         "policy-changed",
-        "another policy has come into force",
+        "the policy has changed",
         lambda site, _: other_policy(site),
         EVICTION,
         site=two_victims,
