@@ -134,6 +134,21 @@ class EmptyDirs(Section):
         return self.max_size_limit != "off" and limit is not None and limit <= whole(self.max_size_limit)
 
 
+class Surging(Section):
+    """Starting a Deployment's replacement pod first, and evicting the old one once it is Ready."""
+
+    enabled: Flag = Field(
+        default=False,
+        description="Whether pods move this way wherever they can, single replicas included. Needs the right to patch "
+        "pods. Default: false, since a program may assume that it runs alone.",
+    )
+    without_probe: Flag = Field(
+        default=False,
+        description="Whether pods without a readiness probe or gate surge too. Default: false, since such a pod is "
+        "Ready before it serves.",
+    )
+
+
 class ScalableOwner(Section):
     """A namespaced kind that controls pods directly and has a `scale` subresource."""
 
@@ -261,6 +276,9 @@ class Eviction(Section):
     discard_empty_dirs: EmptyDirs = Field(
         default_factory=EmptyDirs,
         description="Which emptyDir volumes do not protect their pod from evictions and plans. Default: none.",
+    )
+    surge: Surging = Field(
+        default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."
     )
     scalable_owners: tuple[ScalableOwner, ...] = Field(
         default=(),

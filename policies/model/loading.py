@@ -54,6 +54,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "max_failed_workloads"),
     ("eviction", "min_relief"),
     ("eviction", "placeholder_room"),
+    ("eviction", "surge"),
     ("plan", "for_negative_priority"),
     ("plan", "repairs"),
     ("scope", "enrolment"),

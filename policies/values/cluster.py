@@ -6,6 +6,7 @@ from typing import Final
 
 from policies.values.pods import Group, Pod
 from policies.values.resources import NOTHING, LabelSelector, Resources
+from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 
@@ -129,7 +130,7 @@ class Workload:
 
     `wanted` is `spec.replicas` (None if the kind has none). `rollout` describes why the workload counts as being rolled
     out, and is None otherwise. `update_revision` is a StatefulSet's target revision, against which a pod's
-    `controller-revision-hash` label is compared.
+    `controller-revision-hash` label is compared. Only a Deployment has a `strategy`.
     """
 
     ref: WorkloadRef
@@ -138,6 +139,7 @@ class Workload:
     rollout: str | None = None
     update_revision: str | None = None
     annotations: Mapping[str, str] = field(default_factory=dict)
+    strategy: Strategy | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -147,7 +149,7 @@ class Pdb:
     `disruptions_allowed` is None while `observedGeneration` lags, the status was never written, or the controller could
     not count (`failure` is its message): unknown, hence no eviction. `selector` None matches no pod.
     `always_allows_unhealthy` is `unhealthyPodEvictionPolicy: AlwaysAllow`; `healthy` and `desired_healthy` serve the
-    other policy, IfHealthyBudget.
+    other policy, IfHealthyBudget. `never_allows` means `maxUnavailable: 0` or `minAvailable: 100%`.
     """
 
     namespace: str
@@ -158,6 +160,7 @@ class Pdb:
     desired_healthy: int = 0
     always_allows_unhealthy: bool = False
     failure: str = ""
+    never_allows: bool = False
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

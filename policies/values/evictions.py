@@ -7,6 +7,7 @@ from typing import Final
 
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.pods import Pod
+from policies.values.surges import FINAL_PHASES, Cause, Surge
 
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
@@ -56,7 +57,8 @@ class Candidate:
     `evidence` those numbers by name. `scores` are the pod's own `R_i` by additive resource against its node's
     capacity, for the arithmetic about moves; a resource that was not measured is left out. `hypothetical` marks
     another scheduler's pod that an observing run judges as if it were in scope. `needs_extender` is False if its rule
-    needs no signals, so that kube-scheduler alone places the replacement well.
+    needs no signals, so that kube-scheduler alone places the replacement well. `surge` means that the replacement is to
+    start before the pod is evicted.
     """
 
     pod: Pod
@@ -69,6 +71,7 @@ class Candidate:
     hypothetical: bool = False
     gain: PlacementGain | None = None  # its rule's; None: measured headroom
     needs_extender: bool = True
+    surge: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -193,6 +196,8 @@ class EvictionRecord:
     was evicted or the attempt given up. `writer` identifies the process that wrote the Intent: only it may refund it.
     `alternatives` names the first of the nodes that were possible destinations.
     `answer` tells what the Eviction API said. `resource_version` serves the next write.
+    With `surge` the replacement starts first. Any leader may advance such a record, and while it is open the
+    descheduler reads `at` as the present.
     """
 
     name: str
@@ -215,6 +220,17 @@ class EvictionRecord:
     evidence: Mapping[str, float] = field(default_factory=dict)
     verification: Verification = field(default_factory=Verification)
     resource_version: str = ""
+    surge: Surge | None = None
+
+    @property
+    def surging(self) -> bool:
+        """Whether it is a surge that has not ended yet."""
+        return self.surge is not None and self.state is RecordState.INTENT and self.surge.phase not in FINAL_PHASES
+
+    @property
+    def uses_limits(self) -> bool:
+        """Whether it counts against rolling limits: a surge that was undone has started a pod all the same."""
+        return self.counts or (self.surge is not None and self.surge.cause not in {None, Cause.NOT_DETACHED})
 
     @property
     def counts(self) -> bool:

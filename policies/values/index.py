@@ -60,9 +60,10 @@ class ClusterIndex:
         return live_pods(self.cluster.pods.values())
 
     def ready_in(self, ref: WorkloadRef | None) -> frozenset[str]:
-        """Return the UIDs of one workload's pods that are Ready and not terminating."""
+        """Return the UIDs of one workload's pods that are Ready and neither terminating nor detached."""
         if ref not in self._ready:
-            self._ready[ref] = frozenset(pod.uid for pod in self.pods_in(ref) if pod.ready and not pod.terminating)
+            staying = (pod for pod in self.pods_in(ref) if not pod.terminating and pod.detached is None)
+            self._ready[ref] = frozenset(pod.uid for pod in staying if pod.ready)
         return self._ready[ref]
 
     def pods_in(self, ref: WorkloadRef | None) -> Sequence[Pod]:

@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import Final
 
 from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
+from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
@@ -29,7 +30,7 @@ VETOES: Final = (
 )
 # Set by the Deployment controller with each new template; scaling leaves it alone.
 REVISION: Final = "deployment.kubernetes.io/revision"
-RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, REVISION})
+RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, REVISION, SURGE})
 _VOLUME_NAME: Final = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION_PART: Final = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]+)?)({'|'.join(_UNITS)})")
@@ -215,6 +216,7 @@ class Pod:
     `disks` are in-tree volumes without a claim that a CSI driver attaches;
     `devices` names what it claims by ResourceClaims (`spec.resourceClaims`, and extended resources that DRA
     serves). `groups` are those that it belongs to.
+    `detached` holds the marks of a surge; `owner` and `labels` are then those from before it.
     `static` covers mirror pods and pods from a file.
     `preempts` is False for `preemptionPolicy: Never`.
     `pauses` means that it runs only the pause image; that is read only at a negative priority.
@@ -259,6 +261,7 @@ class Pod:
     request_parts: RequestParts = field(default=NO_PARTS, compare=False)
     as_created: bool = field(default=False, compare=False)
     soft_spread: bool = False
+    detached: Detachment | None = None
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

@@ -12,7 +12,8 @@ class PodTemplate:
     """What a controller creates, with the API server's defaults and before admission.
 
     `controller_uid` and `selector` are the controller's. `edited` means that running pods may come from an earlier
-    template, as those of a ReplicaSet without a Deployment do. `node` is `spec.nodeName`. The rest is as in `Pod`.
+    template, as those of a ReplicaSet without a Deployment do. `node` is `spec.nodeName`.
+    `probed` means that it has a readiness probe or gate. The rest is as in `Pod`.
     """
 
     controller_uid: str
@@ -25,3 +26,4 @@ class PodTemplate:
     constraints: Constraints = UNCONSTRAINED
     soft_spread: bool = False
     claims: tuple[str, ...] = ()
+    probed: bool = False

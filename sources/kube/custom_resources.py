@@ -27,6 +27,7 @@ from policies.values.plans import (
 )
 from policies.values.pods import HostPort
 from policies.values.resources import CPU, Resources
+from policies.values.surges import Cause, Surge, SurgePhase
 from sources.kube.decode_fields import resources, rfc3339, unix_seconds, unix_seconds_or_none
 
 GROUP: Final = "bayplan.dev"
@@ -120,7 +121,34 @@ def encode_record_status(record: EvictionRecord) -> dict[str, Any]:
         "readyAt": seen.ready_at,
         "before": finite(seen.before),
         "after": finite(seen.after),
+        **({} if record.surge is None else {"surge": _encode_surge(record.surge)}),
     }
+
+
+def _encode_surge(surge: Surge) -> dict[str, Any]:
+    return {
+        "phase": surge.phase.value,
+        "deadline": rfc3339(surge.deadline),
+        "generation": surge.generation,
+        "plan": surge.plan,
+        "confined": surge.confined,
+        "cause": surge.cause or "",
+        "message": surge.message,
+    }
+
+
+def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
+    """Read a surge. One in a phase that this version does not know is given back."""
+    return Surge(
+        phase=decode_enum(SurgePhase, raw.get("phase"), SurgePhase.GIVING_BACK),
+        started_at=started_at,
+        deadline=unix_seconds_or_none(raw.get("deadline")) or 0.0,
+        generation=int(raw.get("generation") or 0),
+        plan=raw.get("plan") or "",
+        confined=bool(raw.get("confined")),
+        cause=decode_enum(Cause, raw["cause"], Cause.HALTED) if raw.get("cause") else None,
+        message=raw.get("message") or "",
+    )
 
 
 def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
@@ -152,6 +180,7 @@ def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
         answer=status.get("answer") or "",
         evidence=_figures(spec.get("evidence")),
         verification=_decode_verification(status),
+        surge=_decode_surge(status["surge"], started_at=began) if status.get("surge") else None,
         resource_version=metadata.get("resourceVersion") or "",
     )
 

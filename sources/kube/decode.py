@@ -91,6 +91,7 @@ def decode_pdb(raw: Mapping[str, Any]) -> Pdb:
         desired_healthy=int(status.get("desiredHealthy") or 0),
         always_allows_unhealthy=spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow",
         failure=failure,
+        never_allows=spec.get("maxUnavailable") in {0, "0%"} or spec.get("minAvailable") == "100%",
     )
 
 

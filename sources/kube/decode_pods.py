@@ -39,6 +39,7 @@ from policies.values.resources import (
     total,
     whole,
 )
+from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH, Detachment
 from sources.kube.decode import groups_of
 from sources.kube.decode_fields import (
     IN_TREE_SOURCES,
@@ -363,6 +364,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])
     pod.labels = labels_of(metadata.get("labels"))
     pod.owner = controller_of(metadata)
+    if DETACHED in pod.labels:
+        _read_marks(pod, metadata)
     pod.node = intern_or_none(spec.get("nodeName"))
     pod.nominated_node = intern_or_none(status.get("nominatedNodeName"))
     pod.scheduler_name = intern_text(spec.get("schedulerName") or "default-scheduler")
@@ -386,6 +389,20 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
     pod.requests, pod.request_parts = _requests_and_parts(spec, status)
     return pod
+
+
+def _read_marks(pod: Any, metadata: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Give a detached pod the hash and the owner that it had, so that it still counts as its workload's."""
+    labels, annotations = dict(pod.labels), metadata.get("annotations") or _EMPTY
+    template_hash = labels.pop(DETACHED)
+    try:
+        deadline = unix_seconds(annotations[MOVE_DEADLINE])
+    except (KeyError, ValueError):
+        deadline = 0.0
+    pod.detached = Detachment(template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline)
+    pod.labels = labels_of({TEMPLATE_HASH: template_hash, **labels})
+    former = [{**one, "controller": one["kind"] == "ReplicaSet"} for one in metadata.get("ownerReferences") or ()]
+    pod.owner = pod.owner or controller_of({"ownerReferences": former})
 
 
 def _frozen(draft: Any) -> Pod:  # noqa: ANN401  # a `_PodDraft`

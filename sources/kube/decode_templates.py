@@ -45,7 +45,12 @@ def decode_template(
         constraints=pod_constraints(_as_in_pod(spec, labels), namespace=metadata["namespace"], labels=labels),
         soft_spread=has_soft_spread(spec),
         claims=tuple(claim["claimName"] for claim in claims if claim),
+        probed=bool(spec.get("readinessGates")) or any(map(_has_probe, spec["containers"])),
     )
+
+
+def _has_probe(container: _Raw) -> bool:
+    return container.get("readinessProbe") is not None
 
 
 def _container(raw: _Raw) -> list[Any]:

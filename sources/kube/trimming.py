@@ -64,20 +64,25 @@ _NODE: Final = {
 }
 _CONTROLLER: Final = {
     "metadata": _METADATA,
-    "spec": _keep("replicas selector updateStrategy"),
-    "status": _keep("observedGeneration replicas updatedReplicas currentRevision updateRevision completionTime"),
+    "spec": _keep("replicas selector updateStrategy strategy paused minReadySeconds"),
+    "status": _keep(
+        "observedGeneration replicas updatedReplicas currentRevision updateRevision completionTime",
+        conditions=[_keep("type status message")],
+    ),
 }
 _SIZE: Final = _keep("requests limits")
 _TEMPLATE_CONTAINER: Final = _keep(
     "name restartPolicy restartPolicyRules",
     resources=_SIZE,
+    readinessProbe=_keep(""),
     ports=[_keep("containerPort hostPort hostIP protocol")],
     volumeMounts=[_keep("bindMountOptions")],
 )
 _TEMPLATE: Final = {
     "metadata": _keep("labels"),
     "spec": _keep(
-        "nodeName schedulerName overhead hostNetwork hostUsers nodeSelector affinity topologySpreadConstraints",
+        "nodeName schedulerName overhead hostNetwork hostUsers nodeSelector affinity topologySpreadConstraints "
+        "readinessGates",
         containers=[_TEMPLATE_CONTAINER],
         initContainers=[_TEMPLATE_CONTAINER],
         resources=_SIZE,

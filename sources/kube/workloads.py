@@ -4,6 +4,7 @@ A ReplicaSet's pods belong to its Deployment, a Job's to its CronJob. Rollouts a
 status; a status for an older generation counts as a rollout.
 """
 
+import math
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -16,6 +17,7 @@ from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
 from policies.values.pods import Owner, Pod, relevant_annotations
 from policies.values.resources import LabelSelector
+from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from sources.kube import api
 from sources.kube.api import KubeApi
@@ -28,6 +30,7 @@ from sources.runtime import Clock
 _Raw = Mapping[str, Any]
 
 _TEMPLATE_HASH: Final = "pod-template-hash"
+_DEFAULT_MAX_SURGE: Final = "25%"
 _OWNED_CONTROLLERS: Final = {"ReplicaSet": cluster.REPLICA_SETS, "Job": cluster.JOBS}  # may have owners
 _CONTROLLERS: Final = (
     cluster.DEPLOYMENTS,
@@ -56,7 +59,7 @@ class PodController:
     """An object that creates pods, with its own controller if it has one (a ReplicaSet under a Deployment).
 
     `selector` matches its pods whatever labels they acquire later; it is None if it was not read. `template` is
-    kept only for a controller that creates pods itself and wants some.
+    kept only for a controller that creates pods itself and wants some. `failure` is why a ReplicaSet cannot.
     """
 
     workload: Workload
@@ -64,6 +67,7 @@ class PodController:
     selector: LabelSelector | None = None
     template: PodTemplate | None = None
     terminating: bool = False
+    failure: str | None = None
 
 
 def decode_deployment(raw: _Raw) -> PodController:
@@ -72,7 +76,24 @@ def decode_deployment(raw: _Raw) -> PodController:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
     """
-    return _controller("Deployment", raw, wanted=_wanted(raw), rollout=_stale(raw) or _replacing(raw) or _scaling(raw))
+    rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
+    return _controller("Deployment", raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw))
+
+
+def _strategy(raw: _Raw) -> Strategy:
+    spec = raw["spec"]
+    strategy = spec.get("strategy") or {}
+    recreate = strategy.get("type") == "Recreate"
+    extra = (strategy.get("rollingUpdate") or {}).get("maxSurge", _DEFAULT_MAX_SURGE)
+    if isinstance(extra, str):
+        extra = math.ceil(int(extra.removesuffix("%")) * _wanted(raw) / 100)
+    return Strategy(
+        recreate=recreate,
+        max_surge=0 if recreate else int(extra),
+        paused=bool(spec.get("paused")),
+        min_ready_seconds=float(spec.get("minReadySeconds") or 0),
+        generation=int(raw["metadata"].get("generation") or 0),
+    )
 
 
 def decode_replica_set(raw: _Raw) -> PodController:
@@ -83,7 +104,11 @@ def decode_replica_set(raw: _Raw) -> PodController:
     """
     if "spec" not in raw:
         return _controller("ReplicaSet", raw)
-    return _controller("ReplicaSet", raw, wanted=_wanted(raw), rollout=_stale(raw) or _scaling(raw))
+    controller = _controller("ReplicaSet", raw, wanted=_wanted(raw), rollout=_stale(raw) or _scaling(raw))
+    for condition in (raw.get("status") or {}).get("conditions") or ():
+        if condition.get("type") == "ReplicaFailure" and condition.get("status") == "True":
+            return replace(controller, failure=condition.get("message") or "ReplicaFailure")
+    return controller
 
 
 def decode_stateful_set(raw: _Raw) -> PodController:

@@ -16,19 +16,20 @@ from policies.values.cluster import REMOVAL_TAINTS, SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.pods import POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
 from policies.values.resources import RequestParts
+from policies.values.surges import SURGE
 from policies.values.volumes import ATTACHMENTS
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
 _VERBATIM: Final = frozenset(
     {"phase", "operator", "effect", "protocol", "state", "landing", "confidence", "contested", "access_modes"}
-    | {"node_features", "declared_features"}
+    | {"node_features", "declared_features", "cause"}
 )
 _KINDS: Final = frozenset(
     {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController", "Node"}
     | POD_GROUP_KINDS
 )
-_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "rule", "failure"})
+_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "rule", "failure", "message"})
 _DROPPED: Final = frozenset({"evidence", "before", "after"})
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})
 _WORDS: Final = frozenset(
@@ -68,6 +69,7 @@ _WORDS: Final = frozenset(
         ENROLLED,
         *REMOVAL_TAINTS,
         *VETO_KEYS,
+        SURGE,
     }
 )
 _BELOW: Final = {

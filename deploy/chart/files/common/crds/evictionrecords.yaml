@@ -25,10 +25,12 @@ spec:
     - {name: Rule, type: string, jsonPath: .spec.rule, description: The rule that wanted it moved}
     - {name: State, type: string, jsonPath: .status.state, description: How far the attempt got}
     - {name: Landing, type: string, jsonPath: .status.landing, description: What became of it}
+    - {name: Surge, type: string, jsonPath: .status.surge.phase, description: The phase of a move that starts the replacement first}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: Since when it counts}
     - {name: Landed-On, type: string, priority: 1, jsonPath: .status.node, description: Where the replacement runs}
     - {name: Reason, type: string, priority: 1, jsonPath: .spec.reason, description: The numbers that decided}
     - {name: Answer, type: string, priority: 1, jsonPath: .status.answer, description: What the Eviction API said}
+    - {name: Surge-Message, type: string, priority: 1, jsonPath: .status.surge.message, description: What a surge waits for or why it ended}
     schema:
       openAPIV3Schema:
         type: object
@@ -112,3 +114,18 @@ spec:
               after:
                 <<: *figures
                 description: The same once the replacement was ready.
+              surge:
+                type: object
+                description: Set if the replacement starts before the pod is evicted. Any leader advances it.
+                properties:
+                  phase:
+                    type: string
+                    description: >-
+                      Recorded, Detached, Landed, Evicting or GivingBack while it is open; then Done, Undone (the pod
+                      stays) or Abandoned (the pod ended by itself). Observed is of an observing run.
+                  deadline: {type: string, format: date-time, description: When the pod is given back at the latest.}
+                  generation: {type: integer, description: The Deployment's at the start; a newer one ends the surge.}
+                  plan: {type: string, description: "The plan that drives it, if one does."}
+                  confined: {type: boolean, description: Whether topology spread confines the replacement to the alternatives.}
+                  cause: {type: string, description: "Why it ended without an eviction, in one word."}
+                  message: {type: string, description: "What it waits for, or why it ended."}
