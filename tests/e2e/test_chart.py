@@ -112,7 +112,8 @@ def test_page_is_switched_on_alike_by_value_and_by_component(kustomize, tmp_path
 def test_diagnostics_are_opened_alike_by_value_and_by_component(kustomize, tmp_path, folder):
     deploy = os.path.relpath(DEPLOY, tmp_path)
     components = [f"{deploy}/components/{name}" for name in ("descheduler-deployment", "page", "open-diagnostics")]
-    overlay = {"resources": [f"{deploy}/{folder}"], "components": components}
+    images = yaml.safe_load((DEPLOY / "overlays/descheduler-deployment/kustomization.yaml").read_text())["images"]
+    overlay = {"resources": [f"{deploy}/{folder}"], "components": components, "images": images}
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
     values = {"layout": folder.rpartition("/")[2], "descheduler": {"kind": "Deployment"}, "page": {"enabled": True}}
     closed, expected = render(**values), kustomize(tmp_path)
