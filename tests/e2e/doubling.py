@@ -84,7 +84,7 @@ def settle(plans: Planning, *, count: int = 2, grace: int = 1) -> list[Pair]:
 
     The pods that are late come with `late`.
     """
-    nodes, homes = plans.state.nodes(2 * count, small()), plans.state.nodes(count, small(_MOVED_CPU))
+    nodes, homes = plans.scene.nodes(2 * count, small()), plans.scene.nodes(count, small(_MOVED_CPU))
     trios = zip(nodes[::2], nodes[1::2], homes, strict=True)
     pairs = [_pair(plans, number, *trio) for number, trio in enumerate(trios)]
     plans.lay_out(*(lot for number, pair in enumerate(pairs) for lot in _lots(number, pair, grace=grace)))
@@ -94,7 +94,7 @@ def settle(plans: Planning, *, count: int = 2, grace: int = 1) -> list[Pair]:
 
 
 def _pair(plans: Planning, number: int, free: str, full: str, home: str) -> Pair:
-    group = f"{plans.state.name}-{number}"
+    group = f"{plans.scene.name}-{number}"
     for node in (free, full, home):
         plans.api.patch(f"/api/v1/nodes/{node}", {"metadata": {"labels": {_LABEL: group}}})
     return Pair(free=free, full=full, home=home, moved=MOVED[number], late=LATE[number], group=group)
@@ -118,7 +118,7 @@ def late(plans: Planning, pairs: Sequence[Pair], **spec: Any) -> None:  # fields
 
 def victim(plans: Planning, pair: Pair) -> Object:
     """Return the pod that the plan moves."""
-    return next(pod for pod in plans.state.pods(pair.moved) if node_of(pod) == pair.full)
+    return next(pod for pod in plans.scene.pods(pair.moved) if node_of(pod) == pair.full)
 
 
 def as_planned(plans: Planning, pairs: Sequence[Pair]) -> None:
@@ -134,10 +134,10 @@ def all_bound(plans: Planning, pairs: Sequence[Pair], *others: str) -> None:
     plans.end_terminating()
     wanted = {pair.moved: 2 for pair in pairs} | dict.fromkeys([*(pair.late for pair in pairs), *others], 1)
     for app, count in wanted.items():
-        plans.state.wait_ready(app, count)
+        plans.scene.wait_ready(app, count)
 
 
 def room(plans: Planning, *pairs: Pair) -> None:
     """Bring a node with room for all pods of each of these examples."""
-    for pair, node in zip(pairs, plans.state.nodes(len(pairs)), strict=True):
+    for pair, node in zip(pairs, plans.scene.nodes(len(pairs)), strict=True):
         plans.api.patch(f"/api/v1/nodes/{node}", {"metadata": {"labels": {_LABEL: pair.group}}})

@@ -35,7 +35,7 @@ class Homes:
     @property
     def scene(self) -> Scene:
         """The scene."""
-        return self.placing.state
+        return self.placing.scene
 
     def start(self, policy: Policy) -> Extender:
         """Start the extender, and a scheduler that asks it; nothing is measured yet."""

@@ -65,15 +65,15 @@ def run(plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) 
         made.start(_policy(made))
         _move_in(made)
         pods = _at_home(made)
-        loads = Loads(api, made.state.namespace, cores=TAKERS, rest=_rest(made), pressure=_pressure(made))
+        loads = Loads(api, made.scene.namespace, cores=TAKERS, rest=_rest(made), pressure=_pressure(made))
         began = time.time() + 3
         loads.spikes[made.nodes["brief"]] = (began, began + SPIKE)
         exporter.put("loads", loads.exposition)
         try:
             with made.placing.services.descheduler(_policy(made)) as service:
                 wait_until(lambda: not _open(made, pods), "all of it", timeout=120, seen=lambda: _open(made, pods))
-                before = made.state.evicted()
-                never(lambda: made.state.evicted() != before, "another eviction", during=3)
+                before = made.scene.evicted()
+                never(lambda: made.scene.evicted() != before, "another eviction", during=3)
                 return _look(made, service, pods)
         finally:
             exporter.remove("loads")
@@ -83,7 +83,7 @@ def _policy(made: Homes) -> dict[str, object]:
     return {
         "apiVersion": "bayplan.dev/v1alpha1",
         "kind": "Policy",
-        "scope": {"namespaces": {"include": [made.state.namespace]}},
+        "scope": {"namespaces": {"include": [made.scene.namespace]}},
         "signals": {
             "prometheus": {"url": made.placing.prometheus.url, "timeout": "20s"},
             "step": "1s",
@@ -116,11 +116,11 @@ def _move_in(made: Homes) -> None:
     for app in TAKERS:
         made.settle(app, 3, "float", FIRST, LATER)
     vetoed = replace(made.shape("vetoed", "vetoed", FIRST, LATER), annotations={"bayplan.dev/no-evict": "true"})
-    made.state.create(objects.deployment("vetoed", 3, vetoed))
-    made.state.create(objects.job("job", 1, made.shape("job", "job", LATER)))
-    made.state.create(objects.pdb("empty-budget", app="empty-budget", minAvailable=3))
+    made.scene.create(objects.deployment("vetoed", 3, vetoed))
+    made.scene.create(objects.job("job", 1, made.shape("job", "job", LATER)))
+    made.scene.create(objects.pdb("empty-budget", app="empty-budget", minAvailable=3))
     for name in ("one-budget", "another-budget"):
-        made.state.create(objects.pdb(name, app="two-budgets", minAvailable=1))
+        made.scene.create(objects.pdb(name, app="two-budgets", minAvailable=1))
     for app in ("single", "job"):
         made.wait_ready(app, 1)
     made.share(FIRST, 2)
@@ -129,8 +129,8 @@ def _move_in(made: Homes) -> None:
     made.wait_ready("spent", 4)
     made.share(LATER, 2)
     template = {"metadata": {"annotations": UNREADY}}
-    path = f"/apis/apps/v1/namespaces/{made.state.namespace}/deployments/rolling"
-    made.state.api.patch(path, {"spec": {"template": template}})  # the new pod never gets Ready
+    path = f"/apis/apps/v1/namespaces/{made.scene.namespace}/deployments/rolling"
+    made.scene.api.patch(path, {"spec": {"template": template}})  # the new pod never gets Ready
 
 
 def _at_home(made: Homes) -> dict[str, str]:
@@ -155,21 +155,21 @@ def _pressure(made: Homes) -> dict[str, float]:
 
 def _told(made: Homes) -> dict[str, list[str]]:
     told: dict[str, list[str]] = {}
-    for event in made.state.events("EvictionRefused"):
+    for event in made.scene.events("EvictionRefused"):
         told.setdefault(event["involvedObject"]["name"], []).append(event["message"])
     return told
 
 
 def _cases(made: Homes, pods: dict[str, str]) -> dict[str, str]:
     """Return the pods by case: of the two that share a budget it is about the one that was left."""
-    evicted = made.state.evicted()
+    evicted = made.scene.evicted()
     left = [pods[home] for home in ("spent-1", "spent-2") if pods[home] not in evicted]
     return {**pods, "spent": left[0]} if left else pods
 
 
 def _open(made: Homes, pods: dict[str, str]) -> list[str]:
     """Name what has not happened yet."""
-    told, cases, evicted = _told(made), _cases(made, pods), made.state.evicted()
+    told, cases, evicted = _told(made), _cases(made, pods), made.scene.evicted()
     unsaid = [
         case
         for case, rail in PROTECTED.items()
@@ -187,7 +187,7 @@ def _look(made: Homes, service: ServiceProcess, pods: dict[str, str]) -> Minute:
     return Minute(
         pods=_cases(made, pods),
         nodes=made.nodes,
-        evicted=made.state.evicted(),
+        evicted=made.scene.evicted(),
         told=_told(made),
         refused={labels["rail"]: value for labels, value in samples if labels["rule"] == "buoyancy"},
         decided={line["pod"].split("/")[1]: line["rail"] for line in decisions if "pod" in line and "rail" in line},

@@ -192,8 +192,8 @@ def granted(plane: ControlPlane, service: str) -> Path:
 def fill(placing: Placing, node: str, name: str, rank: str) -> None:
     """Fill a node with one pod of a rank, bound and running."""
     spec = {"nodeName": node, "priorityClassName": priority(placing, rank)}
-    placing.state.pod(name, PodShape(cpu="7900m", spec=spec))
-    placing.state.wait_ready(name, 1)
+    placing.scene.pod(name, PodShape(cpu="7900m", spec=spec))
+    placing.scene.wait_ready(name, 1)
 
 
 def urgent(placing: Placing) -> None:
@@ -203,19 +203,19 @@ def urgent(placing: Placing) -> None:
 
 def priority(placing: Placing, rank: str) -> str:
     """Return the PriorityClass of a rank, made if needed; names are the scene's own."""
-    name = f"{placing.state.name}-{rank}"
-    if placing.state.api.find(f"/apis/scheduling.k8s.io/v1/priorityclasses/{name}") is None:
+    name = f"{placing.scene.name}-{rank}"
+    if placing.scene.api.find(f"/apis/scheduling.k8s.io/v1/priorityclasses/{name}") is None:
         value = {"low": 10, "middle": 100, "high": 1000}[rank]
-        placing.state.create(objects.priority_class(name, value))
+        placing.scene.create(objects.priority_class(name, value))
         body = placing.body("tries", priorityClassName=name)
         wait_until(lambda: _accepted(placing, body), f"the API server to admit pods of the new PriorityClass {name}")
     return name
 
 
 def _accepted(placing: Placing, body: Object) -> bool:
-    pods = f"/api/v1/namespaces/{placing.state.namespace}/pods"
+    pods = f"/api/v1/namespaces/{placing.scene.namespace}/pods"
     with suppress(ApiRefusedError):
-        return bool(placing.state.api.call("POST", pods, body, dryRun="All"))
+        return bool(placing.scene.api.call("POST", pods, body, dryRun="All"))
     return False
 
 

@@ -28,7 +28,7 @@ class PlanSights:
     @property
     def scene(self) -> Scene:
         """The scene."""
-        return self.placing.state
+        return self.placing.scene
 
     @property
     def api(self) -> Api:

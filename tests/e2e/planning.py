@@ -221,8 +221,8 @@ class Planning(PlanSights):
 @contextmanager
 def planning(placing: Placing, tell: Callable[[AuditResult], None]) -> Iterator[Planning]:
     """Watch a scene from its beginning to its end, and tell of how it was judged."""
-    plane = placing.state.plane
-    with EvictionAuditor(plane, placing.state.namespace) as witness, Observer(plane.admin, PLANS) as plans:
+    plane = placing.scene.plane
+    with EvictionAuditor(plane, placing.scene.namespace) as witness, Observer(plane.admin, PLANS) as plans:
         made = Planning(placing, witness, plans)
         yield made
         tell(made.close())

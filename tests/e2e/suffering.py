@@ -99,9 +99,9 @@ def run(plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) 
     with homes(plane, prometheus) as made, plane.admin.clone() as api:
         extender = made.start(_soft(made))
         _move_in(made)
-        latencies = Latencies(api, made.state.namespace)
+        latencies = Latencies(api, made.scene.namespace)
         rest = {node: 0.8 if home in SUFFERERS[:4] else 0.1 for home, node in made.nodes.items()}
-        loads = Loads(api, made.state.namespace, rest=rest)
+        loads = Loads(api, made.scene.namespace, rest=rest)
         latencies.spells[RELEASE, ""] = (0.0, FOREVER, -0.2)
         latencies.spells["idle", made.nodes["idle"]] = (0.0, FOREVER, -0.2)
         for name, source in (("loads", loads), ("latencies", latencies)):
@@ -138,7 +138,7 @@ def _run(made: Homes, extender: Extender, latencies: Latencies) -> Course:
 def _hard(made: Homes, latencies: Latencies) -> tuple[list[str], list[str]]:
     """Run single cycles under a hard limit before and after a breach is measured; return whom each evicted."""
     prometheus, pod = made.placing.prometheus, made.at_home("sudden")
-    shown = f'app_latency_seconds{{namespace="{made.state.namespace}",pod="{pod}"}}'
+    shown = f'app_latency_seconds{{namespace="{made.scene.namespace}",pod="{pod}"}}'
     policy = _policy(made, slos=[_slo("hard", app="sudden", window="0s")], eviction={"consecutive": 1})
     wait_until(lambda: prometheus.value(shown) == OBJECTIVE * 0.7, "the sample before the breach")
     wait_until(lambda: (prometheus.value(f"count({CPU['pod']})") or 0) > 0, "the first rates")
@@ -164,7 +164,7 @@ def _move_in(made: Homes) -> None:
         made.wait_ready(app, 3)
     made.share(LATER, 1)
     # It suffers on the free node and spoils its score: by score alone a replacement would go back to where it was.
-    made.state.create(objects.deployment(RELEASE, 3, made.state.here(_on(made.nodes[f"{LATER}-1"], made))))
+    made.scene.create(objects.deployment(RELEASE, 3, made.scene.here(_on(made.nodes[f"{LATER}-1"], made))))
     made.wait_ready(RELEASE, 3)
 
 
@@ -189,7 +189,7 @@ def _policy(made: Homes, *, slos: list[dict[str, Any]], eviction: dict[str, Any]
     return {
         "apiVersion": "bayplan.dev/v1alpha1",
         "kind": "Policy",
-        "scope": {"namespaces": {"include": [made.state.namespace]}},
+        "scope": {"namespaces": {"include": [made.scene.namespace]}},
         "signals": {
             "prometheus": {"url": made.placing.prometheus.url, "timeout": "20s"},
             "step": f"{STEP:g}s",
@@ -209,7 +209,7 @@ def _paper(made: Homes) -> str:
     """Return the shipped preset with what an operator fills in."""
     return preset(
         "paper",
-        scope={"namespaces": {"include": [made.state.namespace], "exclude": []}},
+        scope={"namespaces": {"include": [made.scene.namespace], "exclude": []}},
         signals={"prometheus": {"url": made.placing.prometheus.url}, "step": f"{STEP:g}s"},
         slos=[_slo("latency")],
         eviction={"mode": "enforce"},
@@ -218,13 +218,13 @@ def _paper(made: Homes) -> str:
 
 def _missed(made: Homes) -> dict[str, float]:
     """Return for how many seconds each pod's indicator was measured above its objective, by the pod's name."""
-    series = f'app_latency_seconds{{namespace="{made.state.namespace}"}}'
+    series = f'app_latency_seconds{{namespace="{made.scene.namespace}"}}'
     found = made.placing.prometheus.query(f"count_over_time(({series} > {OBJECTIVE})[5m:1s])")
     return {labels["pod"]: seconds for labels, seconds in found}
 
 
 def _apps(made: Homes) -> set[str]:
-    return {name.rsplit("-", 2)[0] for name in made.state.evicted()}
+    return {name.rsplit("-", 2)[0] for name in made.scene.evicted()}
 
 
 def _wait_moved(made: Homes, service: ServiceProcess, pod: str) -> None:
@@ -234,7 +234,7 @@ def _wait_moved(made: Homes, service: ServiceProcess, pod: str) -> None:
         record = made.placing.services.record_of(pod)
         return record is not None and record["status"].get("landing", "Pending") != "Pending"
 
-    wait_until(lambda: pod in made.state.evicted(), f"{pod} to go", timeout=120, seen=service.program.tail)
+    wait_until(lambda: pod in made.scene.evicted(), f"{pod} to go", timeout=120, seen=service.program.tail)
     wait_until(landed, f"{pod} to land", seen=service.program.tail)
 
 
@@ -245,7 +245,7 @@ def _name(line: Object) -> str:
 def _recovered(made: Homes, extender: Extender) -> bool:
     """Tell whether pods would go back to where they came from, by score alone."""
     scores = {
-        name: told["score"] for name, told in extender.nodes(f"{made.state.namespace}/{made.at_home('idle')}").items()
+        name: told["score"] for name, told in extender.nodes(f"{made.scene.namespace}/{made.at_home('idle')}").items()
     }
     left = (scores[made.nodes[app]] for app in ("sudden", "blowing", "lasting"))
     return min(left) > scores[made.nodes[f"{LATER}-1"]]
@@ -253,16 +253,16 @@ def _recovered(made: Homes, extender: Extender) -> bool:
 
 def _snapshot(made: Homes, service: ServiceProcess, extender: Extender) -> Snapshot:
     services = made.placing.services
-    pods = {name.rsplit("-", 2)[0]: name for name in (raw["metadata"]["name"] for raw in made.state.pods())}
+    pods = {name.rsplit("-", 2)[0]: name for name in (raw["metadata"]["name"] for raw in made.scene.pods())}
     return Snapshot(
-        evicted=made.state.evicted(),
+        evicted=made.scene.evicted(),
         records={record["spec"]["pod"]["name"]: record for record in services.records()},
-        events=made.state.events(),
+        events=made.scene.events(),
         report=services.report(),
         log=service.program.tail(100_000),
         refused=service.metric("bayplan_descheduler_refusals_total", rail=NOT_PLACEMENT, rule="soft-slo"),
-        explained={app: extender.nodes(f"{made.state.namespace}/{pods[app]}") for app in pods},
-        pods=made.state.pods(),
+        explained={app: extender.nodes(f"{made.scene.namespace}/{pods[app]}") for app in pods},
+        pods=made.scene.pods(),
     )
 
 

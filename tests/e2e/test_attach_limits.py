@@ -34,7 +34,7 @@ def needed(scene: Scene) -> Iterator[None]:
 
 @pytest.mark.usefixtures("needed")
 def test_pod_is_evicted_only_where_its_volume_can_be_attached(cluster: Descheduling) -> None:
-    scene, disks = cluster.state, Disks(cluster.state)
+    scene, disks = cluster.scene, Disks(cluster.scene)
     (hot,) = scene.nodes(1)
     disks.limit(hot, 8)
     (victim,) = scene.deployment("big", 1, PodShape(spec={"volumes": disks.claim("data")}))

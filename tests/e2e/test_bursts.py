@@ -78,14 +78,14 @@ class Slow:
 @pytest.fixture
 def slow(placing: Placing, pod_observer: Observer) -> Iterator[tuple[Slow, Demand]]:
     """Ten nodes with their past in a Prometheus."""
-    nodes = placing.state.nodes(10)
+    nodes = placing.scene.nodes(10)
     bases = {name: BUSY if number % 2 else IDLE for number, name in enumerate(nodes)}
     demand = Demand(bases, pod_observer.bound)
     with Exporter() as exporter:
         exporter.put("burst", demand.exposition)
         jobs = [scrape("burst", exporter.address)]
         with PrometheusProcess(
-            placing.state.plane.run, jobs, interval="1s", name=f"{placing.state.name}-slow"
+            placing.scene.plane.run, jobs, interval="1s", name=f"{placing.scene.name}-slow"
         ) as prometheus:
             wait_until(lambda: prometheus.value("count(rate(node_cpu_seconds_total[4m]))"), "the past of the nodes")
             made = Slow(prometheus, jobs)
@@ -136,11 +136,11 @@ class _Burst:
         self.took = time.monotonic() - self._began
 
     def _create(self, start: int) -> None:
-        with self._placing.state.api.clone() as api:
+        with self._placing.scene.api.clone() as api:
             for number in range(start, PODS, 2):
                 time.sleep(max(0.0, self._began + number * SECONDS / PODS - time.monotonic()))
                 body = self._placing.body(f"web-{number}", "400m")
-                api.create(f"/api/v1/namespaces/{self._placing.state.namespace}/pods", body)
+                api.create(f"/api/v1/namespaces/{self._placing.scene.namespace}/pods", body)
 
 
 def _signals(prometheus: PrometheusProcess) -> dict[str, Any]:

@@ -134,7 +134,7 @@ def calm_figures(scene: Scene, nodes: list[str]) -> SyntheticSeries:
 def test_taker_of_a_really_contended_node_is_moved_and_the_node_floats(
     site: Site, record_property: Callable[[str, object], None]
 ) -> None:
-    scene, taker, sufferer = site.state, site.pod("taker"), site.pod("sufferer")
+    scene, taker, sufferer = site.scene, site.pod("taker"), site.pod("sufferer")
     wait_calmly(lambda: site.standing().get("confidence") == "full", "the first figures", seen=site.standing)
     floats(site, "the idle node to float")
 

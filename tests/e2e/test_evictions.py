@@ -33,7 +33,7 @@ def test_the_biggest_taker_of_a_hot_node_is_evicted_and_its_landing_recorded(clu
     policy = cluster.policy(limits=ONE)
 
     first = cluster.once(policy)
-    cluster.state.wait_ready("big", 3)
+    cluster.scene.wait_ready("big", 3)
     again = cluster.once(policy)
 
     assert (first.code, again.code) == (0, 0), first.log + again.log
@@ -47,15 +47,15 @@ def test_the_biggest_taker_of_a_hot_node_is_evicted_and_its_landing_recorded(clu
     status = cluster.records()[victim]
     assert (status["state"], status["landing"]) == ("Accepted", "Moved")
     assert status["node"] != node
-    told = {event["involvedObject"]["kind"] for event in cluster.state.events("Evicted")}
+    told = {event["involvedObject"]["kind"] for event in cluster.scene.events("Evicted")}
     assert told == {"Pod", "Deployment"}
-    (report,) = cluster.state.api.items(REPORTS)
+    (report,) = cluster.scene.api.items(REPORTS)
     assert report["status"]["totals"]["evictions/buoyancy/evicted"] == 1
     assert report["status"]["totals"]["outcomes/buoyancy/Moved"] == 1
 
 
 def test_a_pause_stops_evictions_and_shows_in_the_reports_column(cluster: Descheduling) -> None:
-    plane, node = cluster.state.plane, cluster.crowd()
+    plane, node = cluster.scene.plane, cluster.crowd()
     cluster.heat(node)
     policy = cluster.policy(limits=ONE)
 
@@ -98,6 +98,6 @@ def test_of_two_processes_one_acts_and_the_other_takes_over(cluster: Deschedulin
             never(cluster.evicted, "an eviction in its place", during=3)
             old.program.resume()
             wait_until(lambda: cluster.evicted() == [victim], "the late call", seen=old.program.tail)
-            never(lambda: len(cluster.state.evictions()) > 1, "another call", during=3)
+            never(lambda: len(cluster.scene.evictions()) > 1, "another call", during=3)
 
     assert cluster.states() == {victim: "Accepted"}

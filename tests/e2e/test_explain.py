@@ -75,7 +75,7 @@ def viewer(plane):
 
 def set_up(placing):
     """Put three replicas under a closed PDB on an oversubscribed node, and start extender and scheduler."""
-    scene, plane = placing.state, placing.state.plane
+    scene, plane = placing.scene, placing.scene.plane
     (hot,) = scene.nodes(1)
     placing.measure(hot, cpu=1.2)
     cpu = resource("cpu", additive=True, pod="pod_cpu", podAge="time() - timestamp(pod_cpu)", podPer="allocatable")
@@ -110,7 +110,7 @@ def set_up(placing):
 
 def test_explain_answers_through_the_api_server(placing, binaries, stack, monkeypatch):
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
-    monkeypatch.setenv("KUBECONFIG", str(placing.state.plane.admin_kubeconfig))
+    monkeypatch.setenv("KUBECONFIG", str(placing.scene.plane.admin_kubeconfig))
 
     def text(*arguments):
         return subprocess.check_output([binaries.folder / "kubectl", "bayplan", "explain", *arguments], text=True)
@@ -119,14 +119,14 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
         return json.loads(text(*arguments, "-ojson"))
 
     policy, pod, (hot, cool, host), ports = set_up(placing)
-    api, namespace = placing.state.api, placing.state.namespace
+    api, namespace = placing.scene.api, placing.scene.namespace
     stack.enter_context(serving(Relay, ports["prometheus"]))
     wait_until(lambda: placing.services.once(policy)["decisions"], "a cycle that sees the hot node")
     kubelet = {"kubeletEndpoint": {"Port": stack.enter_context(serving(Kubelet))}}
     status = {"addresses": [{"type": "InternalIP", "address": POD_IP}], "daemonEndpoints": kubelet}
     api.patch(f"/api/v1/nodes/{host}/status", {"status": status})
     with serving(Relay, ports["extender"]):
-        refused = explain("pod", pod, f"--kubeconfig={viewer(placing.state.plane)}")["missing"]["node verdicts"]
+        refused = explain("pod", pod, f"--kubeconfig={viewer(placing.scene.plane)}")["missing"]["node verdicts"]
         assert "the extender serves this only through a forwarded port" in refused
         assert refused.endswith(f"`get` and `create` on pods/portforward in namespace {OWN}")
         answer = explain("pod", pod)

@@ -18,7 +18,7 @@ PRESSED = 0.97
 def test_every_pod_binds_although_the_extender_is_killed_in_the_middle_of_a_burst(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
-    for name in placing.state.nodes(4):
+    for name in placing.scene.nodes(4):
         placing.measure(name, cpu=0.3)
     extender = placing.start(placing.policy(), measured=4)
 
@@ -42,7 +42,7 @@ def test_every_pod_binds_although_the_extender_is_killed_in_the_middle_of_a_burs
 def test_an_extender_that_stalls_again_and_again_costs_no_second_victim(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
-    nodes = placing.state.nodes(4)
+    nodes = placing.scene.nodes(4)
     for number, name in enumerate(nodes):
         fill(placing, name, f"low-{number}", "low")
         placing.measure(name, cpu=0.9, io=PRESSED)
@@ -53,7 +53,7 @@ def test_an_extender_that_stalls_again_and_again_costs_no_second_victim(
     urgent(placing)
     wait_until(lambda: going(pod_observer), "the first victim")
     with _Flapping(extender):
-        placing.state.wait_bound("urgent")
+        placing.scene.wait_bound("urgent")
     extender.program.resume()
 
     never(lambda: len(going(pod_observer)) > 1, "a second victim", during=2)

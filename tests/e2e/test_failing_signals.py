@@ -174,7 +174,7 @@ HOT, CALM = NodeUse(cpu=0.95, cpu_pressure=0.4), NodeUse(cpu=0.2)
 @pytest.mark.timeout(240)
 def test_nodes_whose_figures_fail_are_unknown_and_only_the_well_measured_one_is_relieved(rig: Rig) -> None:
     # Two of eleven fail: with more, too little of the cluster is known to evict anybody.
-    good, nan, silent, *calm = rig.state.nodes(11)
+    good, nan, silent, *calm = rig.scene.nodes(11)
     pods = {node: rig.put(app, node) for app, node in (("g", good), ("n", nan), ("s", silent))}
     for node in (good, nan, silent, *calm):
         rig.figures.node(node, CALM if node in calm else HOT)
@@ -190,7 +190,7 @@ def test_nodes_whose_figures_fail_are_unknown_and_only_the_well_measured_one_is_
     rig.use(paused=False)
 
     relieved = [pods[good]]
-    wait_until(lambda: rig.state.evicted() == relieved, "the well measured node to be relieved")
+    wait_until(lambda: rig.scene.evicted() == relieved, "the well measured node to be relieved")
     assert rig.bind("pinned", silent) == silent
     assert rig.bind("free") != ""
     expected = {"nan": [1, 1], "gone": [1, 1], "unknown": 2, "fresh": 9}
@@ -201,7 +201,7 @@ def test_nodes_whose_figures_fail_are_unknown_and_only_the_well_measured_one_is_
             "a remark on the node that gives NaN",
             seen=service.readyz,
         )
-    never(lambda: rig.state.evicted() != relieved, "another eviction", during=3)
+    never(lambda: rig.scene.evicted() != relieved, "another eviction", during=3)
 
 
 def told_of_failures(rig: Rig) -> dict[str, object]:
@@ -229,9 +229,9 @@ def raw_headroom(rig: Rig, node: str) -> float:
 @pytest.mark.timeout(240)
 def test_nobody_is_evicted_while_a_query_fails_or_prometheus_is_down(rig: Rig) -> None:
     rig.use(paused=True)
-    hot, *calm = rig.state.nodes(4)
+    hot, *calm = rig.scene.nodes(4)
     pod = rig.put("taker", hot)
-    before = rig.state.evicted()
+    before = rig.scene.evicted()
     for node in (hot, *calm):
         rig.figures.node(node, HOT if node == hot else CALM)
     rig.would_evict({pod})
@@ -259,11 +259,11 @@ def test_nobody_is_evicted_while_a_query_fails_or_prometheus_is_down(rig: Rig) -
     )
     assert rig.descheduler.readyz()["ready"]
     assert rig.descheduler.readyz()["signals"].keys() >= {"cpu.node", "cpu.age"}
-    never(lambda: rig.state.evicted() != before, "an eviction without any figures", during=3)
+    never(lambda: rig.scene.evicted() != before, "an eviction without any figures", during=3)
 
     rig.prometheus.program.start()
 
-    wait_until(lambda: rig.state.evicted() == [*before, pod], "the eviction on good figures again", timeout=90)
+    wait_until(lambda: rig.scene.evicted() == [*before, pod], "the eviction on good figures again", timeout=90)
     wait_until(
         lambda: rig.extender.metric("bayplan_extender_signal_nodes", resource="cpu", state="fresh") > 0,
         "the extender to know nodes again",

@@ -103,7 +103,7 @@ def played(plane: ControlPlane) -> Iterator[Played]:
 
 
 def test_replayed_counters_give_the_expected_scores_and_answers(played: Played) -> None:
-    scene = played.state
+    scene = played.scene
     scene.create(objects.pod("asking", PodShape(scheduler="bayplan-scheduler")))
 
     with played.services.extender(played.policy) as extender:

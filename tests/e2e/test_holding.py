@@ -24,7 +24,7 @@ BUSY = 8.0
 def test_waiting_pods_bind_within_two_seconds_of_the_first_sample_that_shows_room(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
-    freed, other = placing.state.nodes(2)
+    freed, other = placing.scene.nodes(2)
     extender = _congested(placing, freed, other, step="15s", staleAfter="60s")
     names = [f"web-{number}" for number in range(3)]
     for name in names:
@@ -37,13 +37,13 @@ def test_waiting_pods_bind_within_two_seconds_of_the_first_sample_that_shows_roo
 
     placing.measure(freed, cpu=0.3)
     for name in names:
-        assert placing.state.wait_bound(name) == freed
+        assert placing.scene.wait_bound(name) == freed
 
     shown = placing.shown_at(freed, cpu=0.3)
     took = [at - shown for _, at in wait_until(lambda: _all_seen(pod_observer, names), "the sight of all bindings")]
     record_property("seconds_from_sample_to_binding", [round(seconds, 2) for seconds in took])
     assert max(took) <= WITHIN
-    own = placing.state.api.get(f"{PODS}/{extender.name}")
+    own = placing.scene.api.get(f"{PODS}/{extender.name}")
     assert own["metadata"]["annotations"]["bayplan.dev/woken-at"]
     assert extender.metric("bayplan_extender_wakes_total", result="woken") >= 1
 
@@ -51,15 +51,15 @@ def test_waiting_pods_bind_within_two_seconds_of_the_first_sample_that_shows_roo
 def test_pod_binds_after_max_hold_when_congestion_does_not_end(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
-    nodes = placing.state.nodes(2)
+    nodes = placing.scene.nodes(2)
     for name in nodes:  # easy prey, were the refusals of the kind that preemption looks at
         spec = {"nodeName": name, "priorityClassName": priority(placing, "low")}
-        placing.state.pod(f"low-on-{name}", PodShape(spec=spec))
+        placing.scene.pod(f"low-on-{name}", PodShape(spec=spec))
     extender = _congested(placing, *nodes, hold=f"{HOLD:.0f}s")
     created = time.time()
 
     placing.pod("web", priorityClassName=priority(placing, "high"))
-    placing.state.wait_bound("web")
+    placing.scene.wait_bound("web")
 
     took = wait_until(lambda: _all_seen(pod_observer, ["web"]), "the sight of the binding")[0][1] - created
     record_property("seconds_to_binding", round(took, 2))
@@ -84,7 +84,7 @@ def _refused(placing: Placing) -> list[str]:
     """Return the pods whose condition has our words."""
     conditions = [
         (pod["metadata"]["name"], condition.get("message", ""))
-        for pod in placing.state.pods()
+        for pod in placing.scene.pods()
         for condition in pod["status"].get("conditions", ())
     ]
     return [name for name, message in conditions if "node(s) had buoyancy below Bayplan's threshold" in message]

@@ -12,7 +12,7 @@ HOST = "kubernetes.io/hostname"
 
 
 def test_congested_node_gets_no_pods_until_its_signals_are_stale(placing: Placing) -> None:
-    hot, cold, cool = placing.state.nodes(3)
+    hot, cold, cool = placing.scene.nodes(3)
     placing.measure(hot, cpu=CONGESTED)
     placing.measure(cold, cpu=0.1)
     placing.measure(cool, cpu=0.6)
@@ -25,7 +25,7 @@ def test_congested_node_gets_no_pods_until_its_signals_are_stale(placing: Placin
     placing.measure(cold, cpu=MODERATE)
     placing.measure(cool, cpu=MODERATE)
     placing.figures.silence_node(hot)
-    asked = f"{placing.state.namespace}/by-score-0"
+    asked = f"{placing.scene.namespace}/by-score-0"
     wait_until(
         lambda: extender.nodes(asked)[hot]["resources"]["cpu"]["state"] == "stale",
         "the signals of the silent node to be stale",
@@ -38,15 +38,15 @@ def test_congested_node_gets_no_pods_until_its_signals_are_stale(placing: Placin
 
 
 def test_soft_spread_and_soft_taints_win_against_buoyancy(placing: Placing) -> None:
-    nodes = placing.state.nodes(3)
-    tainted = placing.state.nodes(1, NodeShape(taints=({"key": "shop/old", "effect": "PreferNoSchedule"},)))
+    nodes = placing.scene.nodes(3)
+    tainted = placing.scene.nodes(1, NodeShape(taints=({"key": "shop/old", "effect": "PreferNoSchedule"},)))
     for name, use in zip(nodes + tainted, (0.05, 0.4, 0.85, 0.0), strict=True):
         placing.measure(name, cpu=use)
     placing.start(placing.policy(), measured=4)
     spread = {"maxSkew": 1, "topologyKey": HOST, "whenUnsatisfiable": "ScheduleAnyway"}
     selector = {"matchLabels": {"app": "web"}}
 
-    pods = placing.state.deployment(
+    pods = placing.scene.deployment(
         "web", 3, placing.shape(topologySpreadConstraints=[spread | {"labelSelector": selector}])
     )
 
@@ -57,8 +57,8 @@ def test_soft_spread_and_soft_taints_win_against_buoyancy(placing: Placing) -> N
 
 
 def test_clearly_more_buoyant_node_wins_against_the_least_allocated_one(placing: Placing) -> None:
-    requested, busy = placing.state.nodes(2)
-    placing.state.pod("idle", PodShape(cpu="6", spec={"nodeName": requested}))
+    requested, busy = placing.scene.nodes(2)
+    placing.scene.pod("idle", PodShape(cpu="6", spec={"nodeName": requested}))
     placing.measure(requested, cpu=0.1)
     placing.measure(busy, cpu=0.6)
     placing.start(placing.policy(), measured=2)

@@ -29,7 +29,7 @@ def test_a_blocking_run_lets_nobody_be_scheduled_for_two_seconds_at_most(
     policy = plans.policy(**fields, **ENDLESS)
     extender = plans.launch_extender(policy)
     (pair,) = doubling.settle(plans, count=1)
-    (elsewhere,) = plans.state.nodes(1, small("8"))
+    (elsewhere,) = plans.scene.nodes(1, small("8"))
     plans.rules = plans.floor(0)
     plans.serve(extender)
     doubling.late(plans, [pair])

@@ -75,7 +75,7 @@ def test_a_plan_outlives_its_scheduler(plans: Planning) -> None:
     running = doubling.run(plans, moment="stop-after", grace=4)
     wait_stopped(running.descheduler.program)
 
-    plans.state.plane.programs[SCHEDULER].kill()
+    plans.scene.plane.programs[SCHEDULER].kill()
     running.descheduler.program.resume()
     plans.wait_evicted()
     plans.serve(running.extender)
@@ -91,7 +91,7 @@ def test_a_plan_ends_although_the_api_server_was_gone(
     plans.plan_for(stage.policy)
     plans.wait_phase("Evicting")
 
-    server = plans.state.plane.programs["kube-apiserver"]
+    server = plans.scene.plane.programs["kube-apiserver"]
     began = time.monotonic()
     server.kill()
     server.start()

@@ -48,7 +48,7 @@ class Person:
     """Somebody at a terminal of 100 columns, with rights of his own."""
 
     def __init__(self, plans: Planning, policy: dict[str, Any]) -> None:
-        plane, scene = plans.state.plane, plans.state.namespace
+        plane, scene = plans.scene.plane, plans.scene.namespace
         plane.kubectl("apply", "-f", "-", given=RIGHTS.replace("SCENE", scene))
         self.user = f"system:serviceaccount:{scene}:default"
         kubeconfig = plane.kubeconfig("person", plane.service_account_token(scene, "default"))
@@ -99,7 +99,7 @@ def test_a_person_looks_at_plans_and_ends_one(plans: Planning, tmp_path: Path) -
 
 def writes(plans: Planning, person: str) -> list[AuditedRequest]:
     """Return what a person has written; fail where Bayplan wrote anything but its own objects, events and evictions."""
-    requests = [*plans.state.plane.audit.requests()]
+    requests = [*plans.scene.plane.audit.requests()]
     ours = [one for one in requests if one.user in plans.rules.users and one.subresource != "eviction"]
     assert ours
     assert [one for one in ours if one.namespace != OWN and one.resource != "events"] == []

@@ -21,7 +21,7 @@ WITHIN = 5.0
 def test_one_move_makes_room(plans: Planning, kind: str, record_property: Callable[[str, object], None]) -> None:
     policy = plans.policy()
     extender, descheduler = plans.launch_extender(policy), plans.launch_descheduler(policy)
-    first, second, *others = plans.state.nodes(4, small())
+    first, second, *others = plans.scene.nodes(4, small())
     plans.lay_out(
         Lot(name="pod1", cpu="400m", nodes=[first]),
         Lot(name="pod2", cpu="300m", nodes=[second]),
@@ -29,7 +29,7 @@ def test_one_move_makes_room(plans: Planning, kind: str, record_property: Callab
         *(Lot(name=f"full-{number}", cpu="600m", nodes=[node]) for number, node in enumerate(others)),
     )
     plans.keep("pod3", healthy=2)
-    (victim,) = (pod["metadata"]["name"] for pod in plans.state.pods("pod3") if pod["spec"]["nodeName"] == second)
+    (victim,) = (pod["metadata"]["name"] for pod in plans.scene.pods("pod3") if pod["spec"]["nodeName"] == second)
     plans.serve(extender)
     descheduler.program.wait_ready()
 

@@ -26,7 +26,7 @@ def test_what_the_optimiser_places_runs_where_it_was_planned(
 ) -> None:
     policy = plans.policy(timeLimit="5s")
     extenders = [plans.launch_extender(policy) for _ in range(2)]
-    nodes = plans.state.nodes(NODES, small("8"))
+    nodes = plans.scene.nodes(NODES, small("8"))
     plans.lay_out(
         *(Lot(name=f"mover-{number}", cpu=MOVABLE, nodes=nodes[number::16]) for number in range(16)),
         *(Lot(name=f"block-{number}", cpu=BLOCK, nodes=nodes[number % 4 :: 4]) for number in range(4 * BLOCKS)),
@@ -62,7 +62,7 @@ def test_what_the_optimiser_places_runs_where_it_was_planned(
         assert plan["status"]["moved"] == f"{moved}/{moved}"
     assert plans.witness.judge(plans.rules).budgets_judged == len(plans.evicted())
     assert len(plans.evicted()) <= policy["plan"].get("maxDisruptions", 20)
-    bound = sum(bool(node_of(pod)) for pod in plans.state.pods())
+    bound = sum(bool(node_of(pod)) for pod in plans.scene.pods())
     assert bound == standing + WAITING
 
 
@@ -81,7 +81,7 @@ def _late() -> list[str]:
 
 def _runs_as_planned(plans: Planning, quotas: list[dict[str, object]]) -> None:
     """Compare each quota with the pods that the API server has on its node; later plans may have moved none of them."""
-    pods = plans.state.pods()
+    pods = plans.scene.pods()
     for quota in quotas:
         controller = quota["controller"]
         assert isinstance(controller, dict)

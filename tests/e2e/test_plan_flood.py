@@ -28,7 +28,7 @@ BESIDE = 4
 def test_no_pod_that_passes_the_extender_takes_what_is_reserved(
     plans: Planning, record_property: Callable[[str, object], None]
 ) -> None:
-    plans.state.nodes(1, NodeShape(cpu="32", pods=1000))
+    plans.scene.nodes(1, NodeShape(cpu="32", pods=1000))
     stage = doubling.set_up(plans, grace=GRACE)
     pairs = stage.pairs
     plans.plan_for(stage.policy)
@@ -38,11 +38,11 @@ def test_no_pod_that_passes_the_extender_takes_what_is_reserved(
     with Flood(plans, pace=PACE, cpu=CPU):
         plan = plans.wait_end()
         lasted = time.monotonic() - began
-        came, rate = len(plans.state.pods(APP)) / lasted, (plans.attempts() - before) / lasted
+        came, rate = len(plans.scene.pods(APP)) / lasted, (plans.attempts() - before) / lasted
 
     assert phase_of(plan) == "Completed"
     doubling.as_planned(plans, pairs)
-    wait_until(lambda: all(node_of(pod) for pod in plans.state.pods(APP)), "the flood to be bound")
+    wait_until(lambda: all(node_of(pod) for pod in plans.scene.pods(APP)), "the flood to be bound")
     waited = _waited(plans)
     record_property("pods_of_the_flood_during_the_plan", len(waited))
     figures = {"mean": statistics.mean(waited), "median": statistics.median(waited), "max": max(waited)}

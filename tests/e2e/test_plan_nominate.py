@@ -33,13 +33,13 @@ def test_a_planned_node_that_was_not_offered_is_asked_for_again(
     plans.wait_on("moved", target)
     record_property("calls_without_the_node", extender.metric("bayplan_extender_left_out_total"))
     (remark,) = (one for one in extender.readyz()["remarks"] if "percentageOfNodesToScore" in one)
-    assert f"did not offer {target} to {plans.state.namespace}/moved-" in remark
+    assert f"did not offer {target} to {plans.scene.namespace}/moved-" in remark
 
 
 def test_a_nominated_pod_is_asked_about_its_node_first(plans: Planning) -> None:
-    plans.state.plane.kubectl("apply", "-f", str(DEPLOY / "components/plan-nominate/rbac.yaml"))
+    plans.scene.plane.kubectl("apply", "-f", str(DEPLOY / "components/plan-nominate/rbac.yaml"))
     extender, descheduler, target = set_up(plans, nominate=True, moment="stop-before")
-    scheduler = plans.state.plane.programs[SCHEDULER]
+    scheduler = plans.scene.plane.programs[SCHEDULER]
 
     plans.workload("late", 1, "1")
     wait_stopped(descheduler.program)
@@ -60,11 +60,11 @@ def set_up(plans: Planning, *, nominate: bool, moment: str = "") -> tuple[Extend
     policy["eviction"]["maxUnusableNodes"] = "100%"
     plans.rules = plans.floor(0)
     extender, descheduler = plans.launch_extender(policy), plans.launch_descheduler(policy, moment=moment)
-    (full,) = plans.state.nodes(1, small())
-    plans.state.nodes(OTHERS, NodeShape(cpu="300m", taints=(LEAVING,)))
+    (full,) = plans.scene.nodes(1, small())
+    plans.scene.nodes(OTHERS, NodeShape(cpu="300m", taints=(LEAVING,)))
     plans.lay_out(Lot(name="moved", cpu="250m", nodes=[full]))
     plans.placing.schedule(shipped_configuration(extender.url) | {"percentageOfNodesToScore": 0})
-    (target,) = plans.state.nodes(1, small("300m"))
+    (target,) = plans.scene.nodes(1, small("300m"))
     extender.program.wait_ready()
     descheduler.program.wait_ready()
     return extender, descheduler, target
@@ -72,4 +72,4 @@ def set_up(plans: Planning, *, nominate: bool, moment: str = "") -> tuple[Extend
 
 def nominated(plans: Planning) -> list[str]:
     """Return the nodes that pods without one are nominated to."""
-    return [pod["status"].get("nominatedNodeName", "") for pod in plans.state.pods("moved") if not node_of(pod)]
+    return [pod["status"].get("nominatedNodeName", "") for pod in plans.scene.pods("moved") if not node_of(pod)]

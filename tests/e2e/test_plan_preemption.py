@@ -21,7 +21,7 @@ def test_plan_and_preemption_do_not_both_take_victims(
     policy = plans.policy(eviction={"minReadyReplicas": 0}, beforePreemption=before)
     plans.rules = plans.floor(0)
     extender, descheduler = plans.launch_extender(policy), plans.launch_descheduler(policy)
-    full, other = plans.state.nodes(2, small())
+    full, other = plans.scene.nodes(2, small())
     low = {"priorityClassName": priority(plans.placing, "low")}
     plans.lay_out(
         Lot(name="moved", cpu="400m", nodes=[full], spec=low),
@@ -35,7 +35,7 @@ def test_plan_and_preemption_do_not_both_take_victims(
         time.sleep(RENEWALS)
 
     plans.workload("urgent", 1, "700m", priorityClassName=priority(plans.placing, "high"))
-    plans.state.wait_ready("urgent", 1)
+    plans.scene.wait_ready("urgent", 1)
 
     never(lambda: len(going(plans.witness.pods)) > 1, "a second victim", during=3)
     record_property("victims", sorted(going(plans.witness.pods)))

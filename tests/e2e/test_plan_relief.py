@@ -20,7 +20,7 @@ def test_a_hot_node_whose_victim_fits_nowhere_singly_is_relieved(
 ) -> None:
     policy = _policy(plans)
     extender = plans.launch_extender(policy)
-    hot, crowded, other = plans.state.nodes(3, NodeShape(cpu="4"))
+    hot, crowded, other = plans.scene.nodes(3, NodeShape(cpu="4"))
     plans.lay_out(
         Lot(name="taker", cpu="2000m", nodes=[hot]),
         Lot(name="calm", cpu="1000m", nodes=[hot]),
@@ -66,6 +66,6 @@ def _measure(plans: Planning, hot: str) -> None:
     for raw in plans.api.items("/api/v1/nodes"):
         name = raw["metadata"]["name"]
         figures.node(name, NodeUse(cpu=0.95 if name == hot else 0.1, cpu_pressure=0.3 if name == hot else 0.0))
-    for pod in plans.state.pods():
-        place = PodLocation(plans.state.namespace, pod["metadata"]["name"], node_of(pod))
+    for pod in plans.scene.pods():
+        place = PodLocation(plans.scene.namespace, pod["metadata"]["name"], node_of(pod))
         figures.pod(place, PodUse(cpu=TAKES.get(app_of(pod), 0.1)))

@@ -4,7 +4,7 @@ from tests.e2e.planning import Lot, Planning, small
 
 
 def test_room_is_made_kept_and_used(plans: Planning) -> None:
-    nodes = plans.state.nodes(2, small())
+    nodes = plans.scene.nodes(2, small())
     for node in nodes:
         plans.api.patch(f"/api/v1/nodes/{node}", {"metadata": {"labels": {"pool": "room"}}})
     entry = {"requests": {"cpu": "900m"}, "nodeSelector": {"pool": "room"}, "tolerations": [{"operator": "Exists"}]}

@@ -22,7 +22,7 @@ def test_an_eviction_that_is_refused_half_way_ends_the_plan(plans: Planning) -> 
     plan = plans.wait_end()
 
     assert _ended(plans, plan, *stage.pairs) == "Aborted"
-    assert [call.code for call in plans.state.evictions() if not call.dry_run] == [201, 429]
+    assert [call.code for call in plans.scene.evictions() if not call.dry_run] == [201, 429]
 
 
 def test_a_budget_that_is_raised_after_the_validation_is_seen_before_the_eviction(plans: Planning) -> None:
@@ -35,7 +35,7 @@ def test_a_budget_that_is_raised_after_the_validation_is_seen_before_the_evictio
     plan = plans.wait_end()
 
     assert _ended(plans, plan, running.pair) == "Aborted"
-    assert f"PDB {plans.state.namespace}/{running.pair.moved} " in reason_of(plan)
+    assert f"PDB {plans.scene.namespace}/{running.pair.moved} " in reason_of(plan)
     assert plans.evicted() == []
 
 
@@ -43,7 +43,7 @@ def test_an_extra_pod_that_takes_the_quota_times_the_plan_out(plans: Planning) -
     running = doubling.run(plans, moment="stop-before", realiseWithin="4s")
     pair = running.pair
     wait_stopped(running.descheduler.program)
-    controllers = plans.state.plane.programs["kube-controller-manager"]
+    controllers = plans.scene.plane.programs["kube-controller-manager"]
     controllers.pause()  # it would take one pod too many away
 
     try:
@@ -88,7 +88,7 @@ def test_a_plan_whose_target_is_tainted_before_its_validation_is_repaired(plans:
     pair = running.pair
     wait_stopped(running.descheduler.program)
 
-    (other,) = plans.state.nodes(1, small("500m"))
+    (other,) = plans.scene.nodes(1, small("500m"))
     plans.api.patch(f"/api/v1/nodes/{other}", {"metadata": {"labels": pair.where["nodeSelector"]}})
     plans.api.patch(f"/api/v1/nodes/{pair.free}", {"spec": {"taints": [{"key": "closed", "effect": "NoSchedule"}]}})
     running.descheduler.program.resume()

@@ -18,7 +18,7 @@ PRESSED = 0.97
 def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
-    nodes = placing.state.nodes(3)
+    nodes = placing.scene.nodes(3)
     for number, name in enumerate(nodes):
         fill(placing, name, f"low-{number}", "low")
         placing.measure(name, cpu=0.9, io=PRESSED)
@@ -34,7 +34,7 @@ def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
         _bystander(placing, nodes[ended % 3], f"bystander-{ended}")
         ended += 1
         time.sleep(0.5)
-    bound_to = placing.state.wait_bound("urgent")
+    bound_to = placing.scene.wait_bound("urgent")
 
     first = min(at for at, _ in _preempted(pod_observer))
     record_property("seconds_to_the_first_victim", round(first - created, 2))
@@ -45,7 +45,7 @@ def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
 
 
 def test_one_node_is_chosen_by_budgets_then_priority_then_gain(placing: Placing, pod_observer: Observer) -> None:
-    guarded, dearer, gains, younger = placing.state.nodes(4)
+    guarded, dearer, gains, younger = placing.scene.nodes(4)
     # The more a node gains the more its choice costs, so each rule overrules the next. kube-scheduler alone would
     # take `younger`: between equals it spares the pods that have run for longest.
     for name, cpu, io in ((guarded, 1.4, 0.1), (dearer, 1.2, 0.4), (gains, 1.0, 0.4), (younger, 0.9, 0.8)):
@@ -53,7 +53,7 @@ def test_one_node_is_chosen_by_budgets_then_priority_then_gain(placing: Placing,
     fill(placing, gains, "gains", "low")
     time.sleep(1.1)  # start times are whole seconds
     fill(placing, guarded, "guarded", "low")
-    placing.state.create(objects.pdb("guard", app="guarded", minAvailable=1))
+    placing.scene.create(objects.pdb("guard", app="guarded", minAvailable=1))
     fill(placing, dearer, "dearer", "middle")
     fill(placing, younger, "younger", "low")
     _wait_guarded(placing)
@@ -61,14 +61,14 @@ def test_one_node_is_chosen_by_budgets_then_priority_then_gain(placing: Placing,
 
     urgent(placing)
 
-    assert placing.state.wait_bound("urgent") == gains
+    assert placing.scene.wait_bound("urgent") == gains
     assert [name for _, name in _preempted(pod_observer)] == ["gains"]
     assert _outcomes(extender, "passed") == 1
 
 
 def _bystander(placing: Placing, node: str, name: str) -> None:
-    placing.state.pod(name, PodShape(cpu="10m", spec={"nodeName": node}))
-    placing.state.api.delete(f"/api/v1/namespaces/{placing.state.namespace}/pods/{name}", gracePeriodSeconds="0")
+    placing.scene.pod(name, PodShape(cpu="10m", spec={"nodeName": node}))
+    placing.scene.api.delete(f"/api/v1/namespaces/{placing.scene.namespace}/pods/{name}", gracePeriodSeconds="0")
 
 
 def _preempted(observer: Observer) -> list[tuple[float, str]]:
@@ -86,11 +86,11 @@ def _is_victim(pod: Object) -> bool:
 
 
 def _wait_guarded(placing: Placing) -> None:
-    path = f"/apis/policy/v1/namespaces/{placing.state.namespace}/poddisruptionbudgets/guard"
+    path = f"/apis/policy/v1/namespaces/{placing.scene.namespace}/poddisruptionbudgets/guard"
     wait_until(
-        lambda: placing.state.api.get(path)["status"].get("currentHealthy") == 1,
+        lambda: placing.scene.api.get(path)["status"].get("currentHealthy") == 1,
         "the budget to know its pod",
-        seen=lambda: placing.state.api.get(path)["status"],
+        seen=lambda: placing.scene.api.get(path)["status"],
     )
 
 

@@ -23,7 +23,7 @@ def bayplan(line):
 
 def set_up(placing):
     """Put three replicas on an oversubscribed node beside an idle one; return the policy, the largest pod and nodes."""
-    scene = placing.state
+    scene = placing.scene
     (hot,) = scene.nodes(1)
     deployment = objects.deployment("web", 3, scene.here(PodShape(annotations={"example.org/note": "private"})))
     deployment["spec"]["template"]["spec"]["containers"][0]["env"] = [{"name": "PASSWORD", "value": "private"}]
@@ -43,7 +43,7 @@ def set_up(placing):
 
 def test_a_planted_difference_is_found_in_real_recordings(placing, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setenv("KUBECONFIG", str(placing.state.plane.admin_kubeconfig))
+    monkeypatch.setenv("KUBECONFIG", str(placing.scene.plane.admin_kubeconfig))
     policy, pod, hot, cool = set_up(placing)
     Path("new.yaml").write_text(yaml.safe_dump(policy))
     Path("old.yaml").write_text(yaml.safe_dump(merged(policy, {"eviction": {"minReadyReplicas": 3}})))
@@ -56,7 +56,7 @@ def test_a_planted_difference_is_found_in_real_recordings(placing, tmp_path, mon
     with subprocess.Popen([BAYPLAN, "record", watched, "--policy=old.yaml", "--watch=1h"]) as recorder:
         try:
             wait_until(watched.exists, "the recording to begin", timeout=60)
-            placing.state.pod("latecomer", PodShape(cpu="1000"))
+            placing.scene.pod("latecomer", PodShape(cpu="1000"))
             wait_until(lambda: watched.read_text().partition('"latecomer"')[2].count("Samples") > 5, "the new pod")
         finally:
             recorder.send_signal(signal.SIGINT)
@@ -72,10 +72,10 @@ def test_a_planted_difference_is_found_in_real_recordings(placing, tmp_path, mon
     (difference,) = report["differences"]
     assert difference["pod"] == pod
     assert difference["sides"][1].startswith("stays: refused by ready-floor")
-    assert f"{placing.state.namespace}/latecomer" in [one["pod"] for one in new["waiting"]]
+    assert f"{placing.scene.namespace}/latecomer" in [one["pod"] for one in new["waiting"]]
 
     bayplan("record past.jsonl --policy old.yaml --past 30s --mask")
-    assert placing.state.namespace not in Path("past.jsonl").read_text()
+    assert placing.scene.namespace not in Path("past.jsonl").read_text()
     masked = bayplan("replay past.jsonl --policy new.yaml --compare old.yaml --enforce")
     assert [one["totals"]["evictions"] for one in masked["runs"]] == [1, 0]
-    assert placing.state.evicted() == []
+    assert placing.scene.evicted() == []

@@ -25,7 +25,7 @@ class Site:
     def __init__(self, cluster, plans):
         self.cluster = cluster
         self.plans = plans
-        self.scene = plans.state
+        self.scene = plans.scene
         self.services = plans.placing.services
         self.prometheus = plans.placing.prometheus
 

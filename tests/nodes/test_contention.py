@@ -37,8 +37,8 @@ def assert_refused(site, app):
     assert site.verdicts(app)[HOT]["verdict"] != "feasible"
     term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [HOT]}]}
     prefers = {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": term}]}
-    site.state.create(objects.pod("newcomer", workload(schedulerName=SCHEDULER, affinity={"nodeAffinity": prefers})))
-    assert site.state.wait_bound("newcomer") == OTHER
+    site.scene.create(objects.pod("newcomer", workload(schedulerName=SCHEDULER, affinity={"nodeAffinity": prefers})))
+    assert site.scene.wait_bound("newcomer") == OTHER
 
 
 @pytest.mark.timeout(360)
@@ -58,7 +58,7 @@ def test_cpu_contention_is_relieved_by_one_move(start_cluster, record_property):
 
         assert (record["spec"]["rule"], record["status"]["node"]) == ("buoyancy", OTHER)
         assert site.plans.nodes_of("encoder") == [OTHER] * 3
-        assert site.state.evicted() == [taker]
+        assert site.scene.evicted() == [taker]
         record_property("headroom", f"{before} before, {after} after")
 
 
@@ -86,16 +86,16 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
         site.plans.veto("indexer")
         with site.descheduler(policy):
             # While the taker is protected, its idle neighbour does not go in its place.
-            wait(lambda: site.state.evicted() or "no net gain" in str(site.services.report()), "a decision")
-            assert site.state.evicted() == []
-            site.state.api.patch(site.plans.pod_path(taker), {"metadata": {"annotations": None}})
+            wait(lambda: site.scene.evicted() or "no net gain" in str(site.services.report()), "a decision")
+            assert site.scene.evicted() == []
+            site.scene.api.patch(site.plans.pod_path(taker), {"metadata": {"annotations": None}})
             record = site.wait_moved(taker)
             site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
 
-        event = site.state.events("Evicted")[0]
+        event = site.scene.events("Evicted")[0]
         assert f"over {resource} at" in event["message"]
         assert record["status"]["node"] == OTHER
-        assert site.state.evicted() == [taker]
+        assert site.scene.evicted() == [taker]
         record_property("event", event["message"])
 
 
@@ -120,7 +120,7 @@ def test_cautious_preset_sits_out_twenty_minutes_of_bursts(start_cluster, record
 
         record_property("headroom_after_each_phase", headrooms)
         assert [headroom < -0.1 for headroom in headrooms] == [False, True] * 3
-        assert site.state.evictions() == []
+        assert site.scene.evictions() == []
         # Control: only `descheduleAfter` has kept the pod, not a rail or missing data.
         impatient = {"buoyancy": {"descheduleAfter": "3m"}, "eviction": {"minPodAge": "0s"}}
         printed = site.services.once(preset("cautious", signals=signals, **impatient))

@@ -74,12 +74,12 @@ def test_p99_recovers_after_the_move(start_cluster, record_property, request):
             pass_on_priority(others, os.nice(0) // 3)
             pass_on_priority(containers(cluster), os.nice(0))
             stack.enter_context(load.running(site.plans.witness.pods))
-            never(site.state.evicted, "an eviction", during=40, interval=1)
+            never(site.scene.evicted, "an eviction", during=40, interval=1)
             noisy_at = time.time()
             assert load.p99(noisy_at, 30) < OBJECTIVE, "the machine is too busy to measure latency"
             site.load("batch", "node-1", "cores=1")
-            wait(site.state.evicted, "an eviction", timeout=75, seen=site.services.report)
-            (evicted_at,) = (one.at for one in site.state.evictions() if one.granted)
+            wait(site.scene.evicted, "an eviction", timeout=75, seen=site.services.report)
+            (evicted_at,) = (one.at for one in site.scene.evictions() if one.granted)
             while time.time() < evicted_at + 50:
                 pass_on_priority(containers(cluster), os.nice(0))
                 time.sleep(1)

@@ -32,7 +32,7 @@ def test_plan_waits_for_a_grace_period_and_survives_a_slow_start(start_cluster, 
         site.start_extender(policy)
 
         with site.descheduler(policy):
-            site.state.create(objects.deployment("trainer", 1, workload(cpu="800m", schedulerName=SCHEDULER)))
+            site.scene.create(objects.deployment("trainer", 1, workload(cpu="800m", schedulerName=SCHEDULER)))
             plan = plans.wait_end(timeout=180)
             assert plans.told_of(plan) == ("Completed", {"place": ["node-1"], "move": ["node-2"]})
             replacement = site.wait_moved(victim)["status"]["replacement"]["name"]
@@ -41,9 +41,9 @@ def test_plan_waits_for_a_grace_period_and_survives_a_slow_start(start_cluster, 
 
         assert (plans.nodes_of("trainer"), plans.nodes_of("catalogue")) == (["node-1"], ["node-2", "node-3"])
         assert plans.phases() == ["Completed"]
-        assert [event["involvedObject"]["name"] for event in site.state.events("Pulling")] == [replacement]
-        assert site.state.events("OutOfcpu") == []  # no kubelet rejected a pod that came too early
-        (eviction,) = (one for one in site.state.evictions() if one.granted)
+        assert [event["involvedObject"]["name"] for event in site.scene.events("Pulling")] == [replacement]
+        assert site.scene.events("OutOfcpu") == []  # no kubelet rejected a pod that came too early
+        (eviction,) = (one for one in site.scene.evictions() if one.granted)
         changes = (one for one in plans.witness.pods.changes if one.body["metadata"]["name"] == replacement)
         moments = {
             "victim gone": plans.gone_at(victim),
