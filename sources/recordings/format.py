@@ -131,6 +131,7 @@ def _collections(snapshot: Snapshot) -> dict[str, Mapping[Any, Any]]:
     return {one.name: getattr(cluster, one.name) for one in fields(cluster) if one.name != "now"} | {
         "pdbs": {str(pdb): pdb for pdb in cluster.pdbs},
         "dra_resources": {name: name for name in cluster.dra_resources},
+        "enrolled": {name: name for name in cluster.enrolled},
         "records": {record.name: record for record in snapshot.records},
     }
 
@@ -138,6 +139,7 @@ def _collections(snapshot: Snapshot) -> dict[str, Mapping[Any, Any]]:
 def _snapshot(collections: Mapping[str, Any], now: float) -> Snapshot:
     rest = dict(collections)
     records, pdbs, dra = (tuple(rest.pop(name).values()) for name in ("records", "pdbs", "dra_resources"))
+    rest["enrolled"] = frozenset(rest["enrolled"])
     return Snapshot(cluster=Cluster(now=now, pdbs=pdbs, dra_resources=frozenset(dra), **rest), records=records)
 
 
