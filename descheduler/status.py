@@ -21,7 +21,7 @@ from sources.kube.api import KubeApi
 from sources.runtime import Clock
 
 _STATE_OF_RAIL: Final = {PAUSED: State.PAUSED, POLICY_REJECTED: State.POLICY_REJECTED, READABLE: State.BLIND}
-_GRANT_HOLDS: Final = 60.0  # seconds for which a right in one namespace is not asked about again
+_GRANT_HOLDS: Final = 60.0  # seconds for which a granted permission is cached per namespace
 
 
 def status_of(
@@ -37,7 +37,7 @@ def status_of(
     for refusal in (*_halts(context), *_cluster_refusals(outcomes)):
         if refusal.rail in _STATE_OF_RAIL:
             causes.setdefault(_STATE_OF_RAIL[refusal.rail], refusal.message)
-        elif refusal.rail == LIMITS:  # a limit that is used up is the pace that was asked for
+        elif refusal.rail == LIMITS:  # an exhausted limit is the configured pace, not a fault
             pace = f"; {refusal}"
         elif not context.observing:
             causes.setdefault(State.STOPPED, str(refusal))
@@ -49,7 +49,7 @@ def status_of(
 
 
 def _halts(context: EvictionContext) -> Iterator[Refusal]:
-    """Ask the cluster-wide rails about a pod that has nothing but a scheduler name."""
+    """Check the cluster-wide rails with a dummy pod that has only a scheduler name."""
     for scheduler in context.policy.scope.scheduler_names:
         pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
         candidate = Candidate(pod=pod, node="", rule="", reason="")
@@ -61,14 +61,14 @@ def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
 
 
 def _blind_spots(state: CycleState) -> Iterator[str]:
-    """Yield what the cycle could not see, the gravest first."""
+    """Yield a message for each input that the cycle lacked, most serious first."""
     policy, analysis = state.policy, state.analysis
     if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
         yield state.troubles["signals"]
     yield from (f"{kind} could not be read: {cause}" for kind, cause in state.cluster.unreadable.items())
     if state.mixed is not None:
         yield state.mixed
-    # Without a workload's use, requests stand in for it; every other query is needed.
+    # Requests substitute for missing workload usage; every other query is required.
     failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
     yield from (f"{step}: {state.troubles[step]}" for step in failed)
     if analysis is not None:
@@ -92,7 +92,7 @@ def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
 
 
 class EvictionRight:
-    """Finds a missing right to evict before an eviction fails."""
+    """Detects a missing eviction permission before an eviction fails."""
 
     def __init__(self, api: KubeApi, clock: Clock) -> None:
         self._api = api
@@ -100,7 +100,7 @@ class EvictionRight:
         self._granted: dict[str, float] = {}
 
     def check(self, context: EvictionContext) -> str | None:
-        """Return which right is missing; None if none is, if that is not known, or if the policy only observes."""
+        """Describe the missing permission. Return None if none is missing, if that is unknown, or in observe mode."""
         if context.observing or reviews.may_evict(self._api, "") is not False:
             return None
         now = self._clock.monotonic()

@@ -51,8 +51,8 @@ class IncrementalPlanView:
         self._owners: dict[str, dict[str, PodController]] = {}
         self._looked_at = float("-inf")
         self._lock = threading.Lock()
-        self._pods: set[str] = set()  # that changed since the last look
-        self._others = False  # whether a node or an owner did
+        self._pods: set[str] = set()  # the pods that changed since the last read
+        self._others = False  # whether a node or an owner changed
         self._anew = True  # whether pods may have changed workload
         self._cluster: Cluster | None = None
 
@@ -86,7 +86,7 @@ class IncrementalPlanView:
             self._cluster = self._assembled(unreadable)
         return self._cluster or Cluster(now=0.0)
 
-    # ------------------------------------------------------------------ what concerns the plan
+    # ------------------------------------------------------------------ relevant changes
 
     def _on_pod_change(self, before: Pod | None, after: Pod | None) -> None:
         if same_for_progress(before, after):
@@ -114,7 +114,7 @@ class IncrementalPlanView:
         above = None if owner is None else WorkloadRef(owner.kind, ref.namespace, owner.name)
         return ref in self._around.owners or above in self._around.owners
 
-    # ------------------------------------------------------------------ what is looked at
+    # ------------------------------------------------------------------ building the view
 
     def _resync(self) -> None:
         self._looked_at = self._clock.monotonic()
@@ -144,7 +144,7 @@ class IncrementalPlanView:
         }
         stores: dict[str, dict[str, Any]] = {cluster.PODS: dict(pods), cluster.NODES: nodes}
         stores |= {kind: dict(owners) for kind, owners in self._owners.items()}
-        for pod in pods.values():  # an owner that is missing would be guessed at by the name
+        for pod in pods.values():  # a missing owner would be guessed from the pod's name
             kind = _INTERMEDIATE_OWNERS.get(pod.owner.kind) if pod.owner is not None else None
             if kind is not None and pod.owner is not None:
                 key = f"{pod.namespace}/{pod.owner.name}"
@@ -193,7 +193,7 @@ class WatchingClusterReader:
         """Return the cluster with the objects this eviction depends on reread.
 
         Raises:
-            ApiError: something of it could not be read.
+            ApiError: one of the objects could not be read.
         """
         return WatchedClusters(self.watch).fresh(victim)
 
@@ -220,7 +220,7 @@ class ListingClusterReader:
     _took: float = field(default=0.0, init=False)
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
-        """Return the last list, or a new one; pods and nodes that cannot be listed any more are unreadable.
+        """Return the cached list or a new one. If listing fails, pods and nodes are marked unreadable.
 
         Raises:
             ApiError: nothing has ever been read.
@@ -308,14 +308,14 @@ class ScalableOwnersReader:
                 self._planned = None
 
     def heard(self, change: ObjectChange) -> None:
-        """Pass a change on."""
+        """Pass a watch event to the wrapped reader."""
         self.reader.heard(change)
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with all that this eviction rests on as it is now.
+        """Return the cluster with the objects this eviction depends on reread.
 
         Raises:
-            ApiError: something of it could not be read.
+            ApiError: one of the objects could not be read.
         """
         return self._current(self.reader.fresh(victim), controller_refs(victim.candidate.pod))
 

@@ -28,12 +28,12 @@ from policies.values.pods import HostPort, Pod, PodTerm, SpreadConstraint
 _NODE_PREDICATES: Final = (USABLE, NODE_AFFINITY, NODE_FEATURES, TAINTS, VOLUMES, CSI_DRIVERS)
 _FIXED_POD_PREDICATES: Final = (HOST_PORTS, ANTI_AFFINITY)
 
-_ONE_BY_ONE: Final = "StatefulSet"  # its rail lets the next pod go when the last one is back
+_ONE_BY_ONE: Final = "StatefulSet"  # its rail allows the next eviction only once the previous pod is back
 
 
 @dataclass(frozen=True, slots=True)
 class Eligibility:
-    """Distinct sets of sites, and which of them each item has."""
+    """The distinct sets of eligible sites, and the set that each item uses."""
 
     sets: tuple[tuple[int, ...], ...]
     of: tuple[int, ...]
@@ -41,7 +41,7 @@ class Eligibility:
 
 @dataclass(slots=True)
 class _SiteSets:
-    """Sets of sites, each kept once."""
+    """Deduplicated sets of sites."""
 
     sets: list[tuple[int, ...]] = field(default_factory=list)
     numbers: dict[bytes, int] = field(default_factory=dict)
@@ -95,7 +95,7 @@ def _mask(pod: Pod, layout: ProblemLayout) -> Mask:
 
 
 def _topologies(pod: Pod) -> frozenset[str]:
-    """Name the topologies without which a node cannot take the pod."""
+    """Return the topology keys that a node must have to take the pod."""
     near = {term.topology_key for term in pod.constraints.affinity}
     return frozenset(near | {each.topology_key for each in pod.constraints.spread})
 
@@ -112,7 +112,7 @@ def host_port_constraints(layout: ProblemLayout) -> tuple[HostPortConflict, ...]
 
 
 def _narrowest(wanted: Iterable[HostPort]) -> Iterator[HostPort]:
-    """Yield each port with a specific address, and once each port that is only bound on all addresses."""
+    """Yield each port that has a specific address, and each port that is bound only on all addresses."""
     specific = {(port.port, port.protocol) for port in wanted if port.address not in ALL_ADDRESSES}
     seen: set[tuple[int, str]] = set()
     for port in wanted:
@@ -209,7 +209,7 @@ def _place(pod: Pod, terms: AffinityTerms, layout: ProblemLayout) -> tuple[int, 
 
 
 def _covered_alike(terms: AffinityTerms, layout: ProblemLayout) -> bool:
-    """Return whether each node has the topologies of all terms, or of none."""
+    """Return whether each node has either the topology keys of all terms or none of them."""
     keys = {term.topology_key for term in terms}
     return len({(layout.rows.codes(key) >= 0).tobytes() for key in keys}) == 1
 
@@ -235,7 +235,7 @@ class _SpreadKey(NamedTuple):
 
 
 class _Area(NamedTuple):
-    """The domain of each site that counts, -1 for the others, and each of the domains once."""
+    """The domain of each counted site (-1 for the others), and the distinct domains."""
 
     domains: Domains
     each: tuple[int, ...]
@@ -243,7 +243,7 @@ class _Area(NamedTuple):
 
 @dataclass(slots=True)
 class _Areas:
-    """Areas, each kept once: thousands of workloads have a few of them between them."""
+    """Deduplicated areas; thousands of workloads typically share a few."""
 
     all: list[_Area] = field(default_factory=list)
     numbers: dict[bytes, int] = field(default_factory=dict)
@@ -313,7 +313,7 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
 
 
 def most_disruptions(layout: ProblemLayout) -> int:
-    """Return how many pods the plan may disrupt in all: by its own limit, the cluster's, and the ledger's room."""
+    """Return how many pods the plan may disrupt in total, given its own limit, the cluster's and the ledger."""
     policy = layout.context.policy
     most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.records)]
     nobody = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")
@@ -352,13 +352,13 @@ def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
 
 
 def _sizes_differ(members: tuple[int, ...], layout: ProblemLayout) -> bool:
-    """Tell whether pods of one template need places of different sizes: their replacements could not be told apart."""
+    """Return whether pods of one template need different amounts, which would make their replacements ambiguous."""
     pods, templates = (layout.pods[at] for at in members), layout.cluster.templates
     return len({layout.requests_on_arrival(pod) for pod in pods if pod.owner and pod.owner.uid in templates}) > 1
 
 
 def _free(members: tuple[int, ...], layout: ProblemLayout) -> int:
-    """Return how many pods of a workload may still go beside those that are on their way or starting."""
+    """Return how many more pods of a workload may be disrupted, given those already moving or starting."""
     context, candidate = layout.context, _candidate(layout.pods[members[0]])
     moving = sum(1 for _ in history.in_flight(context.ref(candidate), context))
     return max(0, int(context.per_workload) - max(moving, len(history.starting_siblings(candidate, context))))

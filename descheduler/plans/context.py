@@ -37,22 +37,22 @@ class PlanMetrics:
         def counter(name: str, words: str, *labels: str) -> Counter:
             return Counter(f"bayplan_descheduler_{name}", words, labels, registry=registry)
 
-        self.plans = counter("plans", "Plans by what asked for them and how they ended.", "trigger", "outcome")
-        self.ends = counter("plan_ends", "Plans that were not completed, by the word that ended them.", "reason")
-        self.repairs = counter("plan_repairs", "New revisions of plans that the cluster had overtaken.")
-        self.solves = counter("plan_solves", "Solves by solver and what is known of the answer.", "solver", "proof")
-        self.rejected = counter("plan_rejected", "Answers of a solver that the independent check refused.", "solver")
-        self.disruptions = counter("plan_disruptions", "Pods evicted for plans, by what for.", "action")
-        self.skipped = counter("plan_skips", "Times a trigger fired and nothing was solved, by the reason.", "reason")
+        self.plans = counter("plans", "Plans by trigger and outcome.", "trigger", "outcome")
+        self.ends = counter("plan_ends", "Plans that did not complete, by reason.", "reason")
+        self.repairs = counter("plan_repairs", "Revisions of plans that cluster changes had invalidated.")
+        self.solves = counter("plan_solves", "Solves by solver and proof status.", "solver", "proof")
+        self.rejected = counter("plan_rejected", "Solutions that failed the independent check.", "solver")
+        self.disruptions = counter("plan_disruptions", "Pods evicted for plans, by action.", "action")
+        self.skipped = counter("plan_skips", "Triggers that fired without a solve, by reason.", "reason")
         self.in_force = Gauge(
             "bayplan_descheduler_plan_in_force", "1 while a plan of this process is in the slot.", registry=registry
         )
         self.pending = Gauge(
-            "bayplan_descheduler_plan_pending_pods", "Pods that waited for a node at the last solve.", registry=registry
+            "bayplan_descheduler_plan_pending_pods", "Pending pods at the last solve.", registry=registry
         )
         self.solve_seconds = Histogram(
             "bayplan_descheduler_plan_solve_seconds",
-            "Duration of a solve, the problem's build included.",
+            "Duration of a solve, including building the problem.",
             buckets=_SOLVE_BUCKETS,
             registry=registry,
         )
@@ -69,7 +69,7 @@ class PlanMetrics:
         self.disruptions.labels(action).inc()
 
     def ended(self, plan: Plan, *, outcome: str, word: str) -> None:
-        """Count a plan at its end."""
+        """Count a finished plan."""
         self.plans.labels(plan.trigger, outcome).inc()
         if word:
             self.ends.labels(word).inc()
@@ -96,11 +96,11 @@ class ClusterReader(Protocol):
         ...
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with all that this eviction rests on as it is now."""
+        """Return the cluster with the objects this eviction depends on reread."""
         ...
 
     def consistent(self) -> Cluster:
-        """Return the whole cluster as it is now, at versions that hold every earlier write."""
+        """Return the whole current cluster, at resource versions that include every earlier write."""
         ...
 
     def now(self) -> float:
@@ -133,7 +133,7 @@ class PlanDependencies:
     stopping: Callable[[], bool]
     policy: Callable[[], LoadedPolicy]
     pause: Callable[[float], bool]
-    measured_nodes: Callable[[], Container[str]] = tuple  # by the latest cycle
+    measured_nodes: Callable[[], Container[str]] = tuple  # the nodes that the latest cycle measured
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
     rejection: Callable[[], str | None] = lambda: None
 

@@ -52,7 +52,7 @@ class PlanProgressMonitor:
         self._abort_watcher = AbortWatcher(self.guard)
 
     def progress(self, cluster: Cluster) -> Progress:
-        """Return how far the plan got."""
+        """Return the plan's progress."""
         return progress.progress(self.guard.plan, cluster, before=self.validated)
 
     def look(self) -> tuple[Cluster, Progress]:
@@ -78,7 +78,7 @@ class PlanProgressMonitor:
         """Return why a waiting plan must stop. A policy change is no reason: all evictions are done."""
         deps = self.guard.deps
         if deps.stopping():
-            return StopReason(word="stopping", reason="the descheduler is ending")
+            return StopReason(word="stopping", reason="the descheduler is shutting down")
         if not deps.leads():
             return StopReason(word="lease", reason="this process does not hold the lease")
         stop_reason = self._abort_watcher.poll()
@@ -109,7 +109,7 @@ class DisruptionRunner:
         for step in steps:
             stop_reason = retry_transient(self._deps, partial(self._evict, step))
             if stop_reason is not None and stop_reason.word == NO_GAIN:
-                _LOG.info("plan %s goes on without a step: %s", self._watch.guard.plan.name, stop_reason.reason)
+                _LOG.info("plan %s skips a step: %s", self._watch.guard.plan.name, stop_reason.reason)
                 continue
             if stop_reason is None:
                 progress = self._until_seen(step)
@@ -123,7 +123,7 @@ class DisruptionRunner:
     def _evict(self, step: PlanEntry) -> StopReason | None:
         self._let_newcomers_renew()
         cluster, progress = self._watch.look()
-        # Asked before anything is written for the step, and once more right before the call.
+        # Checked before anything is written for the step, and again right before the eviction call.
         stop_reason = (
             overtaken(progress)
             or self._watch.guard.check_all()
@@ -149,7 +149,7 @@ class DisruptionRunner:
             self._deps.replicas.look()
 
     def _until_seen(self, step: PlanEntry) -> Progress:
-        """Wait until the eviction shows, so that the next step does not count its pod as standing."""
+        """Wait until the eviction is visible, so that the next step does not count its pod as still running."""
         ends = self._deps.clock.monotonic() + _SEEN_WITHIN
         while True:
             _, progress = self._watch.look()

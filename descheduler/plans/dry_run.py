@@ -34,13 +34,13 @@ class PricePoint:
 
     @property
     def disruptions(self) -> int:
-        """How many running pods are disturbed."""
+        """The number of running pods that are moved or evicted."""
         return self.moved + self.evicted
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RoomDryRun:
-    """Kept room now and after the plan for room, the moves that plan may use, and why it would have to wait."""
+    """A dry run for `plan.keepRoom`: the room before and after, the moves allowed, and any reason to wait."""
 
     now: KeptRoom
     after: KeptRoom
@@ -61,12 +61,12 @@ class DryRunner:
     seed: int = 1
 
     def attempt(self, stop: Stop, *, price: Price | None = None) -> ComputedPlan:
-        """Return what the solver finds, at the policy's price or at another one."""
+        """Compute a plan at the given price, or by default at the policy's."""
         policy = self.policy if price is None else _at_price(self.policy, price)
         return self._solver.compute(self._question(policy), replace(_TEMPLATE, hold=policy.plan.hold), stop)
 
     def attempt_room(self, stop: Stop) -> RoomDryRun | None:
-        """Return the plan for room alone, as if the cluster were quiet; None without `plan.keepRoom`."""
+        """Compute only the plan for room, assuming a quiet cluster; None without `plan.keepRoom`."""
         if not self.policy.plan.keep_room:
             return None
         question = replace(self._question(self.policy), for_room=True, only_if_quiet=False)
@@ -102,7 +102,7 @@ class DryRunner:
         return PlanSolver(solver=lambda: self.solver, clock=self.clock, seed=self.seed)
 
     def curve(self, first: ComputedPlan, stop: Stop) -> Iterator[PricePoint]:
-        """Yield a point for each of the usual prices; `first` is what the policy's own price gave."""
+        """Yield a point for each standard price; `first` is the result at the policy's own price."""
         for price in PRICES:
             if stop.is_set():
                 return

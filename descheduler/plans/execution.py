@@ -39,7 +39,7 @@ POLL: Final = 0.25
 APPROVALS_IN_FLIGHT: Final = 1.0
 _PHASE_WRITE_TRIES: Final = 4
 _PHASE_UNWRITTEN: Final = StopReason(
-    word="plan", reason="the phase could not be written, so nobody would know of the evictions"
+    word="plan", reason="the phase could not be written, so the evictions would go unreported"
 )
 _BOUND: Final = "every wanted pod is bound"
 
@@ -76,7 +76,7 @@ class PlanExecutor:
         self._end = FAILED
 
     def run(self) -> ExecutionResult:
-        """Carry the plan out and return how it ended; a plan that breaks down in between is closed as well."""
+        """Execute the plan and return its result. The plan is closed even if an exception interrupts it."""
         try:
             self._run_revision()
             while self._revise():
@@ -96,7 +96,7 @@ class PlanExecutor:
     def _revise(self) -> bool:
         """Store a repaired revision of an outdated plan; False if the plan ends instead.
 
-        Nothing was evicted yet, and the revision inherits no trust: it is acknowledged and validated like the first.
+        Nothing has been evicted yet. The new revision must be acknowledged and validated like the first.
         """
         guard, deps = self._guard, self._deps
         if self._repair is None or self._outdated_by is None or guard.plan.revision > self._loaded.policy.plan.repairs:
@@ -119,7 +119,7 @@ class PlanExecutor:
 
     @property
     def carried(self) -> ExecutionResult:
-        """Return how it ended."""
+        """The result of the execution."""
         status = self._status
         evicted = tuple(step for step in status.plan.disruptions if step.uid in self._watch.evicted_at)
         return ExecutionResult(
@@ -144,12 +144,12 @@ class PlanExecutor:
         if stop_reason is not None:
             self._status.unmet("Installed", stop_reason)
             return aborted(stop_reason)
-        self._status.met("Installed", "Acknowledged", "every live replica of the extender shows it")
+        self._status.met("Installed", "Acknowledged", "every live extender replica acknowledged the plan")
         self._deps.pause(APPROVALS_IN_FLIGHT)  # for pods that were approved before the replicas knew of the plan
         return None
 
     def _validate(self) -> PlanEnd | None:
-        """Look at the whole cluster as it is now, which is newer than every acknowledgement."""
+        """Validate the plan against a read of the whole cluster that is newer than every acknowledgement."""
         stop_reason = retry_transient(
             self._deps, lambda: self._guard.check_process() or self._guard.check_still_active() or self._invalid()
         )
@@ -157,7 +157,7 @@ class PlanExecutor:
         if stop_reason is not None:
             self._status.unmet(VALIDATED, stop_reason)
             return aborted(stop_reason)
-        self._status.met(VALIDATED, "Valid", "it holds on the cluster as it is now")
+        self._status.met(VALIDATED, "Valid", "the plan is valid for the current cluster")
         return None
 
     def _invalid(self) -> StopReason | None:
@@ -177,7 +177,7 @@ class PlanExecutor:
             refusal.rail == validation.DRIFT or end_state.check_end_state(plan, cluster, scheduler=scheduler)
         ):
             self._outdated_by = context
-        reason = f"not valid any more: {refusal}"
+        reason = f"no longer valid: {refusal}"
         return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)
 
     def _context(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> EvictionContext:
@@ -225,7 +225,7 @@ class PlanExecutor:
             if progress.done:
                 self._status.met("Realised", "Bound", _BOUND)
                 return PlanEnd(phase=PlanPhase.COMPLETED, reason=_BOUND)
-            end = self._watch.end(progress, f"not in time: {progress.missing}")
+            end = self._watch.end(progress, f"timed out: {progress.missing}")
             if end is not None:
                 return end
             if self._loaded.policy.plan.nominate:

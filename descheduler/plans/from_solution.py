@@ -21,7 +21,7 @@ from policies.values.plans import Headcount, Plan, PlanAction, PlanEntry, Quota
 from policies.values.pods import Pod
 from sources.kube.custom_resources import oversize
 
-_NAMED: Final = 3  # pods that a sentence names one by one; the others are counted
+_NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
 PLAN_SIZE: Final = "plan-size"
 
@@ -56,7 +56,7 @@ def _leaves(must_leave: bool, present: int, planned: int | None) -> bool:  # noq
 def _order_disruptions(
     problem: Problem, assignment: Assignment, leaving: Sequence[int], ranks: Sequence[int]
 ) -> tuple[int, ...]:
-    """Order disruptions so that each finds its target free where that can be had."""
+    """Order disruptions so that each move's target has room by then, where possible."""
     free = _free(problem)
     waiting = sorted(leaving, key=lambda at: (ranks[at], problem.items[at].tier, at))
     order: list[int] = []
@@ -67,7 +67,7 @@ def _order_disruptions(
         waiting.remove(chosen)
         order.append(chosen)
         item = problem.items[chosen]
-        # The room of a victim that must leave is not given to others.
+        # Capacity freed by a victim that must leave is not given to other pods.
         _take(free, None if item.must_leave else item.node, item.requests, sign=1)
         _take(free, assignment[chosen], item.requests, sign=-1)
     return tuple(order)
@@ -93,7 +93,7 @@ def _fits(problem: Problem, at: int, site: int | None, free: list[list[int]]) ->
 
 
 def _ranks(problem: Problem, assignment: Assignment, stepping: set[int]) -> list[int]:
-    """Return how many others must be there before each item, as required affinity chains them."""
+    """Return each item's rank: the length of the chain of required affinities that must be placed before it."""
     ranks = [0] * len(problem.items)
     for _ in range(len(problem.attractions)):
         before = list(ranks)
@@ -148,7 +148,11 @@ class EntryReasons:
         assert site is not None, "only pods with a place are placed"  # noqa: S101  # for the type checker
         going = self.going.get(site, ())
         node = self.built.nodes[site]
-        return f"fits on {node} once {self._names(going)} left it" if going else f"{node} has room for it"
+        return (
+            f"fits on {node} after {self._names(going)} {'leaves' if len(going) == 1 else 'leave'}"
+            if going
+            else f"{node} has room for it"
+        )
 
     def of_disruption(self, at: int) -> str:
         """Return why a running pod leaves its node."""
@@ -159,7 +163,7 @@ class EntryReasons:
         if item.must_leave:
             return f"leaves {source}, which is congested{where}"
         if target is None:
-            return f"gives way on {source} to {self._names(coming)}" if coming else f"has no place on {source} any more"
+            return f"gives way on {source} to {self._names(coming)}" if coming else f"no longer fits on {source}"
         return f"makes room on {source} for {self._names(coming)}{where}" if coming else f"leaves {source}{where}"
 
     def _names(self, items: tuple[int, ...]) -> str:
@@ -174,7 +178,7 @@ def _frozen(groups: Mapping[int, list[int]]) -> dict[int, tuple[int, ...]]:
 
 @dataclass(slots=True)
 class _Count:
-    """The pods of one kind; `sample` is one that is to arrive, if there is any."""
+    """Pod counts for one kind; `sample` is one of the arriving pods, if any."""
 
     sample: Pod
     wanted: Counter[str] = field(default_factory=Counter)
@@ -260,10 +264,10 @@ def _headcount(kind: PodKind, count: _Count, built: BuiltProblem, *, or_smaller:
 
 
 def to_plan(built: BuiltProblem, solution: Solution, template: Plan) -> Plan | Refusal:
-    """Return the plan of a solution, without entries where nothing is to be done.
+    """Convert a solution to a plan, which has no entries if there is nothing to do.
 
-    `template` gives everything that the solution does not: name, trigger, hold and the like. Of a plan that is too
-    large for one object the last placements are left to another one; where that does not help it is refused.
+    `template` provides the other fields, such as the name, trigger and hold. If the plan is too large for one object,
+    its last placements are left to a later plan; if it is still too large, it is refused.
     """
     plan = _plan(built, solution.assignment, replace(template, vector=dict(solution.vector)))
     too_large = oversize(plan, built.context.own_namespace)
@@ -309,7 +313,7 @@ def _without(assignment: Assignment, items: tuple[int, ...]) -> Assignment:
 
 
 def _vector(built: BuiltProblem, assignment: Assignment) -> dict[str, int] | None:
-    """Return the vector of an assignment, None where it is not valid."""
+    """Return an assignment's objective vector, or None if the assignment is invalid."""
     options = options_of(built.context.policy.plan)
     if check(built.problem, assignment, options):
         return None

@@ -33,15 +33,15 @@ from sources.kube.decode_fields import MalformedObject
 
 RENEWED_WITHIN: Final = 2.0
 _READ_EVERY: Final = 0.5
-_TRANSIENT_TIMEOUT: Final = 5.0  # an API server that restarts is back within a few seconds; reservations hold meanwhile
+_TRANSIENT_TIMEOUT: Final = 5.0  # a restarting API server is back within seconds; reservations stay meanwhile
 _TRANSIENT_PAUSE: Final = 1.0
 
-_RETRY_FOR: Final = 5.0  # reservations keep others waiting meanwhile
+_RETRY_FOR: Final = 5.0  # short, because the plan's reservations keep other pods waiting
 _GONE: Final = "gone"
 _OVERTAKEN: Final = frozenset(
     {OVERTAKEN, validation.DRIFT, validation.PENDING_FIRST, validation.ROOM_GAIN, end_state.NO_ROOM, end_state.NO_NODE}
 )
-# A controller says for a moment that it is being scaled, until it has replaced the last victim.
+# A controller briefly reports that it is scaling, until it has replaced the previous victim.
 _TRANSIENT_RAILS: Final = frozenset(
     {evicting.LEDGER, READABLE, NO_EXTENDER, PDB, ROLLOUT, gains.ABSENT, validation.DOOMED}
 )
@@ -78,7 +78,7 @@ class PlanGuard:
             return stop_reason
         age = self.deps.slot.renewed_for()
         if age >= RENEWED_WITHIN:
-            text = f"the slot was renewed {age:.1f} s ago, allowed are {RENEWED_WITHIN:.0f} s"
+            text = f"the slot was renewed {age:.1f} s ago, expected less than {RENEWED_WITHIN:.0f} s"
             return StopReason(word="slot", reason=text, passing=True)
         silent = self.deps.replicas.silent(self.plan.version)
         return None if silent is None else StopReason(word="replicas", reason=silent)
@@ -86,7 +86,7 @@ class PlanGuard:
     def check_process(self) -> StopReason | None:
         """Check for shutdown, a lost lease, a changed or rejected policy and stale signals."""
         if self.deps.stopping():
-            return StopReason(word="stopping", reason="the descheduler is ending")
+            return StopReason(word="stopping", reason="the descheduler is shutting down")
         if not self.deps.leads():
             return StopReason(word="lease", reason="this process does not hold the lease")
         if self.deps.policy().hash != self.policy_hash:
@@ -117,16 +117,16 @@ class PlanGuard:
         if seen is None or seen.uid != self.plan.uid:
             return StopReason(word="plan", reason="the plan was deleted")
         if seen.phase.ended:
-            return StopReason(word="plan", reason=f"somebody else closed the plan: {seen.phase}")
+            return StopReason(word="plan", reason=f"another client closed the plan: {seen.phase}")
         if seen.abort is not None:
             return StopReason(word=ABORT_REQUESTED, reason=f"abort requested: {seen.abort or 'no reason given'}")
         if _decided(seen) != _decided(self.plan):
-            return StopReason(word="plan", reason="somebody changed what the plan says of pods and nodes")
+            return StopReason(word="plan", reason="another client edited the plan's pods or nodes")
         return None
 
 
 def _decided(plan: Plan) -> tuple[object, ...]:
-    """Return what replicas of the extender read in a plan."""
+    """Return the fields of a plan that the extender's replicas read."""
     return (
         plan.revision,
         plan.hold,
@@ -160,13 +160,13 @@ class AbortWatcher:
 
 @dataclass(slots=True)
 class RepairStop:
-    """The stop signal of a repair: set for good once the plan must stop."""
+    """The stop signal of a repair; it stays set once the plan must stop."""
 
     watcher: AbortWatcher
     reason: StopReason | None = None
 
     def is_set(self) -> bool:
-        """Return whether the solve is to end now."""
+        """Return whether the solve must stop."""
         self.reason = self.reason or self.watcher.guard.check_process() or self.watcher.poll()
         return self.reason is not None
 
@@ -179,7 +179,7 @@ class BlockingSolveStop:
     abort_watcher: AbortWatcher
 
     def is_set(self) -> bool:
-        """Return whether the solve is to end now."""
+        """Return whether the solve must stop."""
         return (
             self.cancelled.is_set()
             or self.abort_watcher.guard.check_process() is not None
@@ -194,7 +194,7 @@ def retry_transient(deps: PlanDependencies, attempt: Callable[[], StopReason | N
         stop_reason = attempt()
         if stop_reason is None or not stop_reason.passing or deps.clock.monotonic() >= ends:
             return stop_reason
-        if deps.pause(_TRANSIENT_PAUSE):  # the process is ending, so no later pause would last
+        if deps.pause(_TRANSIENT_PAUSE):  # shutting down: further pauses would return at once
             return attempt()
 
 
@@ -302,16 +302,14 @@ class PlanEvictions:
         if answer.kind is AnswerKind.DENIED:
             return StopReason(word="eviction-refused", reason=f"{step}: {answer}")
         if answer.kind is AnswerKind.UNKNOWN and still_runs(self._deps.api, attempt.victim.candidate.pod) is not False:
-            return StopReason(
-                word="eviction-unknown", reason=f"{step}: nobody can tell whether it was evicted: {answer}"
-            )
+            return StopReason(word="eviction-unknown", reason=f"{step}: the eviction's outcome is unknown: {answer}")
         self._done.append(attempt.victim)
         return None
 
-    def _revalidate(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:  # noqa: ARG002  # this plan's own are kept here
+    def _revalidate(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:  # noqa: ARG002  # the plan tracks its own evictions
         """Revalidate the step against the current cluster and ledger."""
         if self._guarded is not None:
-            self._guarded.stop_reason = None  # of the last try
+            self._guarded.stop_reason = None  # clear the previous attempt's reason
         stop_reason = self._overtaken()
         if stop_reason is not None:
             return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)

@@ -57,11 +57,11 @@ _Counts: TypeAlias = NDArray[np.int64]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodPartition:
-    """The live pods of a cluster, parted. Each tuple is in the order of namespace and name.
+    """The live pods of a cluster, grouped by their role in a plan. Each tuple is sorted by namespace and name.
 
-    `movable` run and may be moved, `leaving` are the victims of a relief among those, `pending` may be placed.
-    `standing` take room on a node and stay: bound, nominated, or still to come from an earlier eviction. `fixed` says
-    why a bound pod stays, `left_out` why a pending one is not placed, both by UID.
+    `movable` pods are running and may be moved; `leaving` are the relief victims among them. `pending` pods may be
+    placed. `standing` pods occupy a node and stay there: they are bound, nominated, or expected from an earlier
+    eviction. By UID, `fixed` explains why a bound pod stays and `left_out` why a pending pod is not placed.
     """
 
     movable: tuple[Pod, ...] = ()
@@ -97,18 +97,20 @@ def partition_pods(
 
 
 def _held(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
-    """Return why a bound pod stays: a rail, or a volume that it has together with another pod."""
+    """Return why a bound pod must stay: a rail, or a volume that it shares with another pod."""
     candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="")
     refusal = first_plan_refusal(candidate, context, resting=resting)
     return refusal or next(_shared_volumes(pod, context, others=lambda _pod: True), None)
 
 
 def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) -> dict[str, Refusal]:
-    """Return the pods whose replacement may come in the size of a pending sibling, and so take that pod's place."""
+    """Return the pods whose replacement could be mistaken for a pending sibling of another size and take its place."""
     pending = {pod.owner: pod for pod in waiting if pod.owner is not None and pod.owner.uid in cluster.templates}
     replacements = Replacements(cluster)
     return {
-        pod.uid: Refusal(OTHER_SIZE, f"{sibling} is pending with other requests than the replacement of {pod} may have")
+        pod.uid: Refusal(
+            OTHER_SIZE, f"{sibling} is pending, and its requests may differ from those of {pod}'s replacement"
+        )
         for pod in (bound if pending else ())
         if pod.owner is not None
         and (sibling := pending.get(pod.owner)) is not None
@@ -125,7 +127,7 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
         return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is meant to wait (plan.forNegativePriority)")
     if pod.devices:
         return Refusal(
-            NOT_PLACED, f"{pod}: claims devices, and where such are free is not read: {', '.join(pod.devices)}"
+            NOT_PLACED, f"{pod}: has device claims, and device availability is not tracked: {', '.join(pod.devices)}"
         )
     why = why_attach_limits_unknown(context.cluster)
     if why is not None and attachments(pod, context.cluster):
@@ -135,7 +137,7 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
 
 def _state(pod: Pod, now: float) -> str | None:
     if pod.gated:
-        return "scheduling gates hold it"
+        return "has scheduling gates"
     if pod.terminating:
         return "is being deleted"
     if pod.nominated_node is not None:
@@ -143,7 +145,7 @@ def _state(pod: Pod, now: float) -> str | None:
     if pod.phase is not Phase.PENDING or pod.static:
         return f"phase {pod.phase} without a node"
     if pod.ungated_untried or (pod.unschedulable_since is None and now - pod.created_at < _TRIED_WITHIN):
-        return "kube-scheduler has only just heard of it"
+        return "kube-scheduler has not tried it yet"
     return None
 
 
@@ -153,7 +155,7 @@ def _shared_volumes(pod: Pod, context: EvictionContext, *, others: Callable[[Pod
         claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
         for user in () if claim is None or claim.shared else _users(claim, context):
             if user.uid != pod.uid and others(user):
-                yield Refusal(SHARED_VOLUME, f"claim {name} is used by {user} too, and by one node at a time")
+                yield Refusal(SHARED_VOLUME, f"PVC {name} is shared with {user} and can attach to only one node")
 
 
 def _users(claim: Claim, context: EvictionContext) -> tuple[Pod, ...]:
@@ -161,7 +163,7 @@ def _users(claim: Claim, context: EvictionContext) -> tuple[Pod, ...]:
 
 
 def _expected(context: EvictionContext) -> Iterator[Pod]:
-    """Yield the pods that earlier evictions are expected to bring, where none of their workload waits already."""
+    """Yield the expected replacements of earlier evictions, unless a pod of their workload is already pending."""
     waiting = Counter(
         context.cluster.workload_of.get(pod.uid) for pod in context.cluster.pods.values() if pod.node is None
     )
@@ -178,8 +180,8 @@ def _expected(context: EvictionContext) -> Iterator[Pod]:
 class ProblemLayout:
     """The numbered items and sites of a problem. `pods` lists movable pods, then relief victims, then pending pods.
 
-    Each has the labels and constraints that kube-scheduler will see, but the requests that it holds now. `arriving` has
-    by UID what a replacement will request, where that is more.
+    Each pod has the labels and constraints that kube-scheduler will see, but its current requests. `arriving` maps a
+    UID to the replacement's requests, if those are larger.
     """
 
     context: EvictionContext
@@ -201,11 +203,11 @@ class ProblemLayout:
         return ProblemLayout(context=context, partition=partition, pods=tuple(pods), arriving=arriving)
 
     def requests_on_arrival(self, pod: Pod) -> Resources:
-        """Return what an item takes on the node that it is moved to."""
+        """Return what an item will request on the node that it is moved to."""
         return self.arriving.get(pod.uid, pod.requests)
 
     def without(self, left_out: Iterable[str]) -> "ProblemLayout":
-        """Return the layout with some pending pods fewer, by UID."""
+        """Return the layout without the pending pods that have these UIDs."""
         gone = set(left_out)
         return replace(self, pods=tuple(pod for pod in self.pods if pod.uid not in gone))
 
@@ -247,11 +249,11 @@ class ProblemLayout:
         return {pod.uid: at for at, pod in enumerate(self.pods)}
 
     def numbers(self, pods: Iterable[Pod]) -> tuple[int, ...]:
-        """Return the numbers of some items, in their order."""
+        """Return the sorted item numbers of these pods."""
         return tuple(sorted(self.number[pod.uid] for pod in pods))
 
     def domains(self, key: str) -> Domains:
-        """Return the domain of each site under a topology key: one object for all constraints over it."""
+        """Return each site's domain under a topology key; all constraints on that key share the result."""
         if key not in self._domains:
             self._domains[key] = tuple(self.rows.codes(key).tolist())
         return self._domains[key]
@@ -261,12 +263,12 @@ class ProblemLayout:
         return {}
 
     def row_of(self, pod: Pod) -> int | None:
-        """Return the site an item runs on, None while it waits."""
+        """Return the site that an item runs on, or None if it is pending."""
         return None if pod.node is None else self.rows.row[pod.node]
 
 
 def gangs(layout: ProblemLayout) -> tuple[Gang, ...]:
-    """Return the gangs that bind: those of which more than one must get a place."""
+    """Return the gangs that constrain the problem: those that need more than one pod placed."""
     return tuple(
         Gang(name=str(need.group), members=layout.numbers(need.waiting), least=need.least)
         for need in _needs(layout)
@@ -297,7 +299,7 @@ Key = TypeVar("Key", bound=Hashable)
 
 
 def grouped(pairs: Iterable[tuple[Key, int]]) -> Mapping[Key, tuple[int, ...]]:
-    """Return the numbers under each key, keys in the order in which they first came."""
+    """Group the numbers by key, keeping the keys in order of first appearance."""
     groups: dict[Key, list[int]] = {}
     for key, number in pairs:
         groups.setdefault(key, []).append(number)
@@ -314,7 +316,7 @@ class Amounts:
     room: tuple[tuple[int, ...], ...]
 
     def plus(self, other: "Amounts") -> "Amounts":
-        """Return these amounts with the resources of others behind them."""
+        """Return these amounts with the resources of `other` appended."""
         return Amounts(
             resources=self.resources + other.resources,
             requests=tuple(a + b for a, b in zip(self.requests, other.requests, strict=True)),
@@ -344,9 +346,9 @@ def requested(layout: ProblemLayout) -> Amounts:
 
 
 def replacement_amounts(layout: ProblemLayout) -> Amounts:
-    """Return a second resource for each one of which some replacement requests more than its running pod.
+    """Return an extra resource for each resource that some replacement requests more of than its running pod.
 
-    Every item counts in the size of its replacement, and its present site gets the difference as extra room. So a pod
+    Every item counts at its replacement's size, and its current site gets the difference as extra room. A pod therefore
     needs the larger size wherever it goes, while `requested` keeps it from freeing more than it holds.
     """
     larger = [pod for pod in layout.pods if pod.uid in layout.arriving]
@@ -378,12 +380,12 @@ class CsiAttachSlots:
 
     @property
     def capacity(self) -> list[int]:
-        """What each site can attach."""
+        """The number of volumes that each site can attach."""
         return self._bound(self.most)
 
     @property
     def room(self) -> list[int]:
-        """What each site has for items."""
+        """The attach slots that each site has left for items."""
         return self._bound(self.left)
 
     def _bound(self, counts: _Counts) -> list[int]:
@@ -392,7 +394,7 @@ class CsiAttachSlots:
 
 
 def attach_slots(layout: ProblemLayout) -> Mapping[str, CsiAttachSlots]:
-    """Return the slots of each driver with a limit of which some item needs a volume attached."""
+    """Return the attach slots of each CSI driver that has a limit and that some item needs."""
     needs = [Counter(volume.driver for volume in attachments(pod, layout.cluster)) for pod in layout.pods]
     return {slots.driver: slots for slots in _limited(layout, needs)}
 
@@ -457,12 +459,12 @@ class ResourceDemand:
         )
 
     def closed_to(self, item: int) -> Iterator[Mask]:
-        """Yield the sites that hold too much of something that an item asks for."""
+        """Yield the sites that are overcommitted on a resource that the item requests."""
         return (sites for at, sites in self.crowded.items() if self.amounts.requests[item][at] > 0)
 
 
 def _present(amounts: Amounts, layout: ProblemLayout) -> list[list[int]]:
-    """Return what the items of each site take there now."""
+    """Return the total requests of the items currently on each site."""
     present = [[0] * len(amounts.resources) for _ in layout.rows.nodes]
     for pod, requests in zip(layout.pods, amounts.requests, strict=True):
         if pod.node is not None:

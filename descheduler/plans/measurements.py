@@ -29,12 +29,12 @@ class LoadMeasurements:
     idle: frozenset[str] = frozenset()
 
     def is_idle(self, pod: Pod) -> bool:
-        """Tell whether a pod, or else its workload, was measured to use next to no CPU."""
+        """Return whether a pod uses almost no CPU; its workload's usage counts if the pod has no measurement."""
         cores = self.use.get(CPU, {}).get(pod.uid)
         return workload_of(pod) in self.idle if cores is None else cores <= IDLE_CORES
 
     def use_of(self, pod: Pod, resource: str) -> float:
-        """Return what a pod uses, or is expected to."""
+        """Return a pod's measured usage, or else its expected usage."""
         seen = self.use.get(resource, {}).get(pod.uid)
         if seen is not None:
             return seen
@@ -59,7 +59,7 @@ def collect_measurements(
 
 
 def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
-    """Return what measured pods use, by UID: their score times what a score of 1 stands for on their node."""
+    """Return the usage of measured pods by UID: each pod's score times the amount that scores 1 on its node."""
     signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
     anchors = Anchors(signal.zero, signal.full)
     for name, score in pod_scores(analysis, grid, resource=resource).items():

@@ -30,7 +30,7 @@ class Nominator:
         self._tried: dict[str, str] = {}
 
     def nominate(self, cluster: Cluster) -> None:
-        """Nominate the planned pods that wait now."""
+        """Nominate the planned pods that are currently pending."""
         for pod, node in pending_nominations(self._plan, cluster):
             if pod.uid not in self._tried:
                 self._tried[pod.uid] = node
@@ -57,11 +57,11 @@ class Nominator:
                 timeout=_CALL_SECONDS,
             )
         except api.ApiError as error:
-            _LOG.warning("%s was not nominated to %s: %s", pod, node or "no node any more", error)
+            _LOG.warning("failed to set the nominated node of %s to %s: %s", pod, node or "none", error)
 
 
 def pending_nominations(plan: Plan, cluster: Cluster) -> Iterator[tuple[Pod, str]]:
-    """Yield each planned pod that waits, with the node it is to go to: as many as are still wanted there."""
+    """Yield each pending planned pod with its target node, up to the number that the node still expects."""
     left: dict[PodKind, Counter[str]] = {}
     for place, count in remaining_counts(plan, cluster.pods.values()).items():
         left.setdefault(place.kind, Counter())[place.node] = count

@@ -19,7 +19,7 @@ _TELLING_LOG: Final = logging.getLogger("descheduler.planning.telling")
 ABORT_REQUESTED: Final = "abort-requested"
 OVERTAKEN: Final = "overtaken"
 
-_CLOSE_TRIES: Final = 2  # what is still not written then is written before the next plan
+_CLOSE_TRIES: Final = 2  # if all fail, the status is written before the next plan
 _AGAIN: Final = 0.5
 
 _REASONS: Final = {
@@ -81,7 +81,7 @@ FAILED = PlanEnd(phase=PlanPhase.ABORTED, word="failed", reason="the descheduler
 
 
 def aborted(stop_reason: StopReason) -> PlanEnd:
-    """Return the end of a plan that goes no further."""
+    """Return the `PlanEnd` of a plan that is aborted for this reason."""
     return PlanEnd(
         phase=PlanPhase.ABORTED, word=stop_reason.word, reason=stop_reason.reason, overtaken=stop_reason.overtaken
     )
@@ -112,7 +112,7 @@ class PlanStatusWriter:
         return False
 
     def show(self, progress: Progress) -> None:
-        """Show how many pods are placed, moved and evicted."""
+        """Record how many pods have been placed, moved and evicted."""
         self.plan = replace(self.plan, progress=progress.counts)
         self._deps.store.progress(self.plan)
 
@@ -170,7 +170,7 @@ def start_events(plan: Plan, namespace: str) -> Iterator[Notice]:
 
 def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:
     """Count and log a repair, and write events for the plan and for the pods whose entries changed."""
-    words = f"revision {after.revision} replaces one that is {cause}"
+    words = f"revision {after.revision} replaces the previous one, which is {cause}"
     _LOG.info("plan %s: %s", after.name, words)
     log_entries(after)
     deps.metrics.repairs.inc()
@@ -192,7 +192,7 @@ def end_events(plan: Plan, namespace: str, evicted: Iterable[PlanEntry] = ()) ->
     gone = {entry.uid for entry in evicted}
     for entry in plan.entries:
         if warns and not entry.disrupts:
-            text = f"plan {plan.name} no longer keeps a place on {entry.target}: {words}"
+            text = f"plan {plan.name} no longer reserves room on {entry.target}: {words}"
             yield _about_pod(entry, plan, _REASONS[plan.phase], text)
         elif entry.uid in gone:
             yield _about_pod(entry, plan, "Evicted", _describe_entry(entry, plan))

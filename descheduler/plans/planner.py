@@ -70,7 +70,7 @@ class PlanRun:
 
     @property
     def memory(self) -> PlannerState:
-        """What is remembered for the next attempt."""
+        """The state kept for the next attempt."""
         return self.inquiry.memory
 
     @property
@@ -80,7 +80,7 @@ class PlanRun:
 
     @property
     def loaded(self) -> LoadedPolicy:
-        """The policy that it is made under."""
+        """The policy that this attempt runs under."""
         return self.inquiry.loaded
 
     def plain(self) -> PlanningResult:
@@ -152,7 +152,7 @@ class PlanRun:
     def _template(self, *, revision: int, phase: PlanPhase) -> Plan:
         deps, section = self.deps, self.loaded.policy.plan
         at = deps.reader.now()
-        may_hold = self.request.trigger != KEEP_ROOM  # no pod waits for the sake of kept room
+        may_hold = self.request.trigger != KEEP_ROOM  # kept room never justifies holding pods
         stamp = datetime.fromtimestamp(at, UTC).strftime("%Y%m%d-%H%M%S")
         return Plan(
             name=f"plan-{stamp}-{deps.rng.randrange(16**4):04x}",
@@ -168,7 +168,7 @@ class PlanRun:
             started_at=at,
         )
 
-    # ------------------------------------------------------------------ show, or carry out
+    # ------------------------------------------------------------------ observe or execute
 
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
         """Record what would be done: an already completed plan, and records of observed evictions."""
@@ -180,7 +180,7 @@ class PlanRun:
                 self.memory.recovery.remember(plan, self.loaded)
                 deps.reporter.write_plan(plan, outcome=OBSERVED)
             except api.ApiError as error:
-                _LOG.warning("the observed plan %s was not written: %s", plan.name, error)
+                _LOG.warning("failed to write observed plan %s: %s", plan.name, error)
         seen = deps.reader.snapshot()
         evictions = PlanEvictions(deps, plan, self.loaded, guard=None)
         for step in plan.disruptions:
@@ -214,7 +214,7 @@ class PlanRun:
         outcome.log_entries(plan)
         deps.events.tell(outcome.start_events(plan, deps.namespace))
         resting = memory.recovery.resting(self.loaded, deps.reader.now())
-        memory.recovery.schedule_scan()  # should this break down, the plan may stay open
+        memory.recovery.schedule_scan()  # an exception below would leave the plan open
         # A plan for room needs a quiet cluster, so it is not repaired.
         first = computed.question
         repair = None if first is None or first.for_room else partial(self.inquiry.repair, first)
@@ -248,7 +248,7 @@ class PlanRun:
         return PlanningResult(outcome=str(carried.plan.phase), detail=stop_reason.reason, plan=carried.plan)
 
     def _forget(self, empty: Plan) -> None:
-        """Delete a plan that held pods for nothing."""
+        """Delete the empty plan of a blocking run that found nothing."""
         deps = self.deps
         if not deps.store.delete(empty):
             ended = closed(empty, PlanPhase.ABORTED, "nothing better was found", at=deps.reader.now())
@@ -282,7 +282,7 @@ class Planner:
         self.memory = PlannerState(self.deps)
 
     def attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
-        """Compute a plan and carry it out, as the policy says; the result says what came of it."""
+        """Compute a plan, observe or execute it according to the policy, and return the result."""
         result = self._too_late(request, loaded.policy) or self._attempt(request, loaded, queue)
         return self._noted(self._explained(result, queue), request)
 
@@ -290,7 +290,7 @@ class Planner:
         """Add why pods stay pending if no plan was found; a new request interrupts the search."""
         if result.computed is None or result.outcome not in _NOTHING:
             return result
-        # The last solve of a state is always explained: no other may follow.
+        # The last solve of a state is always explained, because there may be no later one.
         state, proven = result.computed.state, result.computed.proven
         another_follows = self.memory.solved.after(state, proven=proven).due(state)
         if another_follows and self.deps.clock.monotonic() < self._explains_from:
@@ -304,13 +304,13 @@ class Planner:
 
     def _attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         observing = not loaded.policy.carries_out_plans
-        # Where evictions are enforced, cycles measure only in the process that leads; plans that are shown follow them.
+        # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
         if (halted := self._check_controls(loaded.policy)) is not None:
             return halted
         if not observing and self.memory.recovery.stopped_by_hand(self.deps.reader.now()):
-            return PlanningResult(outcome=RESTING, detail="a person has ended a plan less than five minutes ago")
+            return PlanningResult(outcome=RESTING, detail="an operator aborted a plan less than five minutes ago")
         if request.trigger == KEEP_ROOM and self.memory.recovery.room_plan_failed(self.deps.reader.now()):
             return PlanningResult(outcome=RESTING, detail="a plan for room failed less than five minutes ago")
         ledger = self._ledger()
@@ -342,7 +342,7 @@ class Planner:
         """Reject a queued request whose trigger is now off or whose relief measurements are stale."""
         switches = {RELIEF: policy.plan.relief, KEEP_ROOM: bool(policy.plan.keep_room)}
         if not switches.get(request.trigger, policy.plan.trigger != "off"):
-            return PlanningResult(outcome=UNWANTED, detail=f"{request.trigger} was asked for, and is switched off now")
+            return PlanningResult(outcome=UNWANTED, detail=f"trigger {request.trigger} has been switched off")
         if request.trigger == RELIEF and self.deps.clock.monotonic() > good_until(request, policy):
             return PlanningResult(outcome=OUTDATED, detail="the nodes to relieve were measured too long ago")
         return None
@@ -367,7 +367,7 @@ class Planner:
 
     def _noted(self, result: PlanningResult, request: PlanRequest) -> PlanningResult:
         if result.computed is not None:
-            # A plan that was found and not carried out may be tried again; an observed one would be found for ever.
+            # A plan that was found but not executed may be retried; an observed plan would be found again forever.
             missed = result.computed.plan is not None and result.outcome != OBSERVED
             self.memory.learn(result.computed, again=missed or result.outcome == CANCELLED)
         if result.plan is None:
@@ -394,7 +394,7 @@ class Planner:
             deps.reporter.write_no_plan(result.detail, trigger=request.trigger, at=deps.reader.now())
 
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
-        """Withdraw why there is no plan once all its pods are bound or gone; no trigger asks for an attempt then."""
+        """Withdraw the no-plan reason once all its pods are bound or gone, as no trigger fires then."""
         if not any((now := pods.get(pod.uid)) and now.node == pod.node and not now.ended for pod in self._unplanned):
             self._withdraw_no_plan()
 

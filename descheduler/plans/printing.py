@@ -21,10 +21,10 @@ from policies.values.plans import KEEP_ROOM, Plan, PlanAction, PlanEntry, PlanPh
 from sources.kube.custom_resources import encode_plan_status
 
 PROOFS: Final[Mapping[Proof, str]] = {
-    Proof.IMPROVED_PROVEN: "improved, and proven that nothing is better",
-    Proof.IMPROVED: "improved, not proven",
+    Proof.IMPROVED_PROVEN: "improved, proven optimal",
+    Proof.IMPROVED: "improved, not proven optimal",
     Proof.NOTHING_BETTER: "proven that nothing is better than doing nothing",
-    Proof.NOTHING_FOUND: "nothing better found in the time",
+    Proof.NOTHING_FOUND: "nothing better found within the time limit",
 }
 
 _NOT_PLACED_PREFIX: Final = f"{NOT_PLACED}: "  # a prefix that would repeat the line's own label
@@ -52,7 +52,7 @@ class ObjectiveRow:
 
 
 def rows(built: BuiltProblem, solution: Solution) -> Iterator[ObjectiveRow]:
-    """Yield the vector, most important first."""
+    """Yield the components of the objective, most important first."""
     for name, reached in solution.vector.items():
         yield ObjectiveRow(
             name=name,
@@ -75,10 +75,10 @@ def _meaning(name: str, priorities: Sequence[int]) -> str:
 
 
 def _bound(name: str, solution: Solution) -> float | None:
-    """Return the least that a number can be while those above it stay as they are, None where nothing is known."""
+    """Return a component's lower bound given the more important components, or None if it is unknown."""
     tier = _tier(name)
     if solution.proof in _PROVEN:
-        return solution.vector[name]  # that is what is proven, number by number
+        return solution.vector[name]  # optimality is proven for every component
     if name[0] == "U" and tier is not None and tier < len(solution.bounds):
         return solution.bounds[tier]
     return solution.disruptions_bound if name == "D" else None
@@ -142,11 +142,11 @@ def _room_answer(room: RoomDryRun) -> str:
     if computed.plan is not None:
         return f"plan for room: {len(computed.plan.entries)} moved"
     if room.now.complete:
-        return "no plan for room: all of it is there"
+        return "no plan for room: the room is already available"
     if not room.moves_left:
-        return "no plan for room: plan.room.maxMoves and maxMovesPerDay leave no move"
+        return "no plan for room: plan.room.maxMoves and maxMovesPerDay allow no more moves"
     if computed.solution is None:
-        return "no plan for room: no node suits; check requests, nodeSelector and tolerations in plan.keepRoom"
+        return "no plan for room: no node is suitable; check requests, nodeSelector and tolerations in plan.keepRoom"
     return f"no plan for room: {_why(computed)}, within plan.eviction and plan.room (moves left: {room.moves_left})"
 
 
@@ -193,16 +193,16 @@ def _rails(built: BuiltProblem) -> Counter[str]:
 
 
 def _examples(built: BuiltProblem) -> dict[str, str]:
-    """Return what one pod of each rail was refused with: it names the setting, or what was seen."""
+    """Return one example refusal per rail; its message names the setting or the observed value."""
     return {refusal.rail: refusal.message for refusal in reversed(tuple(built.fixed.values()))}
 
 
 def _why(computed: ComputedPlan) -> str:
-    """Return what came of the attempt."""
+    """Describe the outcome of the attempt."""
     if computed.refusal is not None:
         return computed.refusal.message
     if computed.why_none == NOTHING_PENDING:
-        return "no pod is pending that a plan could place"
+        return "there is no pending pod that a plan could place"
     return "" if computed.solution is None else PROOFS[computed.solution.proof]
 
 
@@ -235,7 +235,7 @@ def print_room(room: RoomDryRun, console: Console) -> None:
     for line in (_room_answer(room), *_unsuitable(room.computed.built)):
         console.print(Text(line))
     if room.waits is not None:
-        console.print(Text(f"it would wait: {room.waits}"))
+        console.print(Text(f"the plan would wait: {room.waits}"))
     if room.computed.plan is not None:
         console.print(_plan(room.computed.plan.entries))
 
@@ -249,7 +249,7 @@ def _answer(computed: ComputedPlan, verdict: PendingExplanation | None) -> Itera
         pending = f"; {left} left pending" if left else ""
         yield f"{done}{pending}{f': {verdict}' if verdict else ''}"
     elif verdict or _why(computed):
-        unasked = "; no time was left to ask what forbids one" if left and verdict is None else ""
+        unasked = "; no time was left to find out why" if left and verdict is None else ""
         yield f"no plan: {verdict or _why(computed)}{unasked}"
 
 
@@ -294,13 +294,13 @@ def _number(value: float | None) -> str:
 
 
 def _stay(built: BuiltProblem) -> Iterator[str]:
-    """Say which rails hold bound pods, each with one of its refusals."""
+    """Yield a line for each rail that keeps bound pods in place, with an example refusal."""
     if built.fixed:
         stay = "1 bound pod stays" if len(built.fixed) == 1 else f"{len(built.fixed)} bound pods stay"
-        yield f"{stay}; docs/reference/rails.md says what each rail asks, and what sets it:"
+        yield f"{stay}; docs/reference/rails.md describes each rail and its settings:"
     examples = _examples(built)
     for rail, count in _rails(built).most_common():
-        yield f"  {count} by {rail}{', one of them' if count > 1 else ''}: {examples[rail]}"
+        yield f"  {count} by {rail}{', for example' if count > 1 else ''}: {examples[rail]}"
 
 
 def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterator[str]:
@@ -323,12 +323,12 @@ def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterat
 
 
 def plans_as_json(plans: Iterable[Plan]) -> str:
-    """Return plans as a JSON list, newest first as they come."""
+    """Return plans as a JSON list, in the given order."""
     return json.dumps([plan_as_dict(plan) for plan in plans], indent=2)
 
 
 def print_plans(plans: Collection[Plan], console: Console) -> None:
-    """Print one line a plan; where there is room its name is whole, to be copied into the next command."""
+    """Print one line per plan. If the terminal is wide enough, names are not wrapped, so that they can be copied."""
     name = wrapping_column("plan")
     if console.width >= _TERMINAL_WIDTH:
         name.width = max((len(plan.name) for plan in plans), default=None)
@@ -348,7 +348,7 @@ def print_plans(plans: Collection[Plan], console: Console) -> None:
 
 
 def print_plan(plan: Plan, console: Console) -> None:
-    """Print one plan with its steps, and how far it got."""
+    """Print one plan with its steps and progress."""
     print_plans((plan,), console)
     table = Table("action", *map(wrapping_column, ("pod", "from", "to", "why")), show_edge=False, pad_edge=False)
     for entry in plan.entries:

@@ -45,12 +45,12 @@ from policies.values.pods import Pod
 from policies.values.resources import NOTHING, Resources
 
 TOO_LARGE: Final = "too-large"
-_NOT_READY: Final = -1e12  # seconds; below every age: what is not Ready leaves first
+_NOT_READY: Final = -1e12  # seconds; lower than any age, so that unready pods leave first
 
 
 @dataclass(frozen=True, slots=True)
 class _Row:
-    """One resource: use by item, and what each site has and has left, in Kubernetes' integers."""
+    """One resource: each item's usage, and each site's capacity and free room, in Kubernetes' integer units."""
 
     resource: str
     uses: tuple[int, ...]
@@ -90,7 +90,7 @@ def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
 
 
 def _capacity(node: Node, resource: str, anchors: Anchors) -> int:
-    """Return what a score of 1 stands for, 0 where the node declares none of the resource."""
+    """Return the amount of a resource that scores 1 on the node, or 0 if the node declares none."""
     full = full_capacity(node, resource, anchors) * per_unit(resource)
     return math.floor(full) if full > 0 else 0
 
@@ -126,11 +126,11 @@ def _row(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BuiltProblem:
-    """A problem and what it was made of: `pods` by item, `nodes` by site, `priorities` by tier.
+    """A problem and its sources: `pods` by item, `nodes` by site and `priorities` by tier.
 
-    `fixed` says of each bound pod that is no item why it stays, `left_out` of each pending one why no plan places it,
-    both by UID. `ignored_resources` are requested by pods and are no part of the problem. `arriving` is as in
-    `ProblemLayout`, `preempts_up_to` as in `Plan`.
+    By UID, `fixed` explains why a bound pod is not an item, and `left_out` why a pending pod cannot be placed.
+    `ignored_resources` are requested by pods but not modelled. `arriving` is as in `ProblemLayout`, and
+    `preempts_up_to` as in `Plan`.
     """
 
     context: EvictionContext
@@ -167,7 +167,7 @@ def build(
             left_out={},
         )
     spare = find_placeholders(context, is_idle=measured.is_idle)
-    # The pods that stand for kept room are assumed to preempt.
+    # The pods that the room is kept for are assumed to preempt.
     incoming = partition.leaving if placeholders else (*partition.leaving, *partition.pending)
     highest = max((pod.priority for pod in spare), default=None)
     if highest is not None and all(pod.preempts and pod.priority > highest for pod in incoming):
@@ -278,7 +278,7 @@ def _owner(pod: Pod, layout: ProblemLayout) -> str:
 
 
 def _seniority(pod: Pod, now: float) -> float:
-    """Return how long a pod has been Ready, in seconds; one that is not comes after all that are, the youngest last."""
+    """Return how long a pod has been Ready, in seconds. Unready pods rank below all others, the youngest lowest."""
     if pod.ready and pod.ready_since is not None:
         return now - pod.ready_since
     return _NOT_READY + now - pod.created_at
@@ -295,7 +295,7 @@ def _too_large(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility) -
 
 
 def _unadvertised(pod: Pod, sites: tuple[int, ...], layout: ProblemLayout) -> Refusal | None:
-    """Return the refusal of a pod that may well fit somewhere, by a resource that allocatable does not show."""
+    """Return a refusal if the pod needs a resource that the nodes do not advertise as allocatable."""
     for closure in EXTENDED_RESOURCES.closures(pod, layout.occupancy):
         if closure.rows.all() or closure.rows[list(sites)].any():
             by_dra = not layout.cluster.dra_resources.isdisjoint(pod.requests.amounts)
@@ -309,5 +309,5 @@ def _fits(requests: tuple[int, ...], room: tuple[int, ...]) -> bool:
 
 def _how_large(pod: Pod, eligible: int) -> str:
     if eligible == 0:
-        return f"{pod}: no node is eligible, whoever moves"
-    return f"{pod}: larger than each of the {eligible} eligible nodes if it were empty"
+        return f"{pod}: no node is eligible, even if other pods move"
+    return f"{pod}: larger than each of the {eligible} eligible nodes even when empty"

@@ -36,7 +36,7 @@ class UnwrittenResult:
 
 @dataclass(slots=True)
 class PlanRecovery:
-    """The plans of one namespace, as this process found or made them."""
+    """Tracks the plans of one namespace that this process found or created."""
 
     deps: PlanDependencies
     _recent: tuple[Plan, ...] = ()
@@ -47,7 +47,7 @@ class PlanRecovery:
     _trouble: str = ""
 
     def ready(self) -> bool:
-        """Return whether this process leads and has closed what its predecessor, or a failure, left open."""
+        """Return whether this process leads and has closed the plans left open by a predecessor or a failure."""
         if not self.deps.leads():
             self._settled = False
             return False
@@ -62,7 +62,7 @@ class PlanRecovery:
         return closed_all
 
     def schedule_scan(self, *, for_: float = 0.0) -> None:
-        """Look for open plans before the next attempt, and before every one for so many seconds."""
+        """Scan for open plans before the next attempt, and before every attempt in the next `for_` seconds."""
         self._settled = False
         self._doubtful_until = max(self._doubtful_until, self.deps.clock.monotonic() + for_)
 
@@ -104,9 +104,9 @@ class PlanRecovery:
         self._recent = tuple(each for each in self._recent if each.uid not in gone)
 
     def _close_open(self) -> bool:
-        """Close every open plan and empty the slot; False where that could not all be done.
+        """Close every open plan and empty the slot; return False if any of that failed.
 
-        Reading takes a while, in which another process may have taken the lease and begun a plan: that one is not open.
+        Another process may take the lease and start a plan during the read; that plan must not be closed.
         """
         deps = self.deps
         try:
@@ -116,14 +116,14 @@ class PlanRecovery:
             cluster = deps.reader.consistent() if unfinished else None
         except api.ApiError as error:
             if str(error) != self._trouble:
-                _LOG.warning("what is open of earlier plans is not known, so none is made: %s", error)
+                _LOG.warning("cannot check for unfinished plans, so no new plan is made: %s", error)
             self._trouble = str(error)
             return False
         self._trouble = ""
         if not deps.leads():
             return False
         if left.plan is not None:
-            _LOG.info("the slot held the plan %s of %s and is empty now", left.plan, left.holder)
+            _LOG.info("cleared the slot, which held plan %s of %s", left.plan, left.holder)
         ends = [self._close(plan, cluster) for plan in unfinished if cluster is not None]
         done = {plan.uid: plan for plan in ends if plan is not None}
         self._recent = tuple(done.get(plan.uid, plan) for plan in plans)
@@ -151,6 +151,6 @@ def _taken_over(plan: Plan, cluster: Cluster) -> Plan:
 
 
 def _as_owed(plan: Plan, owed: Plan) -> Plan:
-    """Return a plan as it stands in the cluster, with the end that could not be written."""
+    """Return the stored plan, updated with the final status that could not be written earlier."""
     ended = closed(plan, owed.phase, owed.reason, at=owed.finished_at or owed.started_at)
     return replace(ended, progress=owed.progress, conditions=owed.conditions)

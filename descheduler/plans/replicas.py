@@ -22,7 +22,7 @@ LEFT_OUT: Final = "bayplan.dev/plan-left-out"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ObservedLease:
-    """One replica's Lease: its content as last seen, since when it is watched, and between when it has changed.
+    """One replica's Lease: its last seen content, when watching began, and the interval in which it last changed.
 
     `left_out` is a node of the plan that kube-scheduler did not offer to a planned pod, though it has room for it.
     """
@@ -47,7 +47,7 @@ class ObservedLease:
 
 
 class Replicas:
-    """Keeps looking at the replicas' Leases of one namespace. Safe to use from several threads."""
+    """Polls the replicas' Leases in one namespace. Thread-safe."""
 
     def __init__(self, api: KubeApi, *, namespace: str, clock: Clock) -> None:
         self._api = api
@@ -80,7 +80,7 @@ class Replicas:
         return None
 
     def live(self) -> tuple[ObservedLease, ...]:
-        """Return the replicas that live, by name."""
+        """Return the live replicas, sorted by name."""
         now = self._clock.monotonic()
         with self._lock:
             seen = sorted(self._seen.values(), key=lambda one: one.name)
@@ -95,18 +95,18 @@ class Replicas:
         """Return a message if there is no live replica or one does not obey this plan version."""
         live = self.live()
         if not live:
-            return "no replica of the extender lives"
+            return "no extender replica is alive"
         for one in live:
             if one.dropped == version:
                 return f"{_short(one.name)} dropped the plan"
             if one.plan != version:
-                return f"{_short(one.name)} does not show the plan"
+                return f"{_short(one.name)} has not acknowledged the plan"
         return None
 
     def lost(self, version: str) -> str | None:
         """Return a message if every live replica has dropped the plan.
 
-        A plan that is only waiting continues as long as one replica has not.
+        A plan that is only waiting continues as long as at least one replica still has it.
         """
         live = self.live()
         if not live or any(one.dropped != version for one in live):
@@ -137,7 +137,7 @@ class Replicas:
         with self._lock:
             obeyed = {name for name, plan in self._obeyed.items() if plan == _uid(version)}
         lost = obeyed - {one.name for one in live}
-        return f"{_short(min(lost))} obeyed the plan and is not seen any more" if lost else None
+        return f"{_short(min(lost))} acknowledged the plan and then disappeared" if lost else None
 
     def _sighting(self, raw: dict[str, Any], before: ObservedLease | None, now: float) -> ObservedLease:
         version = str(raw["metadata"].get("resourceVersion") or "")
@@ -161,7 +161,7 @@ class Replicas:
 
 
 def _uid(version: str) -> str:
-    """Return the plan of a version: a replica that is lost between two revisions still counts as lost."""
+    """Return a version's plan UID, so that a replica lost between two revisions still counts as lost."""
     return version.partition("/")[0]
 
 

@@ -58,12 +58,12 @@ class PlanRequestQueue:
 
     @property
     def busy(self) -> bool:
-        """Whether a request waits or an attempt is going on."""
+        """Whether a request is queued or an attempt is running."""
         return self._busy or bool(self._waiting)
 
     @property
     def waits(self) -> bool:
-        """Whether a request waits."""
+        """Whether a request is queued."""
         return bool(self._waiting)
 
     @property
@@ -76,11 +76,11 @@ class PlanRequestQueue:
         self._measured, self._measured_nodes = (measured, at), measured.standings
 
     def measured_nodes(self) -> Container[str]:
-        """Return the nodes that the latest cycle did not leave out."""
+        """Return the nodes that the latest cycle measured."""
         return self._measured_nodes
 
     def ask(self, request: PlanRequest) -> None:
-        """Ask for a plan; the newest request of a trigger takes the place of the one before."""
+        """Queue a request, replacing any earlier request with the same trigger."""
         with self._lock:
             self._waiting[request.trigger] = request
             if request.trigger == RELIEF:
@@ -90,7 +90,7 @@ class PlanRequestQueue:
                 self.cancel()
 
     def take(self, timeout: float, *, stop: threading.Event) -> PlanRequest | None:
-        """Return the next request, waiting for it a while; the attempt at it goes on until `done`."""
+        """Return the next request, waiting up to `timeout`. The queue is then busy until `done` is called."""
         if not self._waiting and not stop.is_set():
             self._requested.wait(timeout)
         with self._lock:
@@ -115,11 +115,11 @@ class PlanRequestQueue:
         self._computing = trigger
 
     def cancel(self) -> None:
-        """End the running solve soon."""
+        """Cancel the running solve."""
         self._cancelled.set()
 
     def wake(self) -> None:
-        """Let `take` return now: the process ends."""
+        """Make `take` return immediately, for shutdown."""
         self._requested.set()
 
     def is_set(self) -> bool:
@@ -149,7 +149,7 @@ def relief_request(candidates: Sequence[Sequence[str]], measured: LoadMeasuremen
 
 
 def pending(pods: Iterable[Pod]) -> frozenset[str]:
-    """Return the UIDs of the pods that wait for a node; one that preemption makes room for counts as placed."""
+    """Return the UIDs of the pending pods; a pod that is nominated after preemption counts as placed."""
     return frozenset(
         pod.uid
         for pod in pods
@@ -187,7 +187,7 @@ class Triggers:
     _room_asked_at: float | None = None
 
     def run(self, stop: threading.Event) -> None:
-        """Look until `stop`; to be run under supervise()."""
+        """Check the triggers until `stop` is set. Run this under `supervise()`."""
         while not stop.is_set():
             self.look()
             self.nudged.wait(POLL)
@@ -217,7 +217,7 @@ class Triggers:
         self.nudged.set()
 
     def look(self) -> None:
-        """Ask for a plan if the policy's trigger says so now."""
+        """Request a plan if the policy's trigger is due."""
         trigger = self.policy().policy.plan.trigger
         if trigger != FAILURE:
             self._searched_at = None
@@ -233,7 +233,7 @@ class Triggers:
         self._look_at_room()
 
     def _look_at_room(self) -> None:
-        """Ask for a plan for room once a minute, or sooner under a short `quietFor`, while nothing else is asked."""
+        """Request a plan for room once a minute (sooner with a short `quietFor`) while the queue is idle."""
         section, now = self.policy().policy.plan, self.clock.monotonic()
         if not section.keep_room or self.queue.busy:
             return
@@ -251,17 +251,17 @@ class Triggers:
             self._ask(PERIODIC)
 
     def _look_at_queue(self) -> None:
-        """Wait for a set of stuck pods to stay the same; a change ends the solve that was made for another one."""
+        """Request a plan once the set of stuck pods is stable; a change to the set cancels the running solve."""
         now, seen = self.clock.monotonic(), unschedulable_uids(self._waiting_pods())
         if seen != self._waiting or self._stable_since is None:
             self._waiting, self._stable_since = seen, now
             if self.queue.computing == STABLE_QUEUE:
-                _LOG.info("other pods wait for a node now: the solve for those of before is cancelled")
+                _LOG.info("the set of pending pods changed; cancelling the running solve")
                 self.queue.cancel()
         patience = self.policy().policy.plan.stable_for
         if seen and now - self._stable_since >= patience and not self.queue.busy:
             self._ask(STABLE_QUEUE)
-            # The cluster around the same queue may change: it is looked at again after the same time.
+            # The cluster may change while the same pods stay pending, so check again after the same delay.
             self._stable_since = now
 
     def _look_at_failures(self) -> None:

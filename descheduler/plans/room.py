@@ -38,7 +38,7 @@ def build_for_room(
 
 
 def _held_by_lookalikes(context: EvictionContext, measured: LoadMeasurements) -> dict[str, Resources]:
-    """Return by node the requests that count towards places, but that this plan cannot have preempted."""
+    """Return, by node, the requests that count as kept room but that this plan cannot preempt."""
     held: dict[str, Resources] = {}
     if context.policy.eviction.placeholder_room:
         free = {pod.uid for pod in find_placeholders(context, is_idle=measured.is_idle)}
@@ -49,9 +49,9 @@ def _held_by_lookalikes(context: EvictionContext, measured: LoadMeasurements) ->
 
 
 def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
-    """Yield one for each wanted place. Those of existing places are bound, so that no pod is moved into them.
+    """Yield a placeholder for each wanted place; those of existing places are bound, so no pod is moved there.
 
-    They request only what is not `held` on their node already, which they use up.
+    A bound placeholder first uses up the amount `held` on its node, and requests only the rest.
     """
     for index, (entry, nodes) in enumerate(zip(room.entries, room.places, strict=True)):
         pod = placeholder(entry, room.node_terms)

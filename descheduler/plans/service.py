@@ -31,8 +31,8 @@ from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
 
 _WAIT: Final = 1.0
-_LOOK_EVERY: Final = 2.0  # a new leader closes what is open, whether or not a plan is wanted
-_MAX_BACKOFF: Final = 300.0  # arbitrary: a plan that fails for a reason that stays costs a solve every five minutes
+_LOOK_EVERY: Final = 2.0  # a new leader closes open plans even if no plan is requested
+_MAX_BACKOFF: Final = 300.0  # arbitrary; a persistently failing plan costs one solve every five minutes
 _FAILED: Final = frozenset({str(PlanPhase.ABORTED), str(PlanPhase.TIMED_OUT)})
 _NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE, PAUSED, POLICY_REJECTED})
 
@@ -56,12 +56,12 @@ class PlanLoop:
     pods: Callable[[], Mapping[str, Pod]] | None = None
 
     def run(self, stop: threading.Event) -> None:
-        """Make attempts until `stop`; to be run under supervise()."""
+        """Serve requests until `stop` is set. Run this under `supervise()`."""
         while not stop.is_set():
             self.look(stop, timeout=_WAIT)
 
     def look(self, stop: threading.Event, *, timeout: float) -> None:
-        """Close what a predecessor or a failure left open, if it is time to; then wait a while for a request."""
+        """Close abandoned plans when that is due, then wait up to `timeout` for a request."""
         if self.clock.monotonic() >= self._ready_at and not (self.planner.ready() and self.planner.settle()):
             self._ready_at = self.clock.monotonic() + _LOOK_EVERY
         if self.pods is not None and self.planner.memory.why_none:
@@ -83,7 +83,7 @@ class PlanLoop:
         finally:
             self.queue.done()
             if request.trigger == FAILURE and (result is None or result.outcome in _FAILED | _NOT_MADE):
-                self.queue.ask(request)  # the pods still wait, and nothing about them need ever change
+                self.queue.ask(request)  # the pods are still pending, and no new event may come
         if request.trigger != KEEP_ROOM:  # the planner spaces those out; their failure must delay no other plan
             self._rest(result)
         return result
@@ -122,9 +122,10 @@ OpenSolver = Callable[[Plan], GuardedSolver]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanServiceSettings:
-    """What plans are made with. `pods` gives the watched pods by UID; `failed_solves` keeps what the check refused.
+    """The settings of a `PlanService`. `pods` returns the watched pods by UID.
 
-    `open_solver` None opens the policy's solver in a worker process. `installed` is False without Bayplan's CRDs.
+    `failed_solves` is the directory for problems whose solution failed validation. By default `open_solver` opens the
+    policy's solver in a worker process. `installed` is False without Bayplan's CRDs.
     """
 
     api: KubeApi
@@ -146,7 +147,7 @@ class PlanServiceSettings:
 
 
 class PlanService:
-    """Everything about plans in one process."""
+    """Owns the planning components and threads of one process."""
 
     def __init__(self, setting: PlanServiceSettings, gate: EvictionGate) -> None:
         self._setting = setting
@@ -174,7 +175,7 @@ class PlanService:
             store=PlanStore(setting.api, namespace=setting.namespace, clock=setting.clock),
             slot=self.slot,
             replicas=self.replicas,
-            # Not the cycles' own writer: these would settle what a plan is about to call.
+            # A separate writer ID, or the cycles would settle a record whose eviction a plan is about to request.
             keeper=(LedgerKeeper if setting.installed else EmptyLedgerKeeper)(
                 setting.api,
                 namespace=setting.namespace,
@@ -199,12 +200,12 @@ class PlanService:
 
     @property
     def tasks(self) -> tuple[Task, ...]:
-        """The threads that end when the process is told to stop."""
+        """The tasks that stop at shutdown."""
         return ("plans", self.attempts.run), ("plan-triggers", self._triggered)
 
     @property
     def last_tasks(self) -> tuple[Task, ...]:
-        """The threads that go on until the last plan is closed."""
+        """The tasks that keep running until the last plan is closed."""
         return ("plan-slot", self.slot.run), ("plan-replicas", self._prepare)
 
     def heard(self, change: ObjectChange) -> None:
@@ -213,7 +214,7 @@ class PlanService:
         self.triggers.heard(change)
 
     def once(self) -> PlanningResult | None:
-        """Make the one plan of a single run: for relief, else pending pods, else room; None where nothing is wanted."""
+        """Make a single run's one plan: for relief, else for pending pods, else for room. None if none is needed."""
         section = self._setting.policy().policy.plan
         if section.trigger != "off":
             self.queue.ask(PlanRequest(trigger=ONCE))
@@ -243,7 +244,7 @@ class PlanService:
         self.planner.deps.keeper.see_settled(self.planner.settle, stop=self._setting.stop)
 
     def details(self) -> dict[str, Any]:
-        """Return how plans are doing, for the readiness page."""
+        """Return the planning status for `/readyz`."""
         plan, held = self.planner.memory.current, self.slot.held
         return {
             "trigger": self._setting.policy().policy.plan.trigger,
@@ -259,7 +260,7 @@ class PlanService:
         self.metrics.in_force.set(float(self.slot.held is not None))
 
     def close(self) -> None:
-        """End what the solver keeps running; the threads have ended."""
+        """Close the solver; call this after the threads have stopped."""
         with self._opening:
             if self._solver is not None:
                 self._solver[1].close()
@@ -267,7 +268,7 @@ class PlanService:
 
     def _triggered(self, stop: threading.Event) -> None:
         self.triggers.run(stop)
-        # The process ends: no solve and no wait may outlive it.
+        # Shutting down: cancel any solve and end any wait.
         self.queue.cancel()
         self.queue.wake()
 

@@ -41,10 +41,10 @@ ROOM_KEPT: Final = "room-kept"
 NOT_QUIET: Final = "not-quiet"
 NO_SUITABLE_NODE: Final = "no-suitable-node"
 MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building the problem used up the limit
-# Enough for the heuristic at 1,000 nodes; the longer a repair takes, the likelier it is overtaken too.
+# Enough for the heuristic at 1,000 nodes; a longer repair is more likely to be invalidated in turn.
 REPAIR_SECONDS: Final = 0.25
 
-_NAMED: Final = 3  # pods that a sentence names one by one; the others are counted
+_NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
 # Outcomes of an attempt other than a plan's final phase.
 STANDBY: Final = "standby"
@@ -146,7 +146,7 @@ def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
 
 
 def _hot_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
-    """Tell whether a pod on a node to be relieved has left, or begun to, since the first solve."""
+    """Return whether a pod on a node to be relieved has left, or is terminating, since the first solve."""
     before, now = first.context.cluster.pods, context.cluster.pods
     hot = {before[uid].node for uid in first.relief if uid in before}
     running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
@@ -204,9 +204,10 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PendingExplanation:
-    """What kept pods pending: `barriers` forbid a plan of so many moves and evictions that would place `pods`.
+    """Why pods stay pending: `barriers` forbid a plan that would place `pods` with these moves and evictions.
 
-    Without barriers no limit, floor or budget does: the room is not there, or held by pods that stay for other reasons.
+    If `barriers` is empty, no limit, floor or budget is the cause: capacity is lacking, or held by pods that cannot
+    move.
     """
 
     pods: tuple[str, ...] = ()
@@ -216,7 +217,7 @@ class PendingExplanation:
 
     def __str__(self) -> str:
         if not self.barriers:
-            return "no limit, floor or budget forbids one: there is too little room, or pods hold it that stay anyway"
+            return "no limit, floor or budget is the cause: there is too little room, or immovable pods occupy it"
         counts = (("move", self.moves), ("eviction", self.evictions))
         steps = " and ".join(f"{count} {name}{'s' if count > 1 else ''}" for name, count in counts if count)
         more = len(self.pods) - _NAMED
@@ -399,7 +400,7 @@ class RequestSolver:
         )
 
     def plan_of(self, computed: ComputedPlan) -> Plan | PlanningResult:
-        """Return the plan, or what came of an attempt that has none."""
+        """Return the plan, or the attempt's result if there is none."""
         if self.queue.is_set():
             return PlanningResult(outcome=CANCELLED, computed=computed)
         if computed.refusal is not None:
@@ -410,10 +411,10 @@ class RequestSolver:
 
     @property
     def _fresh(self) -> bool:
-        """Whether what was measured may still be acted upon."""
+        """Return whether the request's measurements are still fresh enough to act on."""
         return self.deps.clock.monotonic() <= good_until(self.request, self.loaded.policy)
 
 
 def good_until(request: PlanRequest, policy: Policy) -> float:
-    """Return until when (monotonic seconds) what was measured for a request may be acted upon."""
+    """Return the time (monotonic seconds) at which a request's measurements become stale."""
     return request.at + policy.signals.stale_after

@@ -42,10 +42,10 @@ class PlanStore:
         self._read: Plan | None = None  # a large plan takes 10 ms to decode, and is read twice a second
 
     def create(self, plan: Plan) -> Plan:
-        """Create a plan and return it as the cluster has it: with its UID, the server's time and its version.
+        """Create a plan and return it as stored, with its UID, the server's timestamp and its resource version.
 
         Raises:
-            ApiError: it may exist or not; without the slot it has no effect.
+            ApiError: the plan may or may not exist; without the slot it has no effect.
         """
         body = custom_resources.encode_plan(plan, self._namespace)
         path = custom_resources.plans_path(self._namespace)
@@ -57,17 +57,17 @@ class PlanStore:
         """Write a plan's next revision: the entries of one that was created empty, or a repair.
 
         Raises:
-            ApiError: it may be written or not; the slot still names the old revision.
+            ApiError: the revision may or may not be written; the slot still names the old one.
         """
         raw = custom_resources.encode_plan(plan, self._namespace)
-        # A merge patch keeps what it does not name, such as the tiers of an earlier revision's vector.
+        # A merge patch keeps omitted keys, such as the tiers of an earlier revision's vector.
         earlier = self._written.vector if self._written is not None and self._written.uid == plan.uid else {}
         optional = dict.fromkeys(("ignoredResources", "preemptsUpTo"))
         spec = {**optional, **raw["spec"], "vector": {**dict.fromkeys(earlier), **plan.vector}}
         return self._noted(self._update(plan, {"spec": spec, "status": raw["status"]}))
 
     def progress(self, plan: Plan) -> bool:
-        """Write the status if the phase changed, or if anything did and the last try was a second ago.
+        """Write the status if the phase changed; other changes are written at most once a second.
 
         Return whether the phase is known to be written.
         """
@@ -82,12 +82,12 @@ class PlanStore:
         return self.write(plan)
 
     def write(self, plan: Plan) -> bool:
-        """Write the status; False where that failed."""
+        """Write the status; return False on failure."""
         self._tried = self._clock.monotonic(), plan.phase
         try:
             self._noted(self._update(plan, {"status": custom_resources.encode_plan_status(plan)}), as_=plan)
         except (api.ApiError, MalformedObject) as error:
-            _LOG.warning("the status %s of plan %s was not written: %s", plan.phase, plan.name, error)
+            _LOG.warning("failed to write status %s of plan %s: %s", plan.phase, plan.name, error)
             return False
         return True
 
@@ -101,7 +101,7 @@ class PlanStore:
         except (api.NotFound, api.Conflict):
             return self._ended(plan)
         except (api.ApiError, MalformedObject) as error:
-            _LOG.warning("the end %s of plan %s was not written: %s", plan.phase, plan.name, error)
+            _LOG.warning("failed to write final status %s of plan %s: %s", plan.phase, plan.name, error)
             return None
         return plan
 
@@ -109,7 +109,7 @@ class PlanStore:
         try:
             seen = self.read(plan.name)
         except (api.ApiError, MalformedObject) as error:
-            _LOG.warning("whether the plan %s has ended is not known: %s", plan.name, error)
+            _LOG.warning("cannot determine whether plan %s has ended: %s", plan.name, error)
             return None
         if seen is None or seen.uid != plan.uid:
             return plan
@@ -120,15 +120,15 @@ class PlanStore:
         """Set `spec.abort` for an operator; the descheduler itself never calls this.
 
         Raises:
-            ApiError: it may be written or not.
+            ApiError: the request may or may not be written.
         """
         return self._patch(plan.name, {"spec": {"abort": reason}})
 
     def read(self, name: str) -> Plan | None:
-        """Return a plan as it stands, None where it is gone.
+        """Return the stored plan, or None if it does not exist.
 
         Raises:
-            ApiError, MalformedObject: it cannot be read, or the server does not know of plans (yet).
+            ApiError, MalformedObject: the plan cannot be read, or its CRD is not served yet.
         """
         try:
             raw = self._api.request(
@@ -151,23 +151,23 @@ class PlanStore:
         """
         plans, malformed = self._decode(listing.list_raw(self._api, custom_resources.plans_path(self._namespace)).items)
         for problem in malformed:
-            _LOG.warning("a plan cannot be read and is left alone: %s", problem)
+            _LOG.warning("skipping an unreadable plan: %s", problem)
         return tuple(sorted(plans, key=lambda plan: (plan.started_at, plan.name)))
 
     def delete(self, plan: Plan) -> bool:
-        """Delete a plan, and no other of its name; False where it may still be there."""
+        """Delete a plan, with its UID as a precondition; return False if it may still exist."""
         path, body = custom_resources.plans_path(self._namespace, plan.name), {"preconditions": {"uid": plan.uid}}
         try:
             self._api.request("DELETE", path, body=body, timeout=_CALL_SECONDS)
         except (api.NotFound, api.Conflict):
             return True
         except api.ApiError as error:
-            _LOG.warning("the plan %s was not deleted: %s", plan.name, error)
+            _LOG.warning("failed to delete plan %s: %s", plan.name, error)
             return False
         return True
 
     def _update(self, plan: Plan, body: dict[str, object]) -> Plan:
-        """Write over the newest version, unless that one is closed: an end is never taken back nor written over."""
+        """Patch the newest version, unless the plan is closed: a final status is never overwritten."""
         version = self._versions.get(plan.uid, plan.resource_version)
         for _ in range(_CONFLICT_TRIES):
             try:
@@ -192,7 +192,7 @@ class PlanStore:
 
 
 def closed(plan: Plan, phase: PlanPhase, reason: str, *, at: float) -> Plan:
-    """Return a plan at its end."""
+    """Return the plan with its final phase, reason and finish time."""
     return replace(plan, phase=phase, reason=reason, finished_at=at)
 
 
@@ -219,12 +219,12 @@ class SlotKeeper:
 
     @property
     def held(self) -> PlanSlot | None:
-        """The slot as we last wrote it, None while no plan of ours is in it."""
+        """The slot as this process last wrote it, or None if it holds no plan of this process."""
         return self._held
 
     @property
     def lost(self) -> str:
-        """Why the plan that we put into the slot is not in it any more, in words; empty where we took it out."""
+        """Why this process's plan is no longer in the slot; empty if this process removed it."""
         return self._lost
 
     def renewed_for(self) -> float:
@@ -232,10 +232,10 @@ class SlotKeeper:
         return math.inf if self._held is None else self._clock.monotonic() - self._renewed
 
     def read(self) -> PlanSlot:
-        """Return the slot as it stands; one that does not exist is empty.
+        """Return the stored slot, or an empty one if it does not exist.
 
         Raises:
-            ApiError: it cannot be read, or the server does not know of slots (yet).
+            ApiError: the slot cannot be read, or its CRD is not served yet.
         """
         try:
             path = custom_resources.slots_path(self._namespace, custom_resources.SLOT_NAME)
@@ -250,7 +250,7 @@ class SlotKeeper:
 
         Raises:
             SlotTaken: the plan of another process is in it.
-            ApiError: it may have been written or not; `free` puts that right.
+            ApiError: the slot may or may not have been written; call `free` to clean up.
         """
         with self._lock:
             seen = self.read()
@@ -272,7 +272,7 @@ class SlotKeeper:
             return self._held is not None
 
     def look(self) -> None:
-        """Read whether the slot still names our plan; a server that does not answer changes nothing."""
+        """Check whether the slot still names this process's plan; an API error changes nothing."""
         with self._lock:
             if self._held is None:
                 return
@@ -299,9 +299,9 @@ class SlotKeeper:
         return True
 
     def clear(self, *, leads: Callable[[], bool]) -> PlanSlot:
-        """Empty the slot whoever holds it, which only a leader without a plan may do; return what was in it.
+        """Empty the slot regardless of its holder, and return its old content. Only for a leader without a plan.
 
-        `leads` is asked once more after the read: in between, another leader may have put its own plan there.
+        `leads` is checked again after the read, because another leader may have put its plan there meanwhile.
 
         Raises:
             ApiError: the slot may or may not have been emptied.
@@ -314,7 +314,7 @@ class SlotKeeper:
         return seen
 
     def run(self, stop: threading.Event) -> None:
-        """Renew what is held every two seconds until `stop`; to be run under supervise()."""
+        """Renew the held slot every two seconds until `stop` is set. Run this under `supervise()`."""
         while not stop.wait(RENEW_EVERY):
             self.renew()
 
@@ -339,7 +339,7 @@ class SlotKeeper:
 
     def _lose(self, seen: PlanSlot) -> None:
         self._held, self._lost = None, _loss_reason(seen)
-        _SLOT_LOG.warning("the plan in force is over: %s", self._lost)
+        _SLOT_LOG.warning("the active plan lost its slot: %s", self._lost)
 
     def _put(self, wanted: PlanSlot) -> None:
         began = self._clock.monotonic()
@@ -353,12 +353,12 @@ class SlotKeeper:
 
 
 def _loss_reason(seen: PlanSlot) -> str:
-    """Return what became of a slot that was ours."""
+    """Describe how this process lost the slot."""
     if not seen.resource_version:
         return "the slot was deleted"
     if seen.plan is None:
-        return "somebody else emptied the slot"
-    return f"the slot names the plan {seen.plan}, revision {seen.revision}, of {seen.holder or 'nobody'}"
+        return "another client emptied the slot"
+    return f"the slot names the plan {seen.plan}, revision {seen.revision}, of {seen.holder or 'an unknown holder'}"
 
 
 def _emptied(slot: PlanSlot) -> PlanSlot:

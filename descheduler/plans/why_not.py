@@ -17,7 +17,7 @@ from policies.values.pods import Pod
 
 
 def waiting(computed: ComputedPlan) -> Iterator[Pod]:
-    """Yield the pods that a solve leaves without a place although there might be one, victims too."""
+    """Yield the placeable pods, including relief victims, that a solve leaves without a node."""
     built, solution = computed.built, computed.solution
     if built is not None and solution is not None:
         for pod, item, place in zip(built.pods, built.problem.items, solution.assignment, strict=True):
@@ -32,7 +32,7 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
         return None
     if question is None or solution is None or computed.refusal is not None or not any(waiting(computed)):
         return None
-    # Not the rest of the first solve's time: on a large cluster there is none.
+    # Use a new time limit: on a large cluster the first solve leaves no time over.
     ends = solver.clock.monotonic() + question.context.policy.plan.time_limit
     return _BarrierSearch(question, computed, solver, stop, ends=ends).verdict()
 
@@ -66,7 +66,7 @@ class _BarrierSearch:
         return self._to_verdict(_entries(found), forbidden) if forbidden else None
 
     def _ask(self, bounds: Collection[BarrierKind]) -> ComputedPlan | None:
-        """Solve without some bounds, in half of the time that is left; None where there is none."""
+        """Solve with `bounds` lifted, in half of the remaining time; None if there is no time left."""
         left = (self.ends - self.solver.clock.monotonic()) / 2
         if left < MIN_SOLVE_SECONDS or self.stop.is_set():
             return None

@@ -72,9 +72,9 @@ def test_the_table_names_destinations_and_reasons(snapshot: str, policy: str) ->
     printed = run(snapshot, "--policy", policy, "--no-curve").stdout
 
     assert "default/pod3 │ n2   │ n1" in printed
-    assert "fits on n2 once default/pod3 left it" in printed
+    assert "fits on n2 after default/pod3 leaves" in printed
     assert "doing nothing" in printed
-    assert printed.endswith("improved, and proven that nothing is better\n")
+    assert printed.endswith("improved, proven optimal\n")
 
 
 def test_in_a_pipe_no_name_is_cut_and_on_a_narrow_terminal_it_is_folded(snapshot: str, policy: str) -> None:

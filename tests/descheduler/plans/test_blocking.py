@@ -99,7 +99,7 @@ def test_blocking_run_that_nobody_acknowledges_is_shown_and_solves_nothing() -> 
     result = started(site).attempt()
 
     assert result.outcome == "Aborted"
-    assert site.plan().reason == "not acknowledged within 5 s: replica one does not show the plan"
+    assert site.plan().reason == "not acknowledged within 5 s: replica one has not acknowledged the plan"
     assert site.solver.asked == []
     released(site)
 

@@ -13,9 +13,9 @@ def test_without_a_replica_nothing_begins() -> None:
     result = started(site).attempt()
 
     assert (result.outcome, site.evictions()) == ("Aborted", [])
-    assert site.plan().reason == "not acknowledged within 5 s: no replica of the extender lives"
+    assert site.plan().reason == "not acknowledged within 5 s: no extender replica is alive"
     assert site.events("PlanAborted") == [
-        site.plan().reason, f"plan {site.plan().name} no longer keeps a place on n2: {site.plan().reason}",
+        site.plan().reason, f"plan {site.plan().name} no longer reserves room on n2: {site.plan().reason}",
     ]  # fmt: skip
     released(site)
 
@@ -27,7 +27,7 @@ def test_replica_that_does_not_acknowledge_aborts() -> None:
     result = started(site).attempt()
 
     assert (result.outcome, site.evictions()) == ("Aborted", [])
-    assert site.plan().reason == "not acknowledged within 5 s: replica two does not show the plan"
+    assert site.plan().reason == "not acknowledged within 5 s: replica two has not acknowledged the plan"
     released(site)
 
 
@@ -78,7 +78,7 @@ def test_node_that_shrank_meanwhile_aborts() -> None:
 
     reason = drifted(site, lambda: site.server.put(raw_node("n1", cpu=500)))
 
-    assert reason.startswith("not valid any more: ")
+    assert reason.startswith("no longer valid: ")
     assert "n1" in reason
 
 
@@ -87,7 +87,7 @@ def test_pod_that_came_meanwhile_and_takes_the_room_aborts() -> None:
 
     reason = drifted(site, lambda: site.server.put(raw_pod("late", node="n1", cpu=500, workload="late", owner=None)))
 
-    assert reason.startswith("not valid any more: ")
+    assert reason.startswith("no longer valid: ")
 
 
 def test_budget_that_closes_meanwhile_aborts() -> None:

@@ -75,7 +75,7 @@ def test_scaled_up_again_it_does_not_say_that_it_is_complete() -> None:
     result = process.attempt()
 
     assert result.outcome == "TimedOut"
-    assert result.detail.startswith("not in time: default/moved-")
+    assert result.detail.startswith("timed out: default/moved-")
     assert len(site.evictions()) == 1
     released(site)
 

@@ -17,7 +17,7 @@ def test_process_that_is_told_to_stop_closes_its_plan() -> None:
 
     result = process.attempt()
 
-    assert (result.outcome, result.detail) == ("Aborted", "the descheduler is ending")
+    assert (result.outcome, result.detail) == ("Aborted", "the descheduler is shutting down")
     released(site)
 
 

@@ -141,7 +141,7 @@ def test_replica_that_falls_silent_stops_the_evictions() -> None:
     result = process.attempt()
 
     assert (result.outcome, len(site.evictions())) == ("Aborted", 1)
-    assert "no replica of the extender lives" in result.detail
+    assert "no extender replica is alive" in result.detail
 
 
 def test_second_replica_that_starts_half_way_must_show_the_plan_first() -> None:
@@ -156,7 +156,7 @@ def test_second_replica_that_starts_half_way_must_show_the_plan_first() -> None:
     result = process.attempt()
 
     assert (result.outcome, len(site.evictions())) == ("Aborted", 1)
-    assert "replica two does not show the plan" in result.detail
+    assert "replica two has not acknowledged the plan" in result.detail
 
 
 def test_replica_that_starts_half_way_and_shows_the_plan_is_waited_for() -> None:
@@ -188,7 +188,7 @@ def test_eviction_without_an_answer_that_nobody_saw_ends_the_plan() -> None:
     result = process.attempt()
 
     assert result.outcome == "Aborted"
-    assert "nobody can tell whether it was evicted" in result.detail
+    assert "the eviction's outcome is unknown" in result.detail
     site.wait(60)
     assert site.evictions() == ["pod3-0"]
     released(site)

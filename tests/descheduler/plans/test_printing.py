@@ -75,12 +75,12 @@ def test_the_tables_name_the_numbers_the_curve_and_who_is_left_out() -> None:
 
     assert "U[0] │ pods without a place of priority 5" in text
     assert "any   │ 2      │ 4           │ 3     │ 1" in text
-    assert "not placed: too-large: default/huge: larger than each of the 1 eligible nodes if it were empty" in text
-    assert "1 bound pod stays; docs/reference/rails.md says what each rail asks, and what sets it:" in text
+    assert "not placed: too-large: default/huge: larger than each of the 1 eligible nodes even when empty" in text
+    assert "1 bound pod stays; docs/reference/rails.md describes each rail and its settings:" in text
     assert "  1 by bare: default/task has no controller, so nobody would create it again\n" in text
     assert "trouble: a plan was rejected" in text
     assert "0 placed, 0 moved, 0 evicted by solver bayplan in 1.50 s" in text
-    assert text.endswith("improved, not proven\n")
+    assert text.endswith("improved, not proven optimal\n")
 
 
 def test_each_rail_that_holds_pods_is_told_by_one_of_them_which_names_the_setting() -> None:
@@ -88,7 +88,7 @@ def test_each_rail_that_holds_pods_is_told_by_one_of_them_which_names_the_settin
     made = build(make_situation(make_cluster([make_node("n1")], pods), make_policy(ready_floor=7)))
     said = "0 Ready replicas of Deployment default/a would be left, plan.eviction.minReadyReplicas is 7"
 
-    assert f"  2 by ready-floor, one of them: {said}\n" in printed(computed(built=made, solution=None))
+    assert f"  2 by ready-floor, for example: {said}\n" in printed(computed(built=made, solution=None))
     assert json.loads(as_json(computed(built=made, solution=None), []))["fixedExample"] == {"ready-floor": said}
 
 
@@ -136,7 +136,7 @@ def test_programs_get_all_of_it() -> None:
 def test_where_nothing_is_pending_there_is_no_vector() -> None:
     attempt = ComputedPlan(built=built(), why_none=NOTHING_PENDING)
 
-    assert printed(attempt).endswith("no pod is pending that a plan could place\n")
+    assert printed(attempt).endswith("there is no pending pod that a plan could place\n")
     assert json.loads(as_json(attempt, []))["vector"] == []
 
 

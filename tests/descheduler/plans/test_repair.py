@@ -47,7 +47,7 @@ def test_an_overtaken_plan_is_repaired_and_completed(blocking):
     assert process.count("plan_repairs_total") == 1
     of_pod, of_plan = sorted(site.events("PlanRepaired"))
     assert of_pod.startswith("default/pod3-0 moves from n2 to n3")
-    assert of_plan.startswith("revision 2 replaces one that is not valid any more: plan-room: n1")
+    assert of_plan.startswith("revision 2 replaces the previous one, which is no longer valid: plan-room: n1")
     released(site)
 
 
@@ -102,12 +102,12 @@ def lose_replica(site):
     [
         (abort, "abort requested: maintenance"),
         (lambda site: setattr(site, "policy_hash", "new"), "the policy has changed"),
-        (lambda site: site.processes[0].stop.set(), "the descheduler is ending"),
+        (lambda site: site.processes[0].stop.set(), "the descheduler is shutting down"),
         (lambda site: site.server.remove("planslots", "active", "bayplan-system"), "the slot was deleted"),
         (lambda site: site.replica("late", deaf=True), "not acknowledged within 5 s"),
-        (lambda site: setattr(site.solver, "goes", {}), "not valid any more: plan-room"),
+        (lambda site: setattr(site.solver, "goes", {}), "no longer valid: plan-room"),
         (refuse_write, "the repaired plan could not be written"),
-        (lose_replica, "replica two obeyed the plan and is not seen any more"),
+        (lose_replica, "replica two acknowledged the plan and then disappeared"),
     ],
 )
 def test_trouble_during_the_repair_ends_the_plan_without_an_eviction(trouble, reason):

@@ -25,7 +25,7 @@ def test_other_leases_are_no_replicas(server: ApiServer, replicas: Replicas) -> 
     assert replicas.look() is None
 
     assert replicas.live() == ()
-    assert replicas.lacking("u/1") == "no replica of the extender lives"
+    assert replicas.lacking("u/1") == "no extender replica is alive"
 
 
 def test_lease_that_was_just_found_counts_as_living_but_proves_nothing(server: ApiServer, replicas: Replicas) -> None:
@@ -62,14 +62,14 @@ def test_changing_lease_lives_six_seconds_from_its_last_change(
     clock.advance(5.9)
     assert replicas.silent("u/1") is None
     clock.advance(0.1)
-    assert replicas.silent("u/1") == "no replica of the extender lives"
+    assert replicas.silent("u/1") == "no extender replica is alive"
 
 
 @pytest.mark.parametrize(
     ("shown", "words"),
     [
-        ({}, "replica two does not show the plan"),
-        ({"plan": "u/0"}, "replica two does not show the plan"),
+        ({}, "replica two has not acknowledged the plan"),
+        ({"plan": "u/0"}, "replica two has not acknowledged the plan"),
         ({"plan": "u/1", "dropped": "u/1"}, "replica two dropped the plan"),
         ({"plan": "u/1"}, None),
     ],

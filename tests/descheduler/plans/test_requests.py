@@ -243,7 +243,7 @@ def test_change_of_the_queue_cancels_the_solve_at_the_next_look(caplog: pytest.L
     scene.triggers.look()
 
     assert scene.queue.is_set()
-    assert caplog.messages == ["other pods wait for a node now: the solve for those of before is cancelled"]
+    assert caplog.messages == ["the set of pending pods changed; cancelling the running solve"]
 
 
 def test_change_of_the_queue_does_not_touch_the_solve_of_another_trigger() -> None:

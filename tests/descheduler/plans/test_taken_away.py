@@ -15,12 +15,12 @@ AT_ONCE = 1.0
 PHASES = (PlanPhase.INSTALLING, PlanPhase.EVICTING, PlanPhase.REALISING)
 WORDS = {
     "slot deleted": ("slot", "the slot was deleted"),
-    "slot emptied": ("slot", "somebody else emptied the slot"),
+    "slot emptied": ("slot", "another client emptied the slot"),
     "slot taken": ("slot", "the slot names the plan other, revision 1, of b"),
     "plan deleted": ("plan", "the plan was deleted"),
     "plan made again": ("plan", "the plan was deleted"),
-    "plan changed": ("plan", "somebody changed what the plan says of pods and nodes"),
-    "plan closed": ("plan", "somebody else closed the plan: Aborted"),
+    "plan changed": ("plan", "another client edited the plan's pods or nodes"),
+    "plan closed": ("plan", "another client closed the plan: Aborted"),
 }
 
 
@@ -141,7 +141,7 @@ def test_replica_that_is_lost_while_the_pod_is_read_is_named() -> None:
     result = process.attempt()
 
     assert (result.outcome, site.evictions()) == ("Aborted", [])
-    assert result.detail.endswith("not evicted: no replica of the extender lives")
+    assert result.detail.endswith("not evicted: no extender replica is alive")
     assert process.count("plan_ends_total", reason="replicas") == 1
 
 

@@ -105,20 +105,20 @@ WAYS: Final = {
     "the slot is deleted": Way(
         "slot", "the slot was deleted", lambda site, _: site.server.remove("planslots", "active", OWN), EVICTING
     ),
-    "no replica": Way("not-acknowledged", "no replica of the extender lives", site=lambda: paper(replicas=())),
+    "no replica": Way("not-acknowledged", "no extender replica is alive", site=lambda: paper(replicas=())),
     "no replica, blocking": Way(
         "not-acknowledged",
-        "no replica of the extender lives",
+        "no extender replica is alive",
         site=lambda: paper(replicas=(), policy=plan_policy(blocking=True)),
     ),
     "the only replica falls silent": Way(
-        "replicas", "no replica of the extender lives", lambda site, _: silence(site), EVICTION, site=two_victims
+        "replicas", "no extender replica is alive", lambda site, _: silence(site), EVICTION, site=two_victims
     ),
     "the only replica drops it": Way(
         "replicas", "replica one dropped the plan", lambda site, _: drop_all(site), REALISING, idle=True
     ),
     "the process is told to stop": Way(
-        "stopping", "the descheduler is ending", lambda _, process: process.stop.set(), EVICTING
+        "stopping", "the descheduler is shutting down", lambda _, process: process.stop.set(), EVICTING
     ),
     "the lease is lost": Way(
         "lease",
@@ -161,7 +161,7 @@ WAYS: Final = {
     ),
     "an eviction has no answer": Way(
         "eviction-unknown",
-        "nobody can tell whether it was evicted",
+        "the eviction's outcome is unknown",
         lambda site, _: fault(site, Delayed(20.0), EVICTION),
         INSTALLING,
     ),

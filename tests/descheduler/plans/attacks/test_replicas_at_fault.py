@@ -28,7 +28,7 @@ def test_one_of_two_replicas_that_falls_silent_stops_the_evictions() -> None:
     result = process.attempt()
 
     assert (result.outcome, len(site.evictions())) == ("Aborted", 1)
-    assert "replica two obeyed the plan and is not seen any more" in result.detail
+    assert "replica two acknowledged the plan and then disappeared" in result.detail
 
 
 def test_replica_whose_lease_is_deleted_half_way_stops_the_evictions() -> None:
@@ -45,7 +45,7 @@ def test_replica_whose_lease_is_deleted_half_way_stops_the_evictions() -> None:
     result = process.attempt()
 
     assert (result.outcome, len(site.evictions())) == ("Aborted", 1)
-    assert "replica two obeyed the plan and is not seen any more" in result.detail
+    assert "replica two acknowledged the plan and then disappeared" in result.detail
 
 
 def test_replica_that_left_before_it_obeyed_is_missed_by_nobody() -> None:

@@ -77,7 +77,7 @@ def test_a_pod_without_a_known_claim_is_placed_nowhere() -> None:
 
     built = build(make_situation(make_cluster(NODES, [pod])))
 
-    assert built.left_out["uid-api-0"].message.endswith("no node is eligible, whoever moves")
+    assert built.left_out["uid-api-0"].message.endswith("no node is eligible, even if other pods move")
 
 
 @pytest.mark.parametrize(("owner", "expected"), [(None, ["n3"]), ("web", ["n1", "n3"])])

@@ -120,7 +120,7 @@ def test_the_papers_example_moves_one_pod_and_places_the_other() -> None:
 
     assert [(entry.action, entry.pod, entry.source, entry.target, entry.reason) for entry in plan.entries] == [
         (PlanAction.MOVE, "pod3", "n2", "n1", "makes room on n2 for default/pod4, and fits on n1"),
-        (PlanAction.PLACE, "pod4", None, "n2", "fits on n2 once default/pod3 left it"),
+        (PlanAction.PLACE, "pod4", None, "n2", "fits on n2 after default/pod3 leaves"),
     ]
     assert (plan.name, plan.trigger, plan.vector) == ("plan-1", "periodic", {"U[0]": 0, "D": 1})
 

@@ -72,7 +72,7 @@ def test_a_grace_period_of_the_maximum_may_move() -> None:
         ({"scheduler_name": "another"}, "scheduler another"),
         ({"owner": Owner("DaemonSet", "agent")}, "DaemonSet"),
         ({"priority": 2_000_000_000}, "system-critical"),
-        ({"devices": ("gpu", "nic")}, "where such are free is not read: gpu, nic"),
+        ({"devices": ("gpu", "nic")}, "device availability is not tracked: gpu, nic"),
     ],
 )
 def test_a_pending_pod_that_no_plan_places_is_left_out_and_takes_no_room(changes: dict[str, Any], word: str) -> None:
@@ -157,7 +157,7 @@ def test_a_volume_of_two_pods_ties_the_running_one_to_its_node_and_lets_one_wait
 
     found = partition_pods(make_situation(cluster))
 
-    assert found.fixed["uid-web-0"].message == "claim data is used by default/api-0 too, and by one node at a time"
+    assert found.fixed["uid-web-0"].message == "PVC data is shared with default/api-0 and can attach to only one node"
     assert names(found.pending) == ["api-0"]
     assert found.left_out["uid-api-1"].rail == "shared-volume"
 

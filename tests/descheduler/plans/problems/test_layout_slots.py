@@ -130,7 +130,7 @@ def test_who_needs_more_slots_than_any_node_has_is_too_large() -> None:
 
     assert built.pods == ()
     assert str(built.left_out["uid-db-0"]) == (
-        "too-large: default/db-0: larger than each of the 3 eligible nodes if it were empty"
+        "too-large: default/db-0: larger than each of the 3 eligible nodes even when empty"
     )
 
 

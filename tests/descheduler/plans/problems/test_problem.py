@@ -190,7 +190,7 @@ def test_a_pod_larger_than_every_eligible_node_is_reported_and_left_out() -> Non
 
     assert [pod.name for pod in built.pods] == ["web-0"]
     assert str(built.left_out["uid-huge"]) == (
-        "too-large: default/huge: larger than each of the 2 eligible nodes if it were empty"
+        "too-large: default/huge: larger than each of the 2 eligible nodes even when empty"
     )
 
 
@@ -199,7 +199,7 @@ def test_a_pod_that_no_node_may_take_is_left_out() -> None:
 
     built = build(make_situation(make_cluster([make_node("n1")], [lost])))
 
-    assert str(built.left_out["uid-lost"]) == "too-large: default/lost: no node is eligible, whoever moves"
+    assert str(built.left_out["uid-lost"]) == "too-large: default/lost: no node is eligible, even if other pods move"
 
 
 def test_a_victim_that_must_leave_is_an_item_that_may_not_come_back() -> None:
