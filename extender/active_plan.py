@@ -20,7 +20,7 @@ from policies.values.pods import Pod
 _LOG = logging.getLogger("extender.orders")
 PLAN: Final = "bayplan.dev/plan"
 DROPPED: Final = "bayplan.dev/plan-dropped"
-# Older dropped plans are no longer named by any slot.
+# Older dropped plans can be forgotten, as no slot names them any more.
 _MOST_DROPPED: Final = 50
 
 LEFT_OUT: Final = "bayplan.dev/plan-left-out"
@@ -29,7 +29,7 @@ _REPORT_OMISSION_FOR: Final = 3600.0
 
 
 class ActivePlan:
-    """The plan in force (`obeyed`), and the versions of `dropped` plans by UID, which no later revision revives."""
+    """The active plan (`obeyed`), and the versions of `dropped` plans by UID; no later revision revives those."""
 
     def __init__(self) -> None:
         self.obeyed: ObeyedPlan | None = None
@@ -69,11 +69,11 @@ class ActivePlan:
         return obey(self.obeyed, self._heard, plan, dropped=self.dropped, now=now)
 
     def holds_everybody(self, now: float) -> bool:
-        """Tell whether a blocking run holds every pod in scope now."""
+        """Return whether a blocking run currently holds every pod in scope."""
         return self.obeyed is not None and self.obeyed.holds_everybody(now)
 
     def in_force(self, now: float) -> bool:
-        """Tell whether the plan is still in force at this moment, even between reviews.
+        """Return whether the plan is still in force at this moment, even between reviews.
 
         A plan ends as soon as the slot stops naming it, even if the next one cannot be activated.
         """
@@ -111,13 +111,13 @@ class ActivePlan:
         return heard is not None and heard.slot.plan_uid == obeyed.plan.uid and heard.silent(now)
 
     def _drop_silent(self, now: float) -> None:
-        """Drop the plan in force where its renewals have been silent for too long."""
+        """Drop the active plan if its slot has not been renewed for too long."""
         if self.obeyed is None or not self._silent(self.obeyed, now):
             return
         plan = self.obeyed.plan
         if plan.uid in self.dropped:
             return
-        _LOG.warning("plan %s is dropped: its slot was not renewed for too long", plan.name)
+        _LOG.warning("dropping plan %s: its slot was not renewed in time", plan.name)
         self.dropped = dict([*self.dropped.items(), (plan.uid, plan.version)][-_MOST_DROPPED:])
         self.drops += 1
 
@@ -140,9 +140,9 @@ class ClaimTracker:
             self._free(before.spots if claim is None else before.spots - claim.spots)
 
     def see(self, pod: Pod, *, gone: bool, reserve: NodeReservations | None) -> None:
-        """End a pod's claim where it is bound or gone, or its attempt has failed.
+        """End a pod's claim if the pod is bound or gone, or its scheduling attempt failed.
 
-        `reserve` is what the plan promises of the node that the pod is nominated to.
+        `reserve` holds the plan's reservations on the pod's nominated node.
         """
         claim = self.claims.of(pod.uid)
         if claim is None:
@@ -152,7 +152,7 @@ class ClaimTracker:
             self.claims.see(pod)
             return
         self.claims.drop(pod.uid)
-        # What was claimed of its own node is used up by a bind.
+        # Binding uses up the claim on the pod's own node.
         kept = {None if gone else pod.node}
         # A reservation may restrict higher-priority pods, which ignore this pod's nomination.
         outranked = reserve is not None and reserve.outranks(pod.priority)
@@ -171,7 +171,7 @@ class ClaimTracker:
             self._nudged.set()
 
     def _is_behind(self, claim: PlacementClaim) -> bool:
-        """Tell whether the watch may still deliver earlier attempts: it lags, or we have just refused one."""
+        """Return whether the watch may still deliver earlier attempts, because it lags or one was just refused."""
         last = self._waiting.of(claim.uid)
         return claim.differs(self._cache.waiter(claim.uid)) or (last is not None and not claim.differs(last.pod))
 

@@ -46,7 +46,7 @@ class Readiness:
     plan: Callable[[], str | None] = lambda: None
 
     def lacking(self) -> tuple[str, ...]:
-        """Name the conditions that do not hold."""
+        """Return the names of the unmet conditions."""
         return tuple(name for name, holds in self.conditions.items() if not holds())
 
     def report(self) -> dict[str, Any]:
@@ -78,7 +78,7 @@ def create_admin_app(
 ) -> Flask:
     """Return the application. `explain` takes a namespace and a name, and returns None if there is no such pod.
 
-    With `private_diagnostics`, whatever may name a pod is served only on loopback.
+    With `private_diagnostics`, responses that may name a pod are served only on loopback.
     """
     app = Flask("bayplan-extender-admin", static_folder=None)
     if private_diagnostics:
@@ -86,7 +86,7 @@ def create_admin_app(
 
     @app.get("/healthz")
     def healthz() -> Response:
-        """Answer as long as the process does; it says nothing of readiness."""
+        """Report liveness, regardless of readiness."""
         return _json({"ok": True})
 
     @app.get("/readyz")
@@ -97,29 +97,29 @@ def create_admin_app(
 
     @app.get("/metrics")
     def metrics() -> Response:
-        """Give the metrics in Prometheus' text format."""
+        """Return the metrics in Prometheus text format."""
         return Response(generate_latest(registry), content_type=CONTENT_TYPE_LATEST)
 
     @app.get("/explain")
     def explanation() -> Response:
-        """Give what filter and prioritize would say of a pod, per node, and why."""
+        """Return the filter and prioritize results for a pod on each node, with reasons."""
         pod = request.args.get("pod", "")
         namespace, _, name = pod.partition("/")
         if not _NAME.fullmatch(namespace) or not _NAME.fullmatch(name):
-            return _json({"error": f"pod={pod!r} names no pod; allowed is pod=<namespace>/<name>"}, status=400)
+            return _json({"error": f"expected pod=<namespace>/<name>, got {pod!r}"}, status=400)
         found = explain(namespace, name)
         if found is None:
-            return _json({"error": f"there is no pod {pod}, or it cannot be read now"}, status=404)
+            return _json({"error": f"pod {pod} does not exist or cannot be read"}, status=404)
         return _json(found)
 
     @app.get("/nodes")
     def node_scores() -> Response:
-        """Give the scores of every node."""
+        """Return the scores of every node."""
         return _json(nodes())
 
     @app.errorhandler(HTTPException)
     def refuse(problem: HTTPException) -> Response:
-        """Answer everything else in JSON too."""
+        """Return HTTP errors as JSON."""
         return _json({"error": f"{problem.code} {problem.name}: {request.method} {request.path}"}, status=problem.code)
 
     return app
@@ -136,7 +136,7 @@ def _refuse_remote_diagnostics() -> Response | None:
 
 
 def _without_details(report: dict[str, Any]) -> dict[str, Any]:
-    """Remove the free text from a readiness report, but keep a sign that there are remarks."""
+    """Remove the free text from a readiness report, but still show whether there are remarks."""
     return report | {
         "remarks": [REMARKS_WITHHELD] if report["remarks"] else [],
         "tasks": {name: task | {"detail": ""} for name, task in report["tasks"].items()},
@@ -157,23 +157,23 @@ class AdminServer:
     """Serves the application in threads of its own."""
 
     def __init__(self, app: Flask, *, host: str, port: int) -> None:
-        """Listen.
+        """Bind the listening socket.
 
         Raises:
-            OSError: the address cannot be listened on.
+            OSError: the address cannot be bound.
         """
         try:
             self._server: BaseWSGIServer = make_server(host, port, app, threaded=True, request_handler=_QuietHandler)
-        except SystemExit as end:  # werkzeug's way; gunicorn would take it for a worker that ended, and begin again
+        except SystemExit as end:  # werkzeug exits on a bind error, which would make gunicorn restart the worker
             raise OSError(f"cannot listen on {host} port {port} for probes and metrics: {end.__context__}") from end
 
     @property
     def port(self) -> int:
-        """Return the port that it listens on."""
+        """The listening port."""
         return self._server.port
 
     def run(self, stop: threading.Event) -> None:
-        """Serve until told to stop."""
+        """Serve until `stop` is set."""
         serving = threading.Thread(target=self._server.serve_forever, name="admin-listener", daemon=True)
         serving.start()
         stop.wait()

@@ -96,7 +96,7 @@ def _score_alike(body: bytes) -> bytes:
 
 
 def _note_whole(call: VerbCall, verb: str, *, whole: bool) -> None:
-    """Count a call with whole objects, and report the first: in-tree scores are wrong then (kubernetes#141781)."""
+    """Count a call with full objects and warn once, as in-tree scores are then wrong (kubernetes#141781)."""
     if whole:
         call.metrics.whole_nodes.labels(verb).inc()
         if call.metrics.first("whole objects"):
@@ -141,7 +141,9 @@ class FastPathMiddleware:
 def create_app(handler: ExtenderHandler, metrics: RequestMetrics, *, clock: Clock | None = None) -> Flask:
     """Return the application with its three webhooks."""
     app = Flask("bayplan-extender", static_folder=None)
-    app.config["MAX_CONTENT_LENGTH"] = LARGEST_BODY + 1  # a body in chunks is cut there, not refused: see below
+    app.config["MAX_CONTENT_LENGTH"] = (
+        LARGEST_BODY + 1
+    )  # a chunked body is truncated at this size, not rejected; see below
     clock = clock or SystemClock()
 
     def serve(verb: str, body: bytes) -> bytes:
@@ -182,10 +184,10 @@ def answer(verb: Verb, call: VerbCall, *, now: float) -> bytes:
     except codec.RequestError as problem:
         call.metrics.fault(verb.name, RequestFault.MALFORMED)
         return verb.refuse(str(problem))
-    except Exception as problem:  # noqa: BLE001  # the boundary of every request: scheduling must not stop at an error of ours
-        if call.metrics.due(f"{verb.name}: {type(problem).__name__}", now=now):  # each call may fail: hundreds a second
+    except Exception as problem:  # noqa: BLE001  # an internal error must never stop scheduling
+        if call.metrics.due(f"{verb.name}: {type(problem).__name__}", now=now):  # hundreds of calls a second may fail
             _APP_LOG.exception(
-                "a %s call failed, it is answered as if nothing were known; the next minute's are only counted",
+                "a %s call failed and got the fallback reply; similar errors are not logged for the next minute",
                 verb.name,
             )
         call.metrics.fault(verb.name, RequestFault.INTERNAL)

@@ -20,7 +20,7 @@ from sources.kube.decode_pods import decode_lean_pod
 
 _NO_PRIORITIES: Final[Mapping[str, int]] = {}
 _TEXT: Final = frozenset({str})
-_FEW: Final = 2  # `itemgetter` of a single key gives no tuple
+_FEW: Final = 2  # `itemgetter` with a single key does not return a tuple
 _NEXT_HOST: Final = ',{"Host":"'
 _NAMES_BEGIN, _NAMES_END = b',"NodeNames":["', b'"]}'
 _PACKED_FROM: Final = 20_000  # bytes, about 700 names: fewer are quicker as strings
@@ -28,14 +28,14 @@ VETO: Final = b'{"NodeNameToMetaVictims":{}}'
 
 
 class RequestError(ValueError):
-    """A request that does not even say which nodes it is about; the text says what was seen and what is allowed."""
+    """A request whose nodes cannot be read; the message says what was expected and what was received."""
 
 
 @dataclass(frozen=True, slots=True)
 class NodesRequest:
-    """A filter or prioritize request: the pod (None: not readable) and the names of its nodes, none of them twice.
+    """A filter or prioritize request: the pod (None if unreadable) and the distinct node names.
 
-    `items` holds the whole nodes by name where the request carried those (nodeCacheCapable false), else None.
+    `items` holds the full node objects by name if the request had them (`nodeCacheCapable: false`), else None.
     """
 
     pod: Pod | None
@@ -46,7 +46,7 @@ class NodesRequest:
 class Victims(NamedTuple):
     """One node's victims in a preempt request: their UIDs in the order sent, and the PDB violations.
 
-    `priorities` are by UID, of those that came as whole pods.
+    `priorities` has the priority by UID of each victim that was sent as a full pod.
     """
 
     uids: tuple[str, ...]
@@ -56,9 +56,9 @@ class Victims(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class PreemptRequest:
-    """A preempt request: the pod (None: not readable) and the readable candidate nodes.
+    """A preempt request: the pod (None if unreadable) and the readable candidate nodes.
 
-    `whole` tells that it came with whole pods (nodeCacheCapable false).
+    `whole` is True if the victims were sent as full pods (`nodeCacheCapable: false`).
     """
 
     pod: Pod | None
@@ -108,7 +108,7 @@ def read_preempt_request(body: bytes) -> PreemptRequest:
 
 
 def filter_answer(request: NodesRequest, decision: FilterDecision) -> bytes:
-    """Write the answer to a filter request, in `Nodes` where it came with whole nodes."""
+    """Encode the reply to a filter request; it uses `Nodes` if the request had full node objects."""
     members = (_members(names, TEXTS[reason]) for reason, names in decision.refused.items() if names)
     failed = orjson.Fragment(b"".join((b"{", b",".join(members), b"}")))
     if request.items is None:
@@ -118,7 +118,7 @@ def filter_answer(request: NodesRequest, decision: FilterDecision) -> bytes:
 
 
 def _members(names: Sequence[str], text: str) -> bytes:
-    """Write the members of a JSON object that has one text for all names."""
+    """Encode the members of a JSON object that maps every name to the same text."""
     if not isinstance(names, PackedNames):
         return orjson.dumps(dict.fromkeys(names, text))[1:-1]
     value = b":" + orjson.dumps(text)
@@ -126,7 +126,7 @@ def _members(names: Sequence[str], text: str) -> bytes:
 
 
 def pass_all(request: NodesRequest) -> bytes:
-    """Write the answer that leaves every node of a filter request in, as it came."""
+    """Encode a filter reply that passes every node of the request."""
     return filter_answer(request, FilterDecision(passed=[*request.names]))
 
 
@@ -156,8 +156,8 @@ def _array(names: PackedNames) -> orjson.Fragment:
 def prioritize_reply(names: Collection[str], scores: Sequence[int]) -> bytes:
     """Write a HostPriorityList.
 
-    An object for each of 5,000 names would cost as much as all the rest of an answer, so the text is put together from
-    the names and from what stands between them; not where a name needs escaping, which no node's does.
+    Building an object for each of 5,000 names would double the cost of a reply, so the text is joined from the names
+    and their separators. Names that need escaping, which valid node names never do, take the slow path.
     """
     text = "".join(names)
     if len(names) < _FEW or orjson.dumps(text)[1:-1] != text.encode():
@@ -169,7 +169,7 @@ def prioritize_reply(names: Collection[str], scores: Sequence[int]) -> bytes:
 
 
 def packed_reply(names: IndexedNames, scores: Scores) -> bytes:
-    """Write a HostPriorityList with a 0 for each name, then put the scores, all of one digit, in their places."""
+    """Write a HostPriorityList with a score of 0 for each name, then patch in the single-digit scores."""
     ends, starts = b',"Score":0}', b',{"Host":'
     reply = bytearray(b'[{"Host":"%b"%b]' % (names.text.replace(b",", ends + starts), ends))
     first, grown = len(b'[{"Host":""') + ends.index(b"0"), len(ends + starts) - 1
@@ -184,12 +184,12 @@ def score_line(name: str, score: int) -> str:
 
 
 def lines_reply(lines: Iterable[str]) -> bytes:
-    """Write a HostPriorityList of entries that are written already."""
+    """Write a HostPriorityList from entries that are already encoded."""
     return f"[{','.join(lines)}]".encode()
 
 
 def error_reply(cause: str) -> bytes:
-    """Write the answer to a path that is no verb of ours."""
+    """Write the reply for an unknown path."""
     return orjson.dumps({"Error": cause})
 
 
@@ -206,9 +206,9 @@ def _object(body: bytes) -> dict[str, Any]:
     try:
         args = orjson.loads(body)
     except orjson.JSONDecodeError as problem:
-        raise RequestError(f"the body is not JSON ({problem}); allowed is one JSON object") from problem
+        raise RequestError(f"expected a JSON object as the body, got invalid JSON ({problem})") from problem
     if not isinstance(args, dict):
-        raise RequestError(f"the body is a JSON {type(args).__name__}; allowed is one JSON object")
+        raise RequestError(f"expected a JSON object as the body, got {type(args).__name__}")
     return args
 
 
@@ -228,9 +228,9 @@ def _part(raw: object, key: str) -> Mapping[str, Any]:
 def _names(names: object) -> dict[str, None]:
     """Return the names as an ordered set."""
     if not isinstance(names, list):
-        raise RequestError(f"NodeNames is a JSON {type(names).__name__}; allowed is a list of names or null")
+        raise RequestError(f"NodeNames: expected a list of names or null, got {type(names).__name__}")
     try:
-        "".join(names)  # the cheapest way to ask whether all of them are text
+        "".join(names)  # the cheapest way to check that all are strings
     except TypeError:
         names = [name for name in names if isinstance(name, str)]
     return dict.fromkeys(names)
@@ -241,13 +241,13 @@ def _items(whole: object) -> dict[str, object]:
     if items is None:
         return {}
     if not isinstance(items, list):
-        raise RequestError(f"Nodes.items is a JSON {type(items).__name__}; allowed is a list of nodes or null")
+        raise RequestError(f"Nodes.items: expected a list of nodes or null, got {type(items).__name__}")
     named = ((_part(item, "metadata").get("name"), item) for item in items)
     return {name: item for name, item in named if isinstance(name, str)}
 
 
 def _read_victims(victims: object) -> Victims | None:
-    """Read one node's victims; None where they cannot be echoed as they came."""
+    """Read one node's victims; return None if they cannot be echoed back unchanged."""
     if not isinstance(victims, dict):
         return None
     pods, violations = victims.get("Pods") or [], victims.get("NumPDBViolations") or 0
@@ -255,7 +255,7 @@ def _read_victims(victims: object) -> Victims | None:
         return None
     try:
         uids = [pod["UID"] for pod in pods]
-    except (KeyError, TypeError):  # whole pods, or none that can be read
+    except (KeyError, TypeError):  # full pod objects, or unreadable ones
         return _read_whole(pods, violations)
     if (len(uids) == 1 and type(uids[0]) is str) or {*map(type, uids)} <= _TEXT:
         return Victims(tuple(uids), violations, _NO_PRIORITIES)

@@ -36,7 +36,7 @@ from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
 
-# Times of conditions are cut to whole seconds, and a hold must not end early: a preemption cannot be taken back.
+# Condition times are truncated to whole seconds, and a hold must not end early: a preemption cannot be undone.
 _TIMESTAMP_RESOLUTION: Final = 1.0
 # Seconds; kube-scheduler does not retry a pod whose preemption found no victim until something changes.
 _RETRY_AFTER_PREEMPTION: Final = 5.0
@@ -182,7 +182,7 @@ class ExtenderHandler:
         )
 
     def _plan_first(self, pod: Pod) -> bool:
-        """Tell whether the pod's preemption waits for a plan: for `beforePreemption`, if one could come at all."""
+        """Return whether the pod's preemption must wait for a possible plan, which it does for `beforePreemption`."""
         policy, plans, now = (
             self._state.compiled_policies.current.policy,
             self._state.plans,
@@ -240,7 +240,7 @@ def explain(
     nodes: NodeScoreCache,
     objects: Mapping[str, Node] | None = None,
 ) -> dict[str, Any]:
-    """Answer a filter and a prioritize call about all the names without remembering them, with the reasons."""
+    """Return the filter and prioritize results for all the names, with reasons, without recording anything."""
     standings = {name: nodes.standing(name) for name in names}  # before the lock, which filter calls wait for
     with handler.lock:
         view = handler.view(pod)
@@ -256,7 +256,7 @@ def explain(
 
 
 def _plan(plan_view: PodPlanView | None) -> Mapping[str, Any] | None:
-    """Say what the plan in force means to the pod: where it is awaited, what it has claimed, whether it is held."""
+    """Describe the active plan's effect on the pod: where it is expected, its claim, and whether it is held."""
     if plan_view is None:
         return None
     claim = plan_view.claims.of(plan_view.pod.uid)

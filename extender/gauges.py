@@ -1,4 +1,4 @@
-"""Gauges of the extender's state, read when they are scraped; their number has a bound, however large the cluster."""
+"""Gauges of the extender's state, computed at scrape time. The number of series is bounded for any cluster size."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -27,7 +27,7 @@ class Gauges(Collector):
         self._clock = clock
 
     def collect(self) -> Iterator[Metric]:
-        """Yield the metrics as they stand now."""
+        """Yield the current metrics."""
         yield from self._signals()
         yield from self._nodes()
         yield from self._standings()
@@ -40,7 +40,7 @@ class Gauges(Collector):
         changes.add_metric(["taken"], self._policy_file.reloaded)
         changes.add_metric(["rejected"], self._policy_file.rejected)
         yield changes
-        policy = GaugeMetricFamily("bayplan_extender_policy", "1 for the policy in force.", labels=["hash"])
+        policy = GaugeMetricFamily("bayplan_extender_policy", "1 for the active policy.", labels=["hash"])
         policy.add_metric([self._memory.compiled_policies.current.digest], 1)
         yield policy
 
@@ -73,7 +73,9 @@ class Gauges(Collector):
 
     def _nodes(self) -> Iterator[Metric]:
         memory, ratings = self._memory, self._memory.board.ratings
-        nodes = GaugeMetricFamily("bayplan_extender_nodes", "Nodes by what is known of them.", labels=["confidence"])
+        nodes = GaugeMetricFamily(
+            "bayplan_extender_nodes", "Nodes by confidence in their signals.", labels=["confidence"]
+        )
         nodes.add_metric(["full"], len(ratings.scores))
         nodes.add_metric(["partial"], len(ratings.capped))
         nodes.add_metric(["unknown"], max(0, len(self._counted_nodes()) - len(ratings.scores) - len(ratings.capped)))
@@ -99,10 +101,10 @@ class Gauges(Collector):
         """Yield per-node scores for the least buoyant nodes only, to avoid seven series for each of 5,000."""
         standings = self._memory.board.least_buoyant(MOST_NODES)
         buoyancy = GaugeMetricFamily(
-            "bayplan_extender_node_buoyancy", "Buoyancy of a node, as a verb takes it.", labels=["node", "verb"]
+            "bayplan_extender_node_buoyancy", "Buoyancy of a node, as used by each verb.", labels=["node", "verb"]
         )
         headroom = GaugeMetricFamily("bayplan_extender_node_headroom", "Headroom of a node.", labels=["node"])
-        score = GaugeMetricFamily("bayplan_extender_node_score", "What prioritize answers for a node.", labels=["node"])
+        score = GaugeMetricFamily("bayplan_extender_node_score", "Prioritize score of a node.", labels=["node"])
         contention = GaugeMetricFamily(
             "bayplan_extender_node_contention", "Score of a node's resource.", labels=["node", "resource"]
         )
@@ -117,9 +119,11 @@ class Gauges(Collector):
         yield from (buoyancy, headroom, score, contention)
 
     def _objectives(self) -> Iterator[Metric]:
-        slack = GaugeMetricFamily("bayplan_extender_slo_slack", "Least average slack of its pods.", labels=["slo"])
+        slack = GaugeMetricFamily(
+            "bayplan_extender_slo_slack", "Lowest average slack among an SLO's pods.", labels=["slo"]
+        )
         compliance = GaugeMetricFamily(
-            "bayplan_extender_slo_compliance", "Share of its pods that meet the objective on average.", labels=["slo"]
+            "bayplan_extender_slo_compliance", "Share of an SLO's pods that meet it on average.", labels=["slo"]
         )
         for name, one in self._memory.board.readings.slacks.objectives.items():
             slack.add_metric([name], one.slack)
@@ -129,16 +133,16 @@ class Gauges(Collector):
     def _plans(self) -> Iterator[Metric]:
         figures = self._memory.plans.figures()
         labels = ["plan", "revision", "phase"]
-        obeyed = GaugeMetricFamily("bayplan_extender_plan", "1 for the plan that is obeyed.", labels=labels)
+        obeyed = GaugeMetricFamily("bayplan_extender_plan", "1 for the active plan.", labels=labels)
         if figures.plan is not None:
             obeyed.add_metric([figures.plan.name, str(figures.plan.revision), figures.plan.phase.value], 1)
         yield obeyed
         for name, text, value in (
-            ("promised_nodes", "Nodes of which the plan has promised room.", figures.nodes),
+            ("promised_nodes", "Nodes on which the plan has reserved room.", figures.nodes),
             ("awaited_pods", "Pods that the plan still waits for.", figures.awaited),
-            ("claims", "Pods whose approval under the plan is not seen bound yet.", figures.claims),
-            ("waiting_pods", "Pods that the plan left no node when they last asked.", figures.waiting),
-            ("held_pods", "Waiting pods that are held whole.", figures.held),
+            ("claims", "Pods approved under the plan and not yet seen bound.", figures.claims),
+            ("waiting_pods", "Pods that the plan refused every node at their last attempt.", figures.waiting),
+            ("held_pods", "Waiting pods that the plan holds back from all nodes.", figures.held),
         ):
             yield GaugeMetricFamily(f"bayplan_extender_{name}", text, value=value)
         yield CounterMetricFamily(
@@ -146,7 +150,7 @@ class Gauges(Collector):
         )
         yield CounterMetricFamily(
             "bayplan_extender_left_out",
-            "Calls about a planned pod without its node, of which kube-scheduler's sample had none.",
+            "Filter calls in which kube-scheduler's node sample omitted the pod's planned node.",
             value=figures.omissions,
         )
 
@@ -154,7 +158,7 @@ class Gauges(Collector):
         room = self._memory.room.kept
         places = GaugeMetricFamily(
             "bayplan_extender_room_places",
-            "Pods of an entry of plan.keepRoom that room is wanted for, and kept for.",
+            "Places wanted and places kept for each entry of plan.keepRoom.",
             labels=["entry", "requests", "state"],
         )
         for index, (entry, count) in enumerate(zip(room.entries, room.counts, strict=True)):

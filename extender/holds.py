@@ -11,8 +11,8 @@ from typing import Final
 from policies.plans.reservations import PodKind
 from policies.values.pods import Pod
 
-# A pod whose end was missed must not be kept for ever. An hour later its own PodScheduled condition, or what our watch
-# saw of it, tells that its hold is long over, so nothing is lost.
+# Bounds the life of a hold whose pod's end was missed. After an hour, the pod's PodScheduled condition (or the watch's
+# record of it) shows that the hold is long over, so nothing is lost.
 _FORGOTTEN_AFTER: Final = 3600.0
 # After its hold a pod gets a node, and kube-scheduler retries within 5:30 by itself. A pod not retried by then is gone,
 # and must not keep polling at the fast rate.
@@ -40,7 +40,7 @@ class Hold:
 
 
 class BuoyancyHolds:
-    """The holds by pod UID; requests and watches use it at once."""
+    """The holds by pod UID, shared by request and watch threads."""
 
     def __init__(self) -> None:
         self._holds: dict[str, Hold] = {}
@@ -51,7 +51,7 @@ class BuoyancyHolds:
         return self._holds.get(uid)
 
     def refuse(self, uid: str, *, now: float, until: float, asleep: bool, wakes: float, congested: bool = True) -> None:
-        """Note that a pod was refused every node now; the first time counts, later ones only renew the rest."""
+        """Record that a pod was refused every node. Later refusals update the hold but keep its start time."""
         with self._lock:
             known = self._holds.get(uid)
             since = known.since if known is not None else now
@@ -60,7 +60,7 @@ class BuoyancyHolds:
     def awaken(self, uid: str) -> None:
         """Note that the filter left a pod at least one node."""
         if uid not in self._holds:
-            return  # most pods: no lock for them
+            return  # the common case needs no lock
         with self._lock:
             known = self._holds.get(uid)
             if known is not None:
@@ -89,7 +89,7 @@ class BuoyancyHolds:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanWait:
-    """A pod that the plan left no node: when, whether it is held, and the nodes closed to it by claims.
+    """A pod that the plan refused every node: when, whether it is held, and the nodes closed to it by claims.
 
     `claimed` is None if there are too many to list. `pod` is from the request; `kind` is set if it is planned.
     """
@@ -134,7 +134,7 @@ class PlanWaitList:
             self._held.add(uid)
 
     def forget(self, uid: str) -> None:
-        """Drop a pod that may go somewhere, is bound or gone."""
+        """Drop a pod that passed the filter, or is bound or gone."""
         wait = self._waits.pop(uid, None)
         self._held.discard(uid)
         if wait is not None and wait.kind is not None:
@@ -156,11 +156,11 @@ class PlanWaitList:
             self.forget(uid)
 
     def held(self, *, beside: str = "") -> int:
-        """Return how many pods are held, without the one asking."""
+        """Return how many pods are held, excluding the pod with UID `beside`."""
         return len(self._held) - (beside in self._held)
 
     def alike(self, kind: PodKind, *, beside: str) -> int:
-        """Return how many pods of a kind wait for a place in the plan, without the one asking."""
+        """Return how many pods of a kind wait for a place in the plan, excluding the pod with UID `beside`."""
         alike = self._alike.get(kind, ())
         return len(alike) - (beside in alike)
 
@@ -184,7 +184,7 @@ class FirstPreemptCalls:
         return len(self._at)
 
     def since(self, uid: str, *, now: float) -> float:
-        """Return when the pod asked first, which may be now."""
+        """Return the time of the pod's first preempt call, recording `now` if this is the first."""
         return self._at.setdefault(uid, now)
 
     def forget(self, uid: str) -> None:
@@ -192,6 +192,6 @@ class FirstPreemptCalls:
         self._at.pop(uid, None)
 
     def sweep(self, now: float) -> None:
-        """Drop those that asked too long ago to matter."""
+        """Drop the entries that are too old to matter."""
         for uid in [uid for uid, at in self._at.items() if now > at + _FORGOTTEN_AFTER]:
             del self._at[uid]

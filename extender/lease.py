@@ -20,7 +20,7 @@ from sources.runtime import Clock
 _LOG = logging.getLogger("extender.replica_lease")
 
 RENEW_EVERY: Final = 2.0
-# A replica whose Lease did not change for so long does not count as one.
+# A replica whose Lease has not changed for this long counts as dead.
 LIVES_FOR: Final = 6.0
 _MERGE: Final = "application/merge-patch+json"
 _LOOK_EVERY: Final = 0.02
@@ -63,13 +63,13 @@ class LeaseAnnotations(Protocol):
     """A source of annotations for the replica's Lease."""
 
     def words(self) -> Mapping[str, str | None]:
-        """Return the annotations to write; None takes one away."""
+        """Return the annotations to write; a value of None removes the annotation."""
         ...
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
-        """Note what was written, or may have been, and all annotations that the Lease has now, as far as known.
+        """Record the annotations that were sent, and all that the Lease is now known to have.
 
-        `at` (monotonic) is when it was sent: others may have read it from then on.
+        `at` (monotonic) is when the request was sent; others may have read the annotations from then on.
         """
         ...
 
@@ -89,11 +89,11 @@ class ReplicaLease:
 
     @property
     def fresh(self) -> bool:
-        """Whether it was renewed so lately that others count this replica."""
+        """Whether the Lease was renewed recently enough for this replica to count as alive."""
         return self._renewed is not None and self._clock.monotonic() - self._renewed < LIVES_FOR
 
     def run(self, stop: threading.Event) -> None:
-        """Renew until told to stop, then give the Lease up."""
+        """Renew the Lease until `stop` is set, then delete it."""
         while not stop.is_set():
             self._try_to_renew()
             while not stop.wait(_LOOK_EVERY) and not self._due():
@@ -101,7 +101,7 @@ class ReplicaLease:
         self.give_up()
 
     def step(self) -> None:
-        """Renew if it is time to."""
+        """Renew the Lease if that is due."""
         if self._due():
             self._try_to_renew()
 
@@ -124,10 +124,10 @@ class ReplicaLease:
         self._tried = self._clock.monotonic()
 
     def renew(self) -> None:
-        """Renew the Lease, or make it.
+        """Renew the Lease, creating it if necessary.
 
         Raises:
-            ApiError: what kept it from being written.
+            ApiError: the Lease could not be written.
         """
         began = self._clock.monotonic()
         spec = {

@@ -72,7 +72,7 @@ class WatchDispatcher:
     clock: Clock
 
     def __call__(self, change: ObjectChange) -> None:
-        """Pass one change on."""
+        """Apply one watch event."""
         if change.kind == cluster.PODS:
             self._pod(change.before, change.after)
         elif change.kind == cluster.NODES:

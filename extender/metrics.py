@@ -1,4 +1,4 @@
-"""The extender's own metrics, counted where things happen; kube-scheduler has none of an extender's latency or errors.
+"""The extender's request metrics; kube-scheduler exports none for an extender's latency or errors.
 
 Each application gets a registry of its own, so that two in one process (tests, the simulator) do not mix.
 """
@@ -11,7 +11,7 @@ from prometheus_client import CollectorRegistry, Counter, Histogram
 from policies.placement.filter import FilterDecision
 from policies.placement.preempt import PreemptDecision
 
-# The bound to keep is 10 ms; kube-scheduler gives up at 200 to 500 ms.
+# The latency target is 10 ms; kube-scheduler times out after 200 to 500 ms.
 _BUCKETS: Final = (0.0005, 0.001, 0.0015, 0.002, 0.003, 0.005, 0.0075, 0.01, 0.015, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0)
 _REPORT_EVERY: Final = 60.0
 _FAILS_OPEN: Final = frozenset({"filter", "prioritize"})
@@ -35,7 +35,7 @@ class RequestMetrics:
         self._reported: dict[str, float] = {}
         self.seconds = Histogram(
             "bayplan_extender_request_seconds",
-            "Time from the whole request read to its answer, by verb.",
+            "Time from reading a complete request to its reply, by verb.",
             ["verb"],
             buckets=_BUCKETS,
             registry=self.registry,
@@ -46,7 +46,7 @@ class RequestMetrics:
         )
         self.refused = self._counter("refused_nodes", "Nodes refused by the filter, by reason.", "reason")
         self.emptied = self._counter("emptied_lists", "Filter calls in which buoyancy left no node.")
-        self.preemptions = self._counter("preemptions", "Preempt calls by what came of them.", "outcome")
+        self.preemptions = self._counter("preemptions", "Preempt calls by outcome.", "outcome")
         self.whole_nodes = self._counter(
             "whole_object_requests", "Calls with whole objects: nodeCacheCapable is not true.", "verb"
         )
@@ -62,13 +62,13 @@ class RequestMetrics:
             self.failed_open.labels(verb).inc()
 
     def first(self, what: str) -> bool:
-        """Tell whether this is the first time that something worth one report was seen."""
+        """Return True the first time that `what` is seen, so that it is logged only once."""
         seen = what in self._seen
         self._seen.add(what)
         return not seen
 
     def due(self, what: str, *, now: float) -> bool:
-        """Tell whether something is worth a report again, a minute after the last one (monotonic seconds)."""
+        """Return whether `what` may be logged again, which is once a minute. `now` is monotonic seconds."""
         last = self._reported.get(what)
         if last is not None and now < last + _REPORT_EVERY:
             return False
@@ -83,6 +83,6 @@ class RequestMetrics:
             self.emptied.inc()
 
     def preempted(self, decision: PreemptDecision) -> None:
-        """Count what came of a preempt call."""
+        """Count a preempt call by its outcome."""
         outcome = "vetoed" if decision.veto or not decision.kept else "exempt" if decision.exempt else "passed"
         self.preemptions.labels(outcome).inc()

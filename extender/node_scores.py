@@ -41,7 +41,7 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Readings:
-    """What one poll brought: one column of signals, and the least `s_bar` of each node's pods."""
+    """The result of one poll: one column of signals, and the lowest `s_bar` among each node's pods."""
 
     history: SignalHistory
     slacks: NodeSlacks = NO_SLACKS
@@ -98,7 +98,7 @@ class NodeScoreCache:
             self.age(now=now)
 
     def age(self, *, now: float) -> None:
-        """Compute everything anew from the last poll, as of now and under the policy in force."""
+        """Recompute all scores from the last poll, for the time `now` and the active policy."""
         with self._renewing:
             history = self.current_history(now=now)
             self.readings = replace(self.readings, history=history)
@@ -119,7 +119,7 @@ class NodeScoreCache:
         return next_expiry(self.readings.history, stale_after=self._policy(self.readings.history).signals.stale_after)
 
     def turn(self, node: str) -> None:
-        """Compute one node anew because a pod came or ended there."""
+        """Recompute one node's scores after a pod arrived or ended there."""
         with self._lock:
             computed = self._computed
             if computed is None or node not in computed.standings.row:
@@ -167,7 +167,7 @@ class NodeScoreCache:
         return VictimRelief(self.standing(node), {} if computed is None else computed.expected.relief(victims, node))
 
     def measured(self, node: str) -> dict[str, ResourceSample]:
-        """Return what the last poll brought of a node, by resource of the policy."""
+        """Return a node's samples from the last poll, for each resource of the policy."""
         history = self.readings.history
         found = {
             name: history.resources.get(name)
@@ -176,7 +176,7 @@ class NodeScoreCache:
         return {name: ResourceSample() if read is None else _measured(read.node, node) for name, read in found.items()}
 
     def current_history(self, *, now: float) -> SignalHistory:
-        """Return the readings of the last poll as they stand now."""
+        """Return the last poll's readings, aged to `now`."""
         history = self.readings.history
         return aged(history, at=now, stale_after=self._policy(history).signals.stale_after)
 

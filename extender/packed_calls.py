@@ -1,6 +1,6 @@
-"""Filter and prioritize for packed names: `policies.placement` decides on the few that need it, arrays on the rest.
+"""Filter and prioritize for packed names: `policies.placement` decides the special nodes, numpy the rest.
 
-The answers are those for the same names as strings, which `test_packed_calls.py` checks.
+The results are the same as for plain string names, which `test_packed_calls.py` checks.
 """
 
 from dataclasses import replace
@@ -24,7 +24,7 @@ from policies.values.pods import Pod
 def filter_packed(
     pod: Pod, names: IndexedNames, view: PlacementView, table: NodeTable
 ) -> tuple[FilterDecision, FilterDecision] | None:
-    """Return the decision, and its part about the special nodes; None if every name has to be looked at."""
+    """Return the full decision and the one for the special nodes; None if each name must be checked separately."""
     special = special_nodes(pod, view)
     if special is None or not table.usable or view.scope.exemption(pod) is not None:
         return None
@@ -47,7 +47,7 @@ def filter_packed(
 
 
 def score_packed(names: IndexedNames, table: NodeTable, ratings: Ratings) -> Scores | None:
-    """Return the score of each name; None if the table cannot tell."""
+    """Return the score of each name, or None if the table is not usable."""
     if not table.usable:
         return None
     scores = table.scores_of(names)

@@ -1,4 +1,4 @@
-"""The node names of a large request as they came, looked up and answered without a Python string for each.
+"""The node names of a large request, kept as raw bytes and processed without a Python string for each.
 
 Making, hashing and freeing 5,000 strings is most of a call, and each of them misses the processor's caches. Here the
 names stay one block of bytes, and arrays of their 64-bit hashes are joined with those of the known nodes.
@@ -26,7 +26,7 @@ _LONGEST: Final = 256
 _WORD: Final = 8
 _QUOTE, _COMMA, _SPACE = b'", '
 _PADDING: Final = bytes(_LONGEST)  # so that the words of the last name can be read
-_BUCKET_BITS: Final = 15  # few of 5,000 nodes share one
+_BUCKET_BITS: Final = 15  # few collisions among 5,000 nodes
 _TO_BUCKET: Final = np.uint64(64 - _BUCKET_BITS)
 # Row n keeps the first n bytes of a name's words.
 _MASKS: Final = (np.tri(_LONGEST, _LONGEST, -1, np.uint8) * np.uint8(255)).view(np.uint64)
@@ -70,7 +70,9 @@ class IndexedNames(PackedNames):
     @staticmethod
     def read(text: bytes) -> "IndexedNames | None":
         """Return the names if all are ASCII without escapes or commas, and none occurs twice; else None."""
-        if b"\\" in text or np.frombuffer(text, np.int8).min(initial=_SPACE) < _SPACE:  # signed, so not ASCII is less
+        if (
+            b"\\" in text or np.frombuffer(text, np.int8).min(initial=_SPACE) < _SPACE
+        ):  # as signed bytes, non-ASCII is negative
             return None
         data = np.frombuffer(b"".join((text, BETWEEN, _PADDING)), np.uint8)
         (commas,) = (data == _COMMA).nonzero()
@@ -122,7 +124,7 @@ class NodeTable:
         self._hashes = hashes[order]
         self._first = self._hashes.searchsorted(np.arange(2**_BUCKET_BITS, dtype=np.uint64) << _TO_BUCKET)
         self._row = {self.nodes[at]: row for row, at in enumerate(order.tolist())}
-        # One more row stands for all unknown nodes.
+        # One extra row represents all unknown nodes.
         self._scores: Scores = np.full(len(self._row) + 1, UNRATED, np.int8)
         self._congested: Flags = np.zeros(len(self._row) + 1, np.bool_)
 
@@ -154,7 +156,7 @@ class NodeTable:
         return listed, self._congested.take(rows) & ~listed
 
     def _rows(self, names: IndexedNames) -> Indexes:
-        """Return the row of each name: the first of its bucket, else by a binary search, else that of the unknown."""
+        """Return each name's row: try its bucket's first row, then a binary search, then the row for unknown nodes."""
         rows = self._first.take((names.hashes >> _TO_BUCKET).view(np.int64))
         others = np.flatnonzero(self._hashes.take(rows, mode="clip") != names.hashes)
         hashes = names.hashes[others]

@@ -22,15 +22,15 @@ from policies.values.cluster import Node
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from policies.values.pods import Pod
 
-# From the filter's refusal to the preempt call of the same attempt: kube-scheduler looks for victims on each node.
+# The longest gap between a filter refusal and the same attempt's preempt call, while kube-scheduler seeks victims.
 _SAME_ATTEMPT: Final = 2.0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ActivePlanStats:
-    """The plan obeyed, and numbers: nodes with promises, pods still to come, claims, waiting and held pods, drops.
+    """The active plan and its counts: reserved nodes, expected pods, claims, waiting and held pods, dropped plans.
 
-    `omissions` are calls about a planned pod without its node.
+    `omissions` counts the filter calls that omitted a planned pod's node.
     """
 
     plan: Plan | None
@@ -44,7 +44,7 @@ class ActivePlanStats:
 
 
 class _Refusal(NamedTuple):
-    """The pod that the last filter call left no node, with the plan version and the time."""
+    """The pod that the last filter call refused every node, with the plan version and the time."""
 
     uid: str
     version: str
@@ -172,7 +172,7 @@ class PlanTracker:
         if refused is None or refused.uid != pod.uid or now > refused.at + _SAME_ATTEMPT:
             return False
         wait = self.waiting.of(pod.uid)
-        if refused.planned or self._is_installing:  # were it planned still, that alone would be a veto
+        if refused.planned or self._is_installing:  # a pod that is still planned is vetoed anyway
             return True
         if plan_view is None or wait is None or plan_view.plan.version != refused.version or wait.held:
             return True
@@ -181,7 +181,7 @@ class PlanTracker:
         return any(name not in candidates for name in plan_view.kept_by_claims(claimed))
 
     def preempts(self, plan_view: PodPlanView | None, pod: Pod, kept: Collection[str], *, now: float) -> None:
-        """Note where a pod may preempt: until it is seen nominated there, it claims what it will take."""
+        """Record where a pod may preempt; it claims that capacity until its nomination is seen."""
         self._refused = None
         if plan_view is not None and kept:
             self._claiming.put(pod.uid, plan_view.claim(kept, now=now))
@@ -263,7 +263,7 @@ class PlanTracker:
             self.active_plan.record_lease_write(words, lease, now=now)
 
     def _settle(self, pod: Pod, *, gone: bool) -> None:
-        """End a pod's wait where it is bound or gone, and its claim with it."""
+        """End a pod's wait and its claim if the pod is bound or gone."""
         if gone or pod.node is not None:
             self.waiting.forget(pod.uid)
             self.preempting.forget(pod.uid)
@@ -271,7 +271,7 @@ class PlanTracker:
         self._claiming.see(pod, gone=gone, reserve=promised.get(pod.nominated_node or ""))
 
     def _retry_if_omitted(self, plan_view: PodPlanView, pod: Pod, *, offered: int, now: float) -> None:
-        """Have a planned pod woken whose node was left out: the next sample begins where this one ended."""
+        """Wake a planned pod whose node was not offered; kube-scheduler's next sample starts where this one ended."""
         node = plan_view.left_out(offered)
         if node is not None:
             self.sampling.note(Omission(pod=str(pod), node=node, plan=plan_view.plan.name, at=now))

@@ -24,12 +24,12 @@ from sources.workers import Worker
 
 # The poll interval while pods are refused for buoyancy: they must be woken within 2 s of a sample showing recovery.
 EAGER: Final = 1.0
-# Polls may take half of the time, however eager. Less would break those 2 s: the first poll, which starts the child
-# that reads, takes seconds, and one on a busy machine half a second.
+# Even fast polling uses at most half of the time. A smaller share would miss the 2 s target: the first poll starts the
+# reader process and takes seconds, and a poll on a busy machine takes half a second.
 _SHARE: Final = 2
 _SHORTEST: Final = 0.05
 
-_DECODING: Final = 10.0  # seconds for the child's start and its work beside the queries
+_DECODING: Final = 10.0  # seconds allowed for the child's start-up and decoding, on top of the queries
 
 
 class NodeSignals(Protocol):
@@ -41,7 +41,7 @@ class NodeSignals(Protocol):
 
 
 class Slacks(Protocol):
-    """The least slack of each node's pods, folded elsewhere from one series a pod."""
+    """The lowest slack among each node's pods, aggregated elsewhere from one series per pod."""
 
     def newest(self) -> NodeSlacks:
         """Return what is known now, without waiting."""
@@ -66,10 +66,10 @@ class Sources:
 
 
 class Poller:
-    """Polls until told to stop. `sources` is replaced as a whole when the policy changes.
+    """Polls the signal sources until stopped. `sources` is replaced as a whole when the policy changes.
 
-    `asks_at` gives the moment (Unix seconds) that sources are asked about. A clock that lags behind theirs would hide
-    the newest samples.
+    `asks_at` returns the time (Unix seconds) to query for. A clock that lags behind the sources' would hide the newest
+    samples.
     """
 
     def __init__(
@@ -84,28 +84,28 @@ class Poller:
         self._soonest = -math.inf
 
     def run(self, stop: threading.Event) -> None:
-        """Poll whenever it is time to."""
+        """Poll on schedule until `stop` is set."""
         while not stop.is_set():
             self.step()
             stop.wait(self.pause())
 
     def step(self) -> None:
-        """Poll if it is time to."""
+        """Poll if a poll is due."""
         self._bring_forward()
         if self._clock.monotonic() >= self._due:
             self.poll()
 
     def hurry(self) -> None:
-        """Poll next, as after a change of policy."""
+        """Make the next poll due at once, for example after a policy change."""
         self._due = -math.inf
 
     def poll(self) -> None:
-        """Read everything once and set when to do it again."""
+        """Read all sources once and schedule the next poll."""
         began, sources = self._clock.monotonic(), self.sources
         history = sources.signals.latest(self._asks_at())
         slacks = NO_SLACKS if sources.slacks is None else sources.slacks.newest()
         if sources is not self.sources:
-            return  # read for a policy that is not in force any more; it is still time to poll
+            return  # the policy changed during the read; a poll is still due
         self._board.take(Readings(history=history, slacks=slacks), now=self._clock.now())
         took = self._clock.monotonic() - began
         self._soonest = began + max(EAGER, took * _SHARE)
@@ -129,7 +129,7 @@ class SignalExpirer:
         self._clock = clock
 
     def run(self, stop: threading.Event) -> None:
-        """Age until told to stop."""
+        """Expire samples until `stop` is set."""
         while not stop.wait(self.pause()):
             self.step()
 
@@ -140,7 +140,7 @@ class SignalExpirer:
             self._board.age(now=now)
 
     def pause(self) -> float:
-        """Return how long nothing can become stale, at most a second: a poll may bring older values."""
+        """Return the time until a sample can become stale, capped at a second as a poll may bring older values."""
         return max(_SHORTEST, min(EAGER, self._board.expires() - self._clock.now()))
 
 
@@ -173,9 +173,9 @@ class SubprocessSignalReader:
         self._lock = threading.Lock()
 
     def latest(self, at: float) -> SignalHistory:
-        """Return one column of readings; nothing but the cause where the child did not answer.
+        """Return one column of readings, or only the error if the child did not answer.
 
-        Troubles are logged here: the child knows nothing of this process's log.
+        Errors are logged here, because the child has no access to this process's log.
         """
         with self._lock:
             if self._closed:
@@ -248,9 +248,9 @@ def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources
 
 
 def _from_prometheus(opening: SignalSourceConfig) -> Sources:
-    """Read nodes and workloads in one child process; where there are objectives, fold them in another.
+    """Read nodes and workloads in one child process, and aggregate any objectives in another.
 
-    Where no resource is measured, as in a policy for plans alone, there is nothing to read, and no child.
+    If the policy measures no resource, as when it only makes plans, no reader process is started.
     """
     apart = bool(opening.policy.signals.resources)
     reading = (SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory)

@@ -31,19 +31,19 @@ from gunicorn.workers.gthread import TConn, ThreadWorker
 from sources.text_files import reject_bom
 
 _LOG = logging.getLogger("extender.serving")
-# kube-scheduler's client closes idle connections after 90 s: ours must not be first, or a call meets a closed one.
+# kube-scheduler closes idle connections after 90 s. Closing them earlier could make a call hit a closed connection.
 KEEP_ALIVE: Final = 120
 # Longer than kube-scheduler's timeout (5 s unless httpTimeout is set): a slower client is gone or is not a scheduler.
 _SLOWEST_CLIENT: Final = 6.0
 _DRAIN: Final = 3.0
-# From SIGTERM on, draining included; the ending of the background tasks comes after it, and all of it within 20 s.
+# Seconds from SIGTERM, including draining. Background tasks stop afterwards, and the whole shutdown fits in 20 s.
 _FINISH: Final = 16
 _MEMORY: Final = Path("/dev/shm")  # noqa: S108  # gunicorn's heartbeat file; the root file system may be read-only
 # How long a thread waits for a connection's next call: more than a scheduling cycle in a large cluster.
 _LINGER_MS: Final = 250
 # At least a whole TLS record (16 KiB), so that no decrypted byte stays behind where poll() does not see it.
 _READ_SIZE: Final = 2**16
-# Exactly the head that Go's client writes for kube-scheduler. Any other is left to gunicorn's parser.
+# Exactly the request head that kube-scheduler's Go client sends. Any other goes to gunicorn's parser.
 _SCHEDULER_HEAD: Final = re.compile(
     rb"POST (?P<path>[/\w]{1,64}) HTTP/1\.1\r\n"
     rb"Host: [\w.:\[\]-]{1,260}\r\n"
@@ -73,15 +73,15 @@ class ServedApplication(Protocol):
         ...
 
     def start(self) -> None:
-        """Begin the background tasks."""
+        """Start the background tasks."""
         ...
 
     def drain(self) -> None:
-        """Stop being ready."""
+        """Start reporting not ready."""
         ...
 
     def stop(self) -> None:
-        """End the background tasks."""
+        """Stop the background tasks."""
         ...
 
 
@@ -89,7 +89,7 @@ class ServedApplication(Protocol):
 class ListenerConfig:
     """Where and how kube-scheduler's calls are received.
 
-    With a certificate the listener speaks TLS, with `client_ca` to clients with a certificate of that authority only.
+    With a certificate the listener uses TLS; with `client_ca` it accepts only client certificates signed by that CA.
     The files are read again for each connection, so that a rotated certificate needs no restart.
     """
 
@@ -103,23 +103,23 @@ class ListenerConfig:
     def __post_init__(self) -> None:
         if self.certificate is None and not _is_loopback(self.host):
             raise ValueError(
-                f"listening on {self.host} without a certificate; allowed is a loopback address, or --tls-certificate"
+                f"cannot listen on {self.host} without a certificate: use a loopback address or --tls-certificate"
             )
         if (self.certificate is None) != (self.key is None) or (self.client_ca and self.certificate is None):
-            raise ValueError("a certificate needs its key, and client certificates need both")
+            raise ValueError("a certificate and its key must be given together, and a client CA requires both")
         self.check_tls()
 
     def check_tls(self) -> None:
-        """Refuse files that no connection can be made with; with such ones every call is refused.
+        """Check that the TLS files are usable; otherwise every connection would fail.
 
         Raises:
-            ValueError: what was seen, and what is allowed.
+            ValueError: a file is unreadable or invalid.
         """
         if self.certificate is not None and self.key is not None:
             _load_tls(self.certificate, self.key, self.client_ca)
 
     def tls_trouble(self) -> str:
-        """Say what is wrong with the files as they are now, after a rotation perhaps; nothing where they are fine."""
+        """Return what is currently wrong with the TLS files, for example after a rotation; empty if they are usable."""
         try:
             self.check_tls()
         except ValueError as problem:
@@ -132,16 +132,16 @@ def _load_tls(certificate: Path, key: Path, client_ca: Path | None) -> None:
         reject_bom(file)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     try:
-        context.load_cert_chain(certificate, key, password="")  # an encrypted key would have us ask the terminal
+        context.load_cert_chain(certificate, key, password="")  # never prompt for an encrypted key's password
     except OSError as problem:
         raise ValueError(
-            f"{certificate} and {key}: {problem}; allowed is a PEM certificate and its own, unencrypted PEM key"
+            f"{certificate} and {key}: {problem}; expected a PEM certificate and its matching unencrypted PEM key"
         ) from problem
     try:
         if client_ca is not None:
             context.load_verify_locations(client_ca)
     except OSError as problem:
-        raise ValueError(f"{client_ca}: {problem}; allowed are PEM certificates") from problem
+        raise ValueError(f"{client_ca}: {problem}; expected PEM certificates") from problem
 
 
 def _is_loopback(host: str) -> bool:
@@ -161,9 +161,9 @@ class _Log(Logger):
 
 
 class _Worker(ThreadWorker):
-    """Drains before it ends, and lets no client keep a thread by being slow: a few of them would stop all calls."""
+    """A worker that drains before exiting and disconnects slow clients, a few of which could block all threads."""
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # whatever gunicorn makes workers with
+    def __init__(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # gunicorn's worker arguments
         super().__init__(*args, **kwargs)
         self._busy: dict[TConn, float] = {}
         self._lingering = threading.Semaphore(self.cfg.threads // 2)  # the other threads stay free for other clients
@@ -179,7 +179,7 @@ class _Worker(ThreadWorker):
         self.poller.register(conn.sock, selectors.EVENT_READ, partial(self.on_pending_socket_readable, conn))
 
     def handle(self, conn: TConn) -> bool:
-        """Answer a request and the calls that follow it closely, noting since when each keeps the thread."""
+        """Answer a request and any that follow it closely, recording when each began to occupy the thread."""
         self._busy[conn] = time.monotonic()
         try:
             keep = super().handle(conn)
@@ -188,7 +188,7 @@ class _Worker(ThreadWorker):
             self._busy.pop(conn, None)
 
     def _linger(self, conn: TConn) -> bool:
-        """Stay with a connection if a thread can be spared; return whether to keep the connection open."""
+        """Keep serving a connection if a thread can be spared; return whether to keep the connection open."""
         webhooks = getattr(self.wsgi, "wsgi_app", None)
         if not isinstance(webhooks, DirectWebhooks) or not self._lingering.acquire(blocking=False):
             return True
@@ -232,14 +232,16 @@ class _Worker(ThreadWorker):
         super().murder_pending()
         late = time.monotonic() - _SLOWEST_CLIENT
         for conn in [conn for conn, since in tuple(self._busy.items()) if since < late]:
-            _LOG.warning("hanging up on %s: no whole request within %.0f s", conn.client, _SLOWEST_CLIENT)
+            _LOG.warning(
+                "closing the connection to %s: no complete request within %.0f s", conn.client, _SLOWEST_CLIENT
+            )
             self._busy.pop(conn, None)
             # Bypass the TLS shutdown, which would wait for the peer; the thread then reads EOF and returns.
             with contextlib.suppress(OSError):
                 socket.socket.shutdown(conn.sock, socket.SHUT_RDWR)
 
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
-        """On SIGTERM: be not ready at once, and begin to end a little later."""
+        """On SIGTERM, report not ready at once and start shutting down a little later."""
         cast("ExtenderServer", self.app).drain()
         timer = threading.Timer(_DRAIN, lambda: super(_Worker, self).handle_exit(sig, frame))
         timer.daemon = True
@@ -279,25 +281,25 @@ class ExtenderServer(BaseApplication):
         try:
             super().run()
         except SystemExit as end:
-            # The worker passes here too, and tells its parent by these very codes why it ended.
+            # The worker process also exits through here, and must pass these exit codes to its parent unchanged.
             if os.getpid() == parent and end.code in {Arbiter.WORKER_BOOT_ERROR, Arbiter.APP_LOAD_ERROR}:
                 raise SystemExit(1) from end
             raise
 
     def load_config(self) -> None:
-        """Tell gunicorn everything; it reads no file and no environment for us."""
+        """Set all of gunicorn's options; no configuration file or environment variable is read."""
         for name, value in _settings(self._listening).items():
             self.cfg.set(name, value)
         self.cfg.set("worker_exit", lambda _arbiter, _worker: self._end())
 
     def load(self) -> Any:  # noqa: ANN401  # any WSGI application
-        """Make and start what is served."""
+        """Create and start the application."""
         self._served = self._make()
         self._served.start()
         return self._served.app
 
     def drain(self) -> None:
-        """Take what is served out of readiness."""
+        """Make the application report not ready."""
         if self._served is not None:
             self._served.drain()
 

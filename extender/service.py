@@ -55,13 +55,12 @@ _SILENT_FOR: Final = 150.0
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ExtenderDependencies:
-    """What a replica is started with.
+    """The dependencies and settings of a replica.
 
-    `identity` is its pod's name, or the host's where there is no pod. `close` ends the API's open watches, so that
-    their threads come back. `tls_trouble` says why kube-scheduler cannot connect now, nothing where it can.
-    Without an `admin_port` there is no second listener, without `run_probes` no check of the queries.
-    With `page`, the second listener also serves the live page. With `private_diagnostics`, it names pods only on
-    loopback.
+    `identity` is the pod's name, or the host's outside a pod. `close` ends the API's open watches, so that their
+    threads return. `tls_trouble` returns why kube-scheduler cannot connect, or an empty string. Without `admin_port`
+    there is no admin listener, and without `run_probes` queries are not checked. With `page`, the admin listener also
+    serves the live page. With `private_diagnostics`, it names pods only on loopback.
     """
 
     api: KubeApi
@@ -108,7 +107,7 @@ class ExtenderService:
             clock=around.clock,
         )
         replica = Replica(around.namespace, around.identity)
-        # By the API server's clock, so that one read of the Lease tells whether this replica is alive.
+        # Use the API server's clock, so that one read of the Lease shows whether this replica is alive.
         server_time = self._watch.server_time
         self._lease = ReplicaLease(
             TimedApi(self._api, server_time), replica, clock=server_time, word=self._make_acknowledgement()
@@ -120,7 +119,7 @@ class ExtenderService:
         self.admin = None if around.admin_port is None else self._listen(around.admin_host, around.admin_port)
 
     def start(self) -> None:
-        """Begin to watch, poll, renew and serve the second listener, in threads."""
+        """Start the threads that watch, poll, renew the Lease and serve the admin listener."""
         sys.setswitchinterval(_SWITCH_EVERY)
         self._around.policy_file.listen(self.use_policy)
         self._watch.start(self._stopping)
@@ -161,7 +160,7 @@ class ExtenderService:
         self._watch.join(within)
 
     def explain(self, namespace: str, name: str) -> dict[str, Any] | None:
-        """Say what the filter and the score would answer for a pod on every known node; None without such a pod."""
+        """Return the filter and prioritize results for a pod on every known node; None if there is no such pod."""
         path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         try:
             pod = decode_checked(decode_lean_pod, self._api.request("GET", path, timeout=5.0).body)
@@ -172,7 +171,7 @@ class ExtenderService:
         return known | {"policyHash": self.memory.compiled_policies.current.digest}
 
     def nodes(self) -> dict[str, Any]:
-        """Describe every known node, whatever the pod."""
+        """Describe every known node, independent of any pod."""
         board = self.memory.board
         rows = describe_nodes(dict(self.memory.cache.nodes), board.ratings, board.standing)
         return {"nodes": rows, "policyHash": self.memory.compiled_policies.current.digest}

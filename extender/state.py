@@ -27,7 +27,7 @@ class PodAndNodeCache:
         self.nodes: dict[str, Node] = {}
         self._residents: dict[str, WorkloadPod] = {}
         self._pending: dict[str, Pod] = {}
-        self._refused: dict[str, float] = {}  # when each of these was first seen refused by kube-scheduler
+        self._refused: dict[str, float] = {}  # when each pending pod was first seen unschedulable
         self._turns: dict[str, deque[PodTransition]] = {}
         self._requested: dict[str, Counter[str]] = {}
         self._memory = memory
@@ -109,7 +109,7 @@ class PodAndNodeCache:
             return [turn for turns in self._turns.values() for turn in turns]
 
     def requested(self) -> Mapping[str, Mapping[str, int]]:
-        """Return what the pods of each workload (`namespace/name`) request in sum, by resource."""
+        """Return the total requests of each workload's pods (`namespace/name`), by resource."""
         with self._lock:
             return {workload: dict(amounts) for workload, amounts in self._requested.items()}
 
@@ -157,7 +157,7 @@ class LedgerCache:
         self._by_owner: dict[WorkloadRef, Records] = {}
 
     def put(self, record: EvictionRecord) -> None:
-        """Record a new or changed record."""
+        """Store a new or changed record."""
         before = self._by_name.get(record.name)
         self._by_name[record.name] = record
         # One assignment per owner: a reader that briefly missed the record would let the pod back onto its node.
@@ -184,7 +184,7 @@ class LedgerCache:
         return tuple(other for other in self._by_owner.get(owner, ()) if other.name != name)
 
     def of(self, owners: Iterable[WorkloadRef]) -> Records:
-        """Return the records about any of these owners of a pod; one about two of them comes twice."""
+        """Return the records for any of a pod's owners; a record that matches two owners appears twice."""
         found: Records = ()
         for owner in owners:
             found += self._by_owner.get(owner, ())

@@ -33,7 +33,7 @@ class OwnPod:
 
 
 class Waker:
-    """Annotates our own pod when it was `nudged` while pods sleep, or when time alone changes a sleeper's answer."""
+    """Annotates the extender's own pod when `nudged` is set while pods sleep, or when a sleeping pod's wait ends."""
 
     def __init__(self, api: KubeApi, pod: OwnPod, memory: ReplicaState, *, clock: Clock) -> None:
         self._api = api
@@ -46,7 +46,7 @@ class Waker:
         self.trouble = ""
 
     def run(self, stop: threading.Event) -> None:
-        """Wake whenever it is called for."""
+        """Wake pods as needed until `stop` is set."""
         while not stop.wait(_LOOK_EVERY):
             self.step()
 
@@ -56,7 +56,7 @@ class Waker:
         self._memory.nudged.set()
 
     def step(self) -> bool:
-        """Wake if it is called for and was not tried just now; tell whether it was done."""
+        """Wake pods if necessary, subject to the rate limit; return whether that was done."""
         now = self._clock.monotonic()
         self._memory.holding.sweep(now)
         # Read the flag before the sleepers, so that a nudge for a pod added in between is kept.

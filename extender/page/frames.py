@@ -36,7 +36,7 @@ class _NodeRow(NamedTuple):
     slack: float | None = None
     buoyancy: float | None = None
     congested: bool = False
-    scores: Sequence[float | str | None] = ()  # by resource: its score, or why there is none
+    scores: Sequence[float | str | None] = ()  # by resource: its score, or why it has none
     assumed: Sequence[float | None] = ()
     left_out: str | None = None
 

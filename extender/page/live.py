@@ -79,7 +79,7 @@ class LivePage:
         by, value = request.args.get("by", ""), request.args.get("value", "")
         matches = _POD_FILTERS.get(by)
         if matches is None:
-            return error_response(400, f"by={by!r} is no filter; allowed are {', '.join(_POD_FILTERS)}")
+            return error_response(400, f"by: expected one of {', '.join(_POD_FILTERS)}, got {by!r}")
         with self._lock:
             found = (describe_pod(pod) for pod in self._reader.pods() if matches(pod, value))
             pods = list(islice(found, 1 if by == "name" else MAX_PODS + 1))

@@ -73,7 +73,7 @@ def describe_rails(report: ReportStatus) -> list[Json]:
 
 
 def describe_record(record: EvictionRecord) -> Json:
-    """Return an eviction record as an entry of the time line."""
+    """Return an eviction record as an entry of the timeline."""
     seen = record.verification
     return {
         "id": record.name,

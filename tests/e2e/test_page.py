@@ -227,7 +227,7 @@ def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
         page.clock.fast_forward(5000)
         expect(panel(page, "Active plan")).to_contain_text("0 of 1 moved")
     page.clock.fast_forward(5000)
-    expect(page.get_by_role("alert")).to_contain_text("Outdated: this is the state of")
+    expect(page.get_by_role("alert")).to_contain_text("Outdated: showing the state at")
     button(page, "n1, no data").click()
     expect(page.get_by_role("dialog")).to_contain_text("Pods cannot be read")
 

@@ -64,7 +64,7 @@ def test_a_silent_slot_loses_its_plan_for_good(caplog: pytest.LogCaptureFixture)
     assert orders.lease_annotations(synced=True, now=0.0) == {PLAN: None, DROPPED: "u/1"}
     assert orders.drops == 1
     assert [*orders.remarks()] == ["plan p was dropped: its slot was not renewed for over 10 s"]
-    assert "plan p is dropped: its slot was not renewed for too long" in caplog.text
+    assert "dropping plan p: its slot was not renewed in time" in caplog.text
 
 
 def test_nor_is_a_later_revision_of_it_obeyed() -> None:

@@ -93,16 +93,16 @@ def test_a_pod_is_explained(client: FlaskClient) -> None:
 @pytest.mark.parametrize(
     ("query", "status", "error"),
     [
-        ("?pod=shop/gone", 404, "there is no pod shop/gone, or it cannot be read now"),
-        ("?pod=web-0", 400, "pod='web-0' names no pod; allowed is pod=<namespace>/<name>"),
+        ("?pod=shop/gone", 404, "pod shop/gone does not exist or cannot be read"),
+        ("?pod=web-0", 400, "expected pod=<namespace>/<name>, got 'web-0'"),
         (
             "?pod=shop/a/../../secrets/b",
             400,
-            "pod='shop/a/../../secrets/b' names no pod; allowed is pod=<namespace>/<name>",
+            "expected pod=<namespace>/<name>, got 'shop/a/../../secrets/b'",
         ),
-        ("?pod=shop/a%3Fwatch=1", 400, "pod='shop/a?watch=1' names no pod; allowed is pod=<namespace>/<name>"),
-        ("?pod=../web-0", 400, "pod='../web-0' names no pod; allowed is pod=<namespace>/<name>"),
-        ("", 400, "pod='' names no pod; allowed is pod=<namespace>/<name>"),
+        ("?pod=shop/a%3Fwatch=1", 400, "expected pod=<namespace>/<name>, got 'shop/a?watch=1'"),
+        ("?pod=../web-0", 400, "expected pod=<namespace>/<name>, got '../web-0'"),
+        ("", 400, "expected pod=<namespace>/<name>, got ''"),
     ],
 )
 def test_a_question_about_no_pod_gets_an_error(client: FlaskClient, query: str, status: int, error: str) -> None:

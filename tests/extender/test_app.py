@@ -70,7 +70,7 @@ def test_a_body_that_is_no_request_is_answered_in_the_right_shape(verb: str, bod
 def test_a_filter_request_without_readable_names_is_an_error_so_that_every_node_passes() -> None:
     response = make_client().post("/v1/filter", json={"Pod": POD, "NodeNames": "n1"})
 
-    assert response.get_json()["Error"] == "NodeNames is a JSON str; allowed is a list of names or null"
+    assert response.get_json()["Error"] == "NodeNames: expected a list of names or null, got str"
 
 
 def test_names_that_are_no_strings_are_left_out() -> None:
@@ -89,7 +89,7 @@ def test_whole_nodes_without_names_give_an_explicit_list(items: object) -> None:
 def test_whole_nodes_that_are_no_list_are_an_error() -> None:
     response = make_client().post("/v1/filter", json={"Pod": POD, "Nodes": {"items": {}}, "NodeNames": None})
 
-    assert response.get_json()["Error"] == "Nodes.items is a JSON dict; allowed is a list of nodes or null"
+    assert response.get_json()["Error"] == "Nodes.items: expected a list of nodes or null, got dict"
 
 
 def test_fc_067_whole_nodes_are_reported_once_and_counted_each_time(caplog: pytest.LogCaptureFixture) -> None:

@@ -46,7 +46,7 @@ def test_an_address_that_others_can_reach_needs_a_certificate(policy: Path) -> N
     result = run(policy, "--host", "10.0.0.7")
 
     assert result.exit_code == Exit.USAGE
-    assert "listening on 10.0.0.7 without a certificate; allowed is a loopback address" in result.output
+    assert "cannot listen on 10.0.0.7 without a certificate: use a loopback address" in result.output
 
 
 def test_one_port_cannot_serve_both_listeners(policy: Path) -> None:

@@ -65,7 +65,7 @@ def test_pods_are_found_up_to_a_limit_with_pauses_for_webhooks(client, memory, m
     }.items():
         assert [pod["name"] for pod in client.get(f"/page/pods?by={query}").json["pods"]] == [f"shop/{name}"]
     assert client.get("/page/pods?by=search&value=sho").json["truncated"]
-    assert "allowed are node" in client.get("/page/pods?by=colour").json["error"]
+    assert "expected one of node" in client.get("/page/pods?by=colour").json["error"]
     assert pauses
 
 

@@ -201,7 +201,7 @@ def test_loopback_needs_no_certificate(host: str) -> None:
 
 @pytest.mark.parametrize("host", ["192.0.2.1", "10.0.0.7", "extender.example"])
 def test_any_other_address_needs_one(host: str) -> None:
-    with pytest.raises(ValueError, match=f"listening on {host} without a certificate"):
+    with pytest.raises(ValueError, match=f"cannot listen on {host} without a certificate"):
         ListenerConfig(host=host)
 
     assert ListenerConfig(host=host, certificate=CERTIFICATE, key=KEY).host == host
@@ -209,7 +209,7 @@ def test_any_other_address_needs_one(host: str) -> None:
 
 @pytest.mark.parametrize("files", [{"certificate": CERTIFICATE}, {"key": KEY}, {"client_ca": CA}])
 def test_half_a_tls_set_up_is_refused(files: dict[str, Path]) -> None:
-    with pytest.raises(ValueError, match="needs its key"):
+    with pytest.raises(ValueError, match="a certificate and its key must be given together"):
         ListenerConfig(**files)  # type: ignore[arg-type]  # mypy cannot tell the keys
 
 
@@ -217,13 +217,11 @@ def test_files_that_no_connection_could_be_made_with_are_refused(tmp_path: Path)
     garbage = tmp_path / "garbage.pem"
     garbage.write_text("no PEM")
 
-    with pytest.raises(
-        ValueError, match=r"server\.pem and .*client-key\.pem: .*; allowed is a PEM certificate and its"
-    ):
+    with pytest.raises(ValueError, match=r"server\.pem and .*client-key\.pem: .*; expected a PEM certificate and its"):
         ListenerConfig(certificate=CERTIFICATE, key=CLIENT_TLS / "client-key.pem")
     with pytest.raises(ValueError, match=r"garbage\.pem and .*server-key\.pem: "):
         ListenerConfig(certificate=garbage, key=KEY)
-    with pytest.raises(ValueError, match=r"garbage\.pem: .*; allowed are PEM certificates"):
+    with pytest.raises(ValueError, match=r"garbage\.pem: .*; expected PEM certificates"):
         ListenerConfig(certificate=CERTIFICATE, key=KEY, client_ca=garbage)
     garbage.write_text(CA.read_text(), encoding="utf-8-sig")
     with pytest.raises(ValueError, match=r"garbage\.pem: begins with a byte order mark"):

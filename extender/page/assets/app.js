@@ -34,7 +34,7 @@ function Warnings() {
   const counted = nodes.filter((node) => !node.leftOut);
   const lacking = ["stale", "missing"].map((state) => {
     const number = policy.resources.length && counted.filter((node) => node.signals === state).length;
-    return number && `Signals are ${state} for ${count(number)} of ${plural(counted.length, "node")}: headroom is unknown there.`;
+    return number && `Signals are ${state} for ${count(number)} of ${plural(counted.length, "node")}: their headroom is unknown.`;
   });
   const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
   const all = [
@@ -123,7 +123,7 @@ function LiveApp() {
   }, [paused]);
 
   const alert = error && html`<p class="notice failure" role="alert">
-    ${frame && `Outdated: this is the state of ${localTime(frame.at)}. `}The extender cannot be read: ${error}
+    ${frame && `Outdated: showing the state at ${localTime(frame.at)}. `}The extender cannot be read: ${error}
   </p>`;
   if (!frame) return html`<${Header} /><main>${alert || html`<${Empty}>Loading…<//>`}</main>`;
   const findPods = (by, value) => getJson(`pods?${new URLSearchParams({ by, value })}`);

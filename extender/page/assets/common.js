@@ -65,7 +65,7 @@ function Link({ kind, id, text = id }) {
 }
 const link = (kind, id) => id && html`<${Link} kind=${kind} id=${id} />`;
 
-/** Buttons of which one is pressed; `options` are pairs of value and label. */
+/** A group of buttons with one selected; `options` are pairs of value and label. */
 function Switch({ label, options, value, onChange }) {
   return html`<div class="switch" role="group" aria-label=${label}>
     ${options.map(
@@ -74,7 +74,7 @@ function Switch({ label, options, value, onChange }) {
   </div>`;
 }
 
-/** A decorative bar; its number always stands beside it. */
+/** A decorative bar; its number is always shown beside it. */
 function Bar({ fraction, tone }) {
   return html`<span class="bar ${tone}"><span style=${{ width: percent(fraction) }} /></span>`;
 }

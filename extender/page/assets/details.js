@@ -14,7 +14,7 @@ function RelatedDecisions({ test }) {
   return html`<h3>Decisions</h3><${DecisionList} decisions=${useContext(View).decisions.filter(test)} />`;
 }
 
-/** Looks pods up once, since that is a pass over all pods in the extender. Gives `pods`, or a `status` to show. */
+/** Looks pods up once, since that is a pass over all pods in the extender. Returns `pods`, or a `status` to show. */
 function usePods(by, value) {
   const { findPods } = useContext(View);
   const [result, setResult] = useState({ status: "Loading…" });
@@ -74,7 +74,7 @@ function NodeDetails({ id }) {
     Unusable: node.unusable,
   };
   return html`<${Facts} facts=${facts} />
-    <${Section} title="Resources" head=${["Resource", "Score (1 is saturated)", "Of that assumed"]} rows=${rows} />
+    <${Section} title="Resources" head=${["Resource", "Score (1 is saturated)", "Assumed part"]} rows=${rows} />
     <${PodTable} by="node" value=${id} />${related}`;
 }
 
@@ -155,7 +155,7 @@ const DETAILS = {
   workload: [(id) => `Workload ${id}`, WorkloadDetails],
   rail: [(id) => `Rail ${id}`, RailDetails],
   decision: [() => "Decision", DecisionDetails],
-  search: [(id) => `Names with “${id}”`, SearchResults],
+  search: [(id) => `Names containing “${id}”`, SearchResults],
   pending: [() => "Pending pods", () => html`<${PodTable} by="node" value="" />`],
 };
 

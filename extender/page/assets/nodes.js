@@ -3,7 +3,7 @@
 const MAX_TILES = 48; // more nodes are drawn as small cells
 const MAX_LARGE_CELLS = 1000;
 const LOWEST_TILES = 6;
-const HEAT_BOUNDS = [0, 0.1, 0.25, 0.5]; // of headroom, between the classes heat-0 to heat-4
+const HEAT_BOUNDS = [0, 0.1, 0.25, 0.5]; // headroom bounds between the classes heat-0 to heat-4
 const NO_DATA = { stale: "stale", missing: "no data", "left out": "left out" };
 
 /** The order is that of `_NodeRow` in frames.py. */

@@ -42,7 +42,7 @@ function KeyFigures() {
       `${count(congested)} of ${plural(nodes.length, "node")} congested`)}
     ${card("Least slack", "slack", signed, missed > 0, `${plural(missed, "workload")} below the threshold`)}
     ${card(pending, "pending", count, summary.pending > 0, `${plural(summary.pods, "pod")} on nodes`)}
-    ${card(label, field, count, false, `${plural(refusals, "refusal")} in the time line`)}
+    ${card(label, field, count, false, `${plural(refusals, "refusal")} in the timeline`)}
   </section>`;
 }
 
@@ -77,7 +77,7 @@ function Workloads() {
   const { workloads, policy } = useContext(View);
   const [shown, more] = useFirst(workloads, 4);
   const why = policy.slos.length ? "No slack is known for any objective." : "The policy has no objectives (slos).";
-  return html`<${Panel} title="Workloads" hint="by slack; a dot is a pod, the line the threshold">
+  return html`<${Panel} title="Workloads" hint="by slack; dots are pods, the line is the threshold">
     ${shown.length
       ? html`<ul>${shown.map((one) => html`<${WorkloadRow} key="${one.slo}/${one.name}" workload=${one} />`)}</ul>`
       : html`<${Empty}>${why}<//>`}
@@ -96,7 +96,7 @@ const KINDS = {
   event: { label: "Event", tone: "neutral" },
 };
 
-/** The headline and the reason of an entry in the time line. */
+/** The headline and the reason of an entry in the timeline. */
 function decisionText(one) {
   if (one.kind === "event") return [null, one.reason];
   if (one.kind === "plan") return [planProgress(one), [one.phase, one.reason].filter(Boolean).join(": ")];
@@ -164,12 +164,12 @@ function Budgets() {
       <small class="muted">${one.member}</small>`,
     html`<${Bar} tone="good" fraction=${one.left / (one.max || 1)} />
       <span class=${!one.left && "bad"}>${one.left} of ${one.max}</span>
-      <small class="muted">${one.freesAt && `frees in ${duration(one.freesAt - at)}`}</small>`,
+      <small class="muted">${one.freesAt && `one more in ${duration(one.freesAt - at)}`}</small>`,
   ];
   return html`<${Panel} title="Budgets left"
     tools=${sections.size > 1 && html`<${Switch} label="Limits of" options=${options} value=${section} onChange=${setSection} />`}>
     ${section
-      ? html`<${Table} head=${["Limit, where most used", "Left"]} rows=${sections.get(section).map(row)} />`
+      ? html`<${Table} head=${["Limit (highest usage)", "Left"]} rows=${sections.get(section).map(row)} />`
       : html`<${Empty}>The policy has no limits.<//>`}
   <//>`;
 }
