@@ -57,7 +57,7 @@ def test_second_eviction_that_is_refused_ends_the_plan_half_way() -> None:
     result = process.attempt()
 
     assert result.outcome == "Aborted"
-    assert "not evicted: given up: timeout: 3 tries" in result.detail
+    assert "not evicted: given up: timeout: 3 attempts" in result.detail
     assert "429 disruption budget" in result.detail
     assert len(site.witness.evicted) == 1
     released(site)

@@ -198,7 +198,7 @@ def test_process_that_is_told_to_stop_closes_its_plan_and_frees_the_slot(alive: 
     process.setting.stop.set()
 
     assert eventually(lambda: ended(site)) < 5
-    assert "is ending" in site.plan().reason
+    assert "is shutting down" in site.plan().reason
     eventually(lambda: site.slot().plan is None)  # the slot is freed after the plan's end is written
 
 
