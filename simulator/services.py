@@ -112,21 +112,31 @@ class SimulatedExtender:
 
 
 class SimulatedDescheduler:
-    """One descheduler process, whose cycle and plan loops run as cooperative threads on virtual time."""
+    """One descheduler process, whose cycle and plan loops run as cooperative threads on virtual time.
+
+    `name` is its user in the call log and in fault patterns; two processes need two names.
+    """
 
     def __init__(
-        self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, seed: int = 1, pace: SolvePace | None = None
+        self,
+        server: ApiServer,
+        scraper: Scraper,
+        policy: PolicyFile,
+        *,
+        seed: int = 1,
+        pace: SolvePace | None = None,
+        name: str = "descheduler",
     ) -> None:
         self._pace = pace or SolvePace()
         self._clock, self._scraper, self._trigger = server.clock, scraper, WatchPollTrigger(server)
         self._turns = CooperativeThreads(server.clock)
         self.process = Process(
             DeschedulerConfig(
-                api=NonBlockingApi(server, "descheduler"),
+                api=NonBlockingApi(server, name),
                 policy=policy,
                 open_signals=self._open,
                 namespace=OWN,
-                holder="descheduler-0",
+                holder=f"{name}-0",
                 clock=server.clock,
                 stop=self._turns.stop,
                 seed=seed,

@@ -27,6 +27,7 @@ from controlplane.observer import (
     in_order,
     is_healthy,
 )
+from controlplane.surges import AuditedSurge, SurgeReplay
 from controlplane.waiting import NotInTimeError, wait_until
 
 _WHOLE = 100
@@ -107,7 +108,9 @@ class AuditRules:
 
     `floor` is the number of Ready replicas a workload must keep. Workloads in `pending` may end with pods that are not
     Ready. Each eviction from a workload in `budgeted` must be covered by a PodDisruptionBudget, so that the check
-    cannot pass vacuously. `users` may evict pods but not delete them.
+    cannot pass vacuously. `users` may evict pods but not delete them. Evictions by `outsiders`, such as a drain's, are
+    not held to the limits or the floor. A surge counts against the limits from its start, and may keep a pod detached
+    for `longest_surge` seconds.
     """
 
     workload: int = 1
@@ -118,6 +121,8 @@ class AuditRules:
     pending: frozenset[str] = frozenset()
     budgeted: frozenset[str] = frozenset()
     users: frozenset[str] = frozenset()
+    outsiders: frozenset[str] = frozenset()
+    longest_surge: float = math.inf
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -210,6 +215,7 @@ class AuditResult:
     findings: tuple[str, ...]
     evictions: tuple[AuditedEviction, ...]
     budgets_judged: int
+    surges: tuple[AuditedSurge, ...] = ()
 
     def __str__(self) -> str:
         return f"{len(self.evictions)} evictions, {self.budgets_judged} checked against a PDB"
@@ -220,20 +226,28 @@ def audit_evictions(
 ) -> AuditResult:
     """Replay object changes and audited requests, and return every violation of `rules`."""
     replay = _Replay()
+    excused = frozenset(call.uid for call in _granted(calls) if call.user in rules.outsiders)
+    calls = [call for call in calls if call.user not in rules.outsiders]
+    surges = SurgeReplay(replay.state, excused)
     for change in changes:
+        metadata = change.body["metadata"]
+        if change.kind == "Pod" and (before := replay.state.find("Pod", metadata["namespace"], metadata["name"])):
+            surges.pod_changed(before, change)
         replay.step(change)
+    replay.evictions = [eviction for eviction in replay.evictions if eviction.uid not in excused]
     known = {uid for uids in replay.uids.values() for uid in uids}
     findings = [
         *replay.findings,
         *_twice(calls, replay.uids),
         *_deleted(calls, rules),
-        *_over_limits(calls, replay, rules),
+        *_over_limits(calls, replay, surges.surges, rules),
+        *surges.findings(longest=rules.longest_surge),
         *_under_floor(replay.evictions, rules),
         *_unseen(calls, replay, known),
         *_unbudgeted(replay, rules),
         *_missing_replicas(replay.state, rules),
     ]
-    return AuditResult(tuple(findings), tuple(replay.evictions), len(replay.judged))
+    return AuditResult(tuple(findings), tuple(replay.evictions), len(replay.judged), tuple(surges.surges))
 
 
 def _granted(calls: Sequence[AuditedRequest]) -> list[AuditedRequest]:
@@ -272,22 +286,35 @@ def _unbudgeted(replay: _Replay, rules: AuditRules) -> Iterator[str]:
             yield f"{eviction.pod} was evicted, but no PDB covered it"
 
 
-def _over_limits(calls: Sequence[AuditedRequest], replay: _Replay, rules: AuditRules) -> Iterator[str]:
+_Move = AuditedEviction | AuditedSurge
+
+
+def _over_limits(
+    calls: Sequence[AuditedRequest], replay: _Replay, surges: Sequence[AuditedSurge], rules: AuditRules
+) -> Iterator[str]:
     by_uid = {eviction.uid: eviction for eviction in replay.evictions}
-    known = [(call.at, by_uid[call.uid]) for call in _granted(calls) if call.uid in by_uid]
-    scopes: list[tuple[str, int, Callable[[AuditedEviction], object]]] = [
+    evictions = [(call.at, by_uid[call.uid]) for call in _granted(calls) if call.uid in by_uid]
+    yield from _over_windows(evictions, "evictions", rules)
+    if surges:
+        surged = {surge.uid for surge in surges if surge.end == "evicted"}
+        plain = [(at, eviction) for at, eviction in evictions if eviction.uid not in surged]
+        yield from _over_windows([*plain, *((surge.began, surge) for surge in surges)], "moves begun", rules)
+
+
+def _over_windows(moves: Sequence[tuple[float, _Move]], what: str, rules: AuditRules) -> Iterator[str]:
+    scopes: list[tuple[str, int, Callable[[_Move], object]]] = [
         ("workload", rules.workload, lambda one: one.workload or one.uid),
         ("node", rules.node, lambda one: one.node),
         ("cluster", rules.cluster, lambda _: ""),
     ]
     for scope, most, key in scopes:
         times: dict[object, list[float]] = {}
-        for at, eviction in known:
-            times.setdefault(key(eviction), []).append(at)
+        for at, move in moves:
+            times.setdefault(key(move), []).append(at)
         for where, moments in times.items():
             worst = max(sum(0 <= later - first < rules.window for later in moments) for first in moments)
             if worst > most:
-                yield f"{worst} evictions within {rules.window:g} s in the {scope} {where}; the limit is {most}"
+                yield f"{worst} {what} within {rules.window:g} s in the {scope} {where}; the limit is {most}"
 
 
 def _under_floor(evictions: Sequence[AuditedEviction], rules: AuditRules) -> Iterator[str]:

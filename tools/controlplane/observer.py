@@ -211,12 +211,13 @@ def evicted(pods: list[Object]) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class ObjectRevision:
-    """One change of one object: `gone` says that it was deleted, `body` is how it was then."""
+    """One change of one object: `gone` says that it was deleted, `body` is how it was then, `at` when it was seen."""
 
     revision: int
     kind: str
     body: Object
     gone: bool
+    at: float = 0.0
 
 
 def in_order(seen: Mapping[str, Iterable[ObservedEvent]]) -> list[ObjectRevision]:
@@ -234,7 +235,7 @@ def in_order(seen: Mapping[str, Iterable[ObservedEvent]]) -> list[ObjectRevision
 
 def _change(kind: str, seen: ObservedEvent) -> ObjectRevision:
     revision = int(seen.body["metadata"]["resourceVersion"])
-    return ObjectRevision(revision, kind, seen.body, gone=seen.kind == "DELETED")
+    return ObjectRevision(revision, kind, seen.body, gone=seen.kind == "DELETED", at=seen.at)
 
 
 @dataclass
@@ -263,8 +264,12 @@ class ReplayedState:
         return self.objects.get((kind, namespace, name))
 
     def workload(self, body: Object) -> Key | None:
-        """Return the topmost owner of an object that is known here, None for one without an owner."""
-        owner = controller(body)
+        """Return the topmost owner of an object that is known here, None for one without an owner.
+
+        A detached pod, whose ReplicaSet owns but does not control it, still belongs to its Deployment.
+        """
+        owners: list[Object] = body["metadata"].get("ownerReferences") or []
+        owner = controller(body) or next((one for one in owners if one["kind"] == "ReplicaSet"), None)
         if owner is None:
             return None
         key = (owner["kind"], body["metadata"]["namespace"], owner["name"])

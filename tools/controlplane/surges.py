@@ -1,0 +1,113 @@
+"""The auditor's rules for surges: no gap in service, and no pod left outside its ReplicaSet.
+
+A surge is recognised by what happens to the pod, not by Bayplan's records. No code is shared with Bayplan.
+"""
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from controlplane.objects import Object
+from controlplane.observer import Key, ObjectRevision, ReplayedState, condition, controller, is_active_pod, is_healthy
+
+_HASH = "pod-template-hash"
+_MARKS = ("bayplan.dev/detached", "bayplan.dev/move", "bayplan.dev/move-deadline")
+
+
+@dataclass(slots=True, kw_only=True)
+class AuditedSurge:
+    """One time that a pod was out of its ReplicaSet. `wanted` is its Deployment's size at the start.
+
+    `end` is `evicted`, `given back` or `deleted`, and empty while the pod is detached.
+    """
+
+    pod: str
+    uid: str
+    node: str
+    workload: Key
+    wanted: int
+    began: float
+    ended: float = math.inf
+    end: str = ""
+
+
+@dataclass
+class SurgeReplay:
+    """Follows the pods of a replay. Evictions of the pods in `excused`, by UID, were somebody else's."""
+
+    state: ReplayedState
+    excused: frozenset[str] = frozenset()
+    surges: list[AuditedSurge] = field(default_factory=list)
+    gaps: list[str] = field(default_factory=list)
+
+    def pod_changed(self, before: Object, change: ObjectRevision) -> None:
+        """Judge a change of a pod; `state` does not have it yet."""
+        after, workload = change.body, self.state.workload(before)
+        if workload is None or workload[0] != "Deployment" or not is_active_pod(before):
+            return
+        uid = before["metadata"]["uid"]
+        surge = next((one for one in self.surges if one.uid == uid and not one.end), None)
+        if change.gone or not is_active_pod(after):
+            reason = condition(after, "DisruptionTarget").get("reason")
+            evicted = reason == "EvictionByEvictionAPI" and uid not in self.excused
+            if surge is not None:
+                surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
+            if evicted and surge is not None:
+                self._check_gap(before, "evicted", least=min(surge.wanted, self._least(workload)))
+            elif not reason and controller(before) and is_healthy(before):
+                self._check_surplus(before, workload)
+        elif surge is None and _HASH in _labels(before) and _HASH not in _labels(after):
+            wanted = self._deployment(workload).get("spec", {}).get("replicas", 0)
+            name, node = before["metadata"]["name"], before["spec"].get("nodeName", "")
+            self.surges.append(
+                AuditedSurge(pod=name, uid=uid, node=node, workload=workload, wanted=wanted, began=change.at)
+            )
+        elif surge is not None and controller(after):
+            surge.end, surge.ended = "given back", change.at
+
+    def findings(self, *, longest: float) -> Iterator[str]:
+        """Yield the gaps, the pods that are still detached or marked, and those detached for over `longest` seconds."""
+        yield from self.gaps
+        for surge in self.surges:
+            if not surge.end:
+                yield f"{surge.pod} is still detached"
+            elif surge.ended - surge.began > longest:
+                yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {longest:g} s"
+        for (kind, _, name), pod in self.state.objects.items():
+            keys = {*_labels(pod), *(pod["metadata"].get("annotations") or ())}
+            if kind == "Pod" and is_active_pod(pod) and (marks := [mark for mark in _MARKS if mark in keys]):
+                yield f"{name} still has {', '.join(marks)}"
+
+    def _check_surplus(self, pod: Object, workload: Key) -> None:
+        """Judge a ReplicaSet's deletion of a Ready pod, which a pod that was given back may have caused."""
+        if sizes := [surge.wanted for surge in self.surges if surge.workload == workload]:
+            self._check_gap(pod, "deleted", least=min(*sizes, self._least(workload)))
+
+    def _check_gap(self, pod: Object, verb: str, *, least: int) -> None:
+        workload = self.state.workload(pod)
+        members = [] if workload is None else self.state.members(workload)
+        left = sum(is_healthy(one) for one in members if one["metadata"]["uid"] != pod["metadata"]["uid"])
+        if left < least:
+            self.gaps.append(f"{pod['metadata']['name']} was {verb} with {left} Ready pods left, expected {least}")
+
+    def _least(self, workload: Key) -> int:
+        """Return the Ready pods that a Deployment must keep: all, or during a rollout what its strategy says."""
+        spec = self._deployment(workload).get("spec")
+        if spec is None:
+            return 0
+        wanted: int = spec.get("replicas", 1)
+        revisions = {
+            owner["uid"] for pod in self.state.members(workload) for owner in pod["metadata"]["ownerReferences"]
+        }
+        sets = [one for one in self.state.of("ReplicaSet", workload[1]) if self.state.workload(one) == workload]
+        if sum(bool(one["spec"].get("replicas")) or one["metadata"]["uid"] in revisions for one in sets) <= 1:
+            return wanted
+        allowed = ((spec.get("strategy") or {}).get("rollingUpdate") or {}).get("maxUnavailable", "25%")
+        return wanted - (allowed if isinstance(allowed, int) else int(allowed.removesuffix("%")) * wanted // 100)
+
+    def _deployment(self, workload: Key) -> Object:
+        return self.state.objects.get(workload) or {}
+
+
+def _labels(body: Object) -> dict[str, str]:
+    return body["metadata"].get("labels") or {}
