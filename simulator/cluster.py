@@ -18,6 +18,7 @@ from simulator.prometheus import Scraper
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
 from simulator.services import SimulatedDescheduler, SimulatedExtender, SolvePace, policy_file
+from sources.policy_file import PolicyFile
 
 _HOST: Final = "kubernetes.io/hostname"
 _TICK: Final = 0.25
@@ -105,9 +106,14 @@ class SimulatedCluster:
 
     def install(self, policy: str) -> None:
         """Start both services with the YAML text `policy`, and restart kube-scheduler with the extender."""
-        known = self._policy = policy_file(policy)
-        self.extender = SimulatedExtender(self.server, self.scraper, known)
+        known = policy_file(policy)
+        self.install_extender(known)
         self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
+
+    def install_extender(self, policy: PolicyFile) -> None:
+        """Start the extender alone, and restart kube-scheduler with it."""
+        self._policy = policy
+        self.extender = SimulatedExtender(self.server, self.scraper, policy)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.server.leave(self.kube_scheduler)
         self.kube_scheduler = KubeScheduler(
