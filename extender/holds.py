@@ -165,11 +165,11 @@ class PlanWaitList:
         return len(alike) - (beside in alike)
 
     def is_held(self, uid: str) -> bool:
-        """Tell whether a pod is held."""
+        """Return whether a pod is held."""
         return uid in self._held
 
     def kept_by_claims(self, nodes: Iterable[str]) -> bool:
-        """Tell whether claims on any of these nodes keep a pod waiting."""
+        """Return whether claims on any of these nodes keep a pod waiting."""
         ended = frozenset(nodes)
         return any(wait.claimed is None or not ended.isdisjoint(wait.claimed) for wait in self._waits.values())
 

@@ -106,7 +106,7 @@ class ReplicaLease:
             self._try_to_renew()
 
     def _due(self) -> bool:
-        """Tell whether the interval has passed or, unless the last write failed, the annotations have changed."""
+        """Return whether the interval has passed or, unless the last write failed, the annotations have changed."""
         if self._clock.monotonic() - self._tried >= RENEW_EVERY:
             return True
         return not self.trouble and self._word.words() != self._written

@@ -96,7 +96,7 @@ class IndexedNames(PackedNames):
 
 
 def _quoted(data: NDArray[np.uint8], commas: Indexes) -> bool:
-    """Tell whether there is a quote on both sides of each comma, and no other."""
+    """Return whether there is a quote on both sides of each comma, and no other."""
     quotes = data == _QUOTE
     return bool(np.count_nonzero(quotes) == 2 * len(commas) and (quotes[commas - 1] & quotes[commas + 1]).all())
 

@@ -162,7 +162,7 @@ class PlanTracker:
             self.waiting.forget(pod.uid)
 
     def passes(self, plan_view: PodPlanView | None, pod: Pod, candidates: Container[str], *, now: float) -> bool:
-        """Tell whether the pod was refused every node for a transient reason: a plan, a hold or other pods' claims.
+        """Return whether the pod was refused every node for a transient reason: a plan, a hold or other pods' claims.
 
         A plan being installed counts, since many fail validation. This applies only right after the filter's refusal,
         in the same scheduling attempt (kube-scheduler handles one pod at a time): a pod the filter did not refuse

@@ -39,7 +39,7 @@ class PodAndNodeCache:
         return None if resident is None else resident.pod
 
     def waits(self, uid: str) -> bool:
-        """Tell whether a pod is known to wait for a node."""
+        """Return whether a pod is known to wait for a node."""
         return uid in self._pending
 
     def waiter(self, uid: str) -> Pod | None:

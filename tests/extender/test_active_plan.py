@@ -49,7 +49,7 @@ def test_without_a_slot_or_a_plan_none_is() -> None:
     assert orders.due(1.0) is not None
     orders.plan(make_plan(), None)
     assert orders.due(1.0) is None
-    assert ActivePlan().words(synced=True, now=0.0) == {PLAN: None}
+    assert ActivePlan().lease_annotations(synced=True, now=0.0) == {PLAN: None}
 
 
 def test_a_silent_slot_loses_its_plan_for_good(caplog: pytest.LogCaptureFixture) -> None:
