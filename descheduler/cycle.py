@@ -28,7 +28,7 @@ from descheduler.reporting import Reporter
 from descheduler.status import EvictionRight, status_of
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.replacements import LandingTimes
+from policies.eviction.replacement_health import LandingTimes
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster

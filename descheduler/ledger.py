@@ -13,7 +13,7 @@ from typing import Final, TypeAlias
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from policies.eviction.rails.history import RECORDED
-from policies.eviction.replacements import LandingTimes, can_judge, has_failed
+from policies.eviction.replacement_health import LandingTimes, can_judge, has_failed
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from descheduler import ledger
-from policies.eviction.replacements import CLOCKS_APART, LandingTimes, never_ready, recovered_at
+from policies.eviction.replacement_health import CLOCKS_APART, LandingTimes, never_ready, recovered_at
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, Verification

@@ -17,7 +17,7 @@ from descheduler.events import COMPONENT
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.replacements import overdue_records
+from policies.eviction.rails.failed_starts import overdue_records
 from policies.eviction.what_if import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy

@@ -19,9 +19,10 @@ from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.departures import NODE_PREFIX
 from policies.scoring.resource_scores import below
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
+from policies.values.formatting import format_share
 
 BYSTANDER: Final = "bystander"
-OUTSTANDING: Final = "set.outstanding"  # in a record's evidence: the score that the rest of its set has to take off
+OUTSTANDING: Final = "set.outstanding"  # evidence key: the load that the rest of the set must still remove
 SET_WITHIN: Final = 3600.0  # seconds; arbitrary: a node's load is rarely the same an hour later
 _NAMED: Final = 3
 _REASON_LENGTH: Final = 140  # three reasons must fit into an event's 1,024 bytes
@@ -39,7 +40,7 @@ def check_relief(
 ) -> Victim | Refusal:
     """Return the victim if it closes enough of its node's gap, alone or with smaller pods; otherwise the refusal.
 
-    `check` judges the node's other pods. Without a `forecast` they are assumed to have room.
+    `check` evaluates the node's other pods. Without a `forecast`, they are assumed to have a destination.
     """
     candidate = victim.candidate
     if overload.suffices(candidate):
@@ -52,14 +53,15 @@ def check_relief(
         closed, count = closed + overload.relief(member), count + 1
         if not below(closed, needed):
             return _in_set(victim, count=count, outstanding=needed - own)
-    who = f"the {count} pods that may go within an hour" if count > 1 else f"evicting {candidate.pod}"
+    who = f"the {count} pods that can be evicted within an hour" if count > 1 else f"evicting {candidate.pod}"
     wanted = context.policy.eviction.min_relief
-    text = f"{who} would close {closed / overload.gap:.0%} of the gap, eviction.minRelief is {wanted:.0%}"
+    text = f"{who} would remove {format_share(closed / overload.gap)} of the excess load"
+    text += f", eviction.minRelief is {format_share(wanted)}"
     return _refusal(text, overload, check)
 
 
 def _still_needed(candidate: Candidate, overload: Overload, context: EvictionContext) -> float:
-    """Return the score to take off the node. A set that has begun, and has lowered it, owes only its remainder."""
+    """Return the load to remove from the node; for a set that has already lowered it, only the remainder."""
     records = context.view.records_on.get(candidate.node, ())
     last = next(filter(context.counts, reversed(records)), None)
     if last is None or context.now - last.at > SET_WITHIN:
@@ -117,7 +119,7 @@ class _Allowance:
         for limit in eviction.limits:
             key = limit_key_of(candidate, limit, context)
             used = sum(limit_key_of(member, limit, context) == key for member in self._members)
-            # The evictions in a short window leave it long before the set is done.
+            # Evictions drop out of a short window long before the set is complete.
             earlier = len(evictions_in_window(candidate, limit, context)) if limit.window >= SET_WITHIN else 0
             if earlier + used >= limit.max * math.ceil(SET_WITHIN / limit.window):
                 return False
@@ -137,7 +139,7 @@ class _SharedRoom:
         self._load: dict[int, float] = {}
 
     def take(self, victim: Victim) -> bool:
-        """Add a victim to the first of its destinations that has room beside earlier members; False if none has."""
+        """Add a victim to its first destination that still has room for it; return False if none has."""
         forecast, candidate = self._forecast, victim.candidate
         if forecast is None or forecast.context.policy.eviction.destination == "off":
             return True
@@ -158,8 +160,8 @@ class _SharedRoom:
 
 def _too_small(candidate: Candidate, overload: Overload) -> str:
     return (
-        f"{candidate.pod} scores {overload.share(candidate):.0%} on {overload.resource}, which does not add up; "
-        f"eviction.minRelief asks for {overload.needed:.0%}"
+        f"{candidate.pod} scores {overload.share(candidate):.0%} on {overload.resource}, which is not additive; "
+        f"eviction.minRelief requires {overload.needed:.0%}"
     )
 
 
@@ -170,18 +172,18 @@ def _refusal(text: str, overload: Overload, check: CandidateCheck) -> Refusal:
 
 
 def _causes(overload: Overload, check: CandidateCheck) -> Iterator[str]:
-    """Describe the largest pods with what keeps each, and the load that no pod's measurement explains."""
+    """Describe the largest pods and what protects each, and the load that no measured pod accounts for."""
     for candidate in overload.pods[:_NAMED]:
         answer = check(candidate)
-        why = str(answer) if isinstance(answer, Refusal) else "may go"
+        why = str(answer) if isinstance(answer, Refusal) else "evictable"
         why = why if len(why) <= _REASON_LENGTH else f"{why[: _REASON_LENGTH - 3]}..."
-        yield f"{candidate.pod} takes {overload.share(candidate):.0%} ({why})"
+        yield f"{candidate.pod} uses {overload.share(candidate):.0%} ({why})"
     if rest := overload.pods[_NAMED:]:
-        total = f" take {sum(map(overload.share, rest)):.0%}" if overload.additive else " take less"
+        total = f" use {sum(map(overload.share, rest)):.0%}" if overload.additive else " use less"
         yield f"{len(rest)} more{total}"
     unexplained = overload.score - overload.pressure - sum(map(overload.share, overload.pods))
     if overload.additive and round(unexplained, 1) > 0:
-        yield f"{unexplained:.0%} is used by no measured pod"
+        yield f"{unexplained:.0%} is not attributed to any pod"
     if round(overload.pressure, 2) > 0:
         yield f"pressure adds {overload.pressure:.0%}"
     if unmeasured := overload.unmeasured:

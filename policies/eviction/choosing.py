@@ -34,6 +34,7 @@ from policies.values.evictions import (
     Scope,
     Victim,
 )
+from policies.values.formatting import format_duration, format_headroom
 from policies.values.signals import NodeStanding
 
 GONE = "gone"
@@ -70,10 +71,10 @@ def recheck(
     standings: Mapping[str, NodeStanding],
     troubled: Collection[str],
 ) -> Refusal | None:
-    """Return why a victim must not be evicted any more, None where it may.
+    """Return why a victim must no longer be evicted, or None if it still may be.
 
-    `context` is built from state read after the choice, with `victims` those of this cycle that were acted upon
-    before. The pod must still be the same one, on the same node, and its destination still be one.
+    `context` is built from state read after the choice; its `victims` are those already acted on in this cycle. The pod
+    must have the same UID and node, and its destination must still be valid.
     """
     chosen = victim.candidate
     pod = context.cluster.pods.get(chosen.pod.uid)
@@ -126,7 +127,7 @@ def _choose_victim(
 def _with_other_schedulers(
     outcome: Outcome, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Outcome:
-    """Where a proposal has no victim, judge the candidates that only their scheduler name keeps out of scope."""
+    """If a proposal has no victim, evaluate the candidates that are out of scope only by their scheduler name."""
     if outcome.victim is not None:
         return outcome
     scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace, forecast.context.cluster)
@@ -241,7 +242,7 @@ def _was_in_vain(record: EvictionRecord) -> bool:
 
 
 def _reshaped(candidate: Candidate, last: EvictionRecord) -> bool:
-    """Tell whether the pod requests something else than the last one, or is made by another revision's controller."""
+    """Return whether the pod's requests or controller differ from those of the pod evicted last."""
     owner, before = candidate.pod.owner, last.controller
     another = owner is not None and before is not None and (owner.kind, owner.name) != (before.kind, before.name)
     return another or requests_in(last.evidence) != {**candidate.pod.requests.amounts}
@@ -269,7 +270,7 @@ def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:
     )
     return Refusal(
         MOVED_IN_VAIN,
-        f"{last.pod} was moved off {last.node} and {came}: waits for another destination than {names}, "
-        f"for one with a headroom of {_best_headroom(vain) + MIN_HEADROOM_GAIN:.2f}, "
-        f"or for other requests, at most {left:.0f} s more",
+        f"{last.pod} was moved off {last.node} and {came}: waiting for a destination other than {names}, "
+        f"one with {format_headroom(_best_headroom(vain) + MIN_HEADROOM_GAIN)}, "
+        f"or changed requests, for at most another {format_duration(left)}",
     )

@@ -90,7 +90,7 @@ class EvictionContext:
         return {victim.candidate.pod.uid for victim in self.victims} | {candidate.pod.uid}
 
     def counts(self, record: EvictionRecord) -> bool:
-        """Tell whether a record uses up budgets here: real ones always, observed ones in observing runs only."""
+        """Return whether a record counts against limits: real ones always, observed ones only while observing."""
         if record.hypothetical and not self.hypothetical:
             return False
         return record.counts or (self.observing and record.state is RecordState.OBSERVED)
@@ -100,5 +100,5 @@ class EvictionContext:
         return tuple(filterfalse(self.is_recorded, self.victims))
 
     def is_recorded(self, victim: Victim) -> bool:
-        """Tell whether a record that counts stands for a victim."""
+        """Return whether a victim already has a record that counts."""
         return any(map(self.counts, self.view.pod_records(victim.candidate.pod.uid)))

@@ -30,12 +30,13 @@ from policies.scoring.node_scores import Standings
 from policies.scoring.resource_scores import Anchors, amount, below, capacity
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
+from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.signals import Confidence, Floats, NodeStanding
 
 NO_DESTINATION: Final = "no-destination"
 NO_USEFUL_MOVE: Final = "no-useful-move"
-_NAMED: Final = 3  # nodes that a refusal names one by one; the others are counted
+_NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
 
 
 @dataclass(kw_only=True)
@@ -73,7 +74,7 @@ class ClusterForecast:
 
     @cached_property
     def measured(self) -> Mapping[str, NodeStanding]:
-        """The standings of the nodes whose resources are all fresh, with at least one verified."""
+        """The scores of the nodes whose resources are all fresh, with at least one verified."""
         standings = ((name, self.standings[name]) for name in self.occupancy.rows.row if name in self.standings)
         return {name: each for name, each in standings if _counts_as_measured(each)}
 
@@ -86,7 +87,7 @@ class ClusterForecast:
         return self.occupancy.rows.named(self.measured)
 
     def standing_of(self, node: str) -> NodeStanding | None:
-        """Return the standing of a measured node, None for any other."""
+        """Return the scores of a measured node, or None for any other node."""
         row = self.occupancy.rows.row.get(node)
         return self.standings[node] if row is not None and self.whole[row] else None
 
@@ -97,13 +98,13 @@ class ClusterForecast:
 
     @cached_property
     def slack(self) -> Floats:
-        """The least slack of each node's pods, infinite where there is none."""
+        """The lowest slack among each node's pods; infinity if unknown."""
         slacks = (self.measured[name].slack if name in self.measured else None for name in self.occupancy.rows.row)
         return np.array([np.inf if slack is None else slack for slack in slacks], np.float64)
 
     @cached_property
     def scores(self) -> Mapping[str, Floats]:
-        """The nodes' `R` by resource, NaN where not measured; `expect` changes them in place."""
+        """The nodes' scores by resource, NaN where not measured; `expect` changes them in place."""
         if isinstance(table := self.standings, Standings) and self.whole.any():
             rows = [table.row.get(name, 0) for name in self.occupancy.rows.row]
             scores = np.where(self.whole, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
@@ -177,12 +178,12 @@ class ClusterForecast:
         return np.where(np.isfinite(ratios), ratios, 1.0)
 
     def _rescaled(self, scores: Mapping[str, float], *, source: str, node: str) -> dict[str, float]:
-        """Return a pod's scores as the destination will show them."""
+        """Return a pod's scores, scaled to the destination's capacity."""
         row = self.occupancy.rows.row[node]
         return {name: score * float(self._ratios(source, name)[row]) for name, score in scores.items()}
 
     def _requested(self, pod: Pod, node: str) -> dict[str, float]:
-        """Return what a pod requests as the destination's scores will show it, where the node declares the resource."""
+        """Return a pod's requests as scores on the destination, for the resources that the node declares."""
         there, signals = self.context.cluster.nodes[node], self.context.policy.signals.resources
         full = {
             name: full_capacity(there, name, Anchors(signals[name].zero, signals[name].full)) for name in self.additive
@@ -229,7 +230,7 @@ def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
 
 
 def representative_pod(record: EvictionRecord, context: EvictionContext) -> Pod | None:
-    """Return a pod of the size of the one in flight: its replacement, itself while it ends, or a sibling."""
+    """Return a pod as large as the one in flight: its replacement, the terminating pod itself, or a sibling."""
     pods = context.cluster.pods
     siblings = context.view.pods_in(record.workload) if record.workload is not None else ()
     known = (pods.get(record.verification.replacement_uid or ""), pods.get(record.pod_uid), *siblings)
@@ -238,7 +239,7 @@ def representative_pod(record: EvictionRecord, context: EvictionContext) -> Pod 
 
 @dataclass(frozen=True, slots=True)
 class Destination:
-    """A node and the headroom `O_m` it would have with the pod (buoyancy, where the filter counts slack).
+    """A node and the headroom it would have with the pod (its buoyancy, if the filter counts slack).
 
     It is NaN for a node that is not measured; such nodes rank last.
     """
@@ -277,9 +278,12 @@ class DestinationSearch:
 
     def _pointless(self) -> str:
         fits = self.useless.total()
-        text = f"no useful move: {fits} of {fits + self.closed.total()} nodes could take it: {_counted(self.useless)}"
+        text = (
+            f"no useful move: {fits} of {fits + self.closed.total()} nodes could take the pod: {_counted(self.useless)}"
+        )
         if self.afterwards:
-            text += f"; buoyancy with it: {', '.join(f'{each.node} {each.headroom:.2f}' for each in self.afterwards)}"
+            best = ", ".join(f"{each.node} {format_share(each.headroom)}" for each in self.afterwards)
+            text += f"; buoyancy after the move: {best}"
         return f"{text}; not feasible: {_counted(self.closed)}" if self.closed else text
 
 
@@ -299,7 +303,7 @@ def search_destinations(
 ) -> DestinationSearch:
     """Search a candidate's destinations among all other nodes, or check the node `only`.
 
-    The room of placeholders counts only where no free room will do.
+    Room held by placeholders counts only if no destination has enough free room.
     """
     found, pod = _search(candidate, forecast, forecast.occupancy, only=only), candidate.pod
     if found.ranked or not pod.preempts or not forecast.placeholders:
@@ -336,9 +340,9 @@ def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Rejected
     if (gain := candidate.gain) is not None:
         yield RejectedNodes(gain.otherwise, ~rows.where(lambda node: gain.holds(candidate.pod, node)))
     elif forecast.standing_of(candidate.node) is None:
-        yield RejectedNodes("source not measured in full", rows.where(lambda _node: True))
+        yield RejectedNodes("source not fully measured", rows.where(lambda _node: True))
     else:
-        yield RejectedNodes("not measured in full", ~forecast.whole)
+        yield RejectedNodes("not fully measured", ~forecast.whole)
     yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
     yield RejectedNodes("in trouble", rows.named(forecast.troubled))
     records = context.view.records_of.get(context.ref(candidate), ())
@@ -354,20 +358,20 @@ def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: R
     after = move_effects(moves, keep=keep)
     slack_counts = policy.buoyancy.include_slack == "filter"
     headroom = np.minimum(after.headroom, forecast.slack) if slack_counts else after.headroom
-    useful.close(below(headroom, keep) & forecast.whole, f"less than {keep:g} left")
+    useful.close(below(headroom, keep) & forecast.whole, f"less than {format_share(keep)} headroom left")
     if candidate.gain is not None:
         return np.where(forecast.whole, headroom, np.nan)
-    useful.close(_unseen(moves, candidate, forecast), "waits for samples of an earlier move")
-    useful.close(~after.fits, f"not {UNCOUNTABLE_MARGIN:g} more than {keep:g} beforehand")
+    useful.close(_unseen(moves, candidate, forecast), "waiting for samples after an earlier move")
+    useful.close(~after.fits, f"less than {format_share(keep + UNCOUNTABLE_MARGIN)} headroom before the move")
     if policy.eviction.net_gain == "required":
         useful.close(~after.gains | _takes_nothing(candidate, moves.contested), "no net gain")
     return headroom
 
 
 def _takes_nothing(candidate: Candidate, contested: str) -> bool:
-    """Tell whether a pod that is to relieve its node was measured at 0 for the contested resource.
+    """Return whether a pod that is to relieve its node was measured at 0 for the contested resource.
 
-    For a resource that does not add up, such as pressure, `move_effects` compares only the two nodes.
+    For a non-additive resource, such as pressure, `move_effects` compares only the two nodes.
     """
     score = pod_scores_in(candidate.evidence).get(contested)
     return candidate.rule == buoyancy.NAME and score is not None and not below(0.0, score)
@@ -376,7 +380,7 @@ def _takes_nothing(candidate: Candidate, contested: str) -> bool:
 def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForecast) -> Mask:
     """Return the nodes where the effect of an earlier move cannot be computed and no sample shows it yet.
 
-    With a resource that does not add up, a destination takes one pod, and a source gives one, until the next samples.
+    With a non-additive resource, each node gains or loses at most one pod until new samples arrive.
     """
     rows = forecast.occupancy.rows
     if candidate.node in forecast.giving and moves.contested not in moves.pod:
@@ -388,7 +392,7 @@ def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForec
 def _ranked(
     mask: Mask, headroom: Floats, forecast: ClusterForecast, *, most: int | None = None
 ) -> tuple[Destination, ...]:
-    """Return destinations, most headroom first; of equals by name, as rows are."""
+    """Return the destinations, most headroom first. Ties are broken by name, the order of the rows."""
     rows = np.flatnonzero(mask)
     order = rows[np.argsort(-headroom[rows], kind="stable")]
     nodes = forecast.occupancy.rows.nodes

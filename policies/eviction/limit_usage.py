@@ -11,11 +11,11 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
 
 LimitKey: TypeAlias = WorkloadRef | str | None
-"""What shares one allowance of a limit: a workload, the name of a namespace or node, or None for the cluster."""
+"""What a limit is counted by: a workload, the name of a namespace or node, or None for the cluster."""
 
 
 def limit_key(limit: Limit, *, workload: WorkloadRef | None, namespace: str, node: str) -> LimitKey:
-    """Return whose allowance an eviction uses."""
+    """Return the key under which a limit counts an eviction."""
     match limit.scope:
         case "workload":
             return workload
@@ -27,7 +27,7 @@ def limit_key(limit: Limit, *, workload: WorkloadRef | None, namespace: str, nod
 
 
 def limit_usage(limit: Limit, records: Iterable[EvictionRecord], *, now: float) -> dict[LimitKey, list[float]]:
-    """Return the times of the records in a limit's window, by whose allowance they use.
+    """Return the times of the records in a limit's window, grouped by `limit_key`.
 
     A record exactly one window old is excluded; one dated in the future (clock skew) is included.
     """
@@ -40,6 +40,6 @@ def limit_usage(limit: Limit, records: Iterable[EvictionRecord], *, now: float) 
 
 
 def frees_at(limit: Limit, times: Iterable[float]) -> float | None:
-    """Return when an exhausted allowance admits one more eviction; None if it does now, or never will."""
+    """Return when an exhausted limit allows the next eviction; None if it does now, or never will."""
     used = sorted(times)
     return used[-limit.max] + limit.window if 0 < limit.max <= len(used) else None

@@ -1,7 +1,7 @@
-"""Placeholders: pods of negative priority that only hold spare capacity, so that their room is room.
+"""Placeholders: pods of negative priority that only reserve spare capacity, which therefore counts as free.
 
-Bayplan never evicts one for its room; kube-scheduler preempts it, and respects neither vetoes nor, in the end, PDBs.
-Negative priority alone also marks real batch work, so a placeholder must be known to lose nothing and be unprotected.
+Bayplan never evicts a placeholder. kube-scheduler preempts it, ignoring vetoes and, as a last resort, PDBs. Real batch
+jobs can have negative priority too, so a placeholder must also be unprotected and have no work to lose.
 """
 
 from collections.abc import Callable, Iterable
@@ -22,7 +22,7 @@ IDLE_CORES: Final = 0.01  # arbitrary: more than `sleep` uses, less than a proce
 
 
 def looks_like_placeholder(pod: Pod) -> bool:
-    """Tell whether a pod's own spec says that nothing is lost with it."""
+    """Return whether a pod's spec shows that it has no work or data to lose."""
     return (
         pod.priority < 0
         and (pod.pauses or pod.grace_seconds == 0)
@@ -34,7 +34,7 @@ def looks_like_placeholder(pod: Pod) -> bool:
 
 
 def idle_workloads(cores: Grid | None) -> frozenset[str]:
-    """Name the workloads (`namespace/name`) with a fresh measurement of next to no CPU use."""
+    """Return the `namespace/name` of the workloads whose fresh CPU usage is almost zero."""
     if cores is None or not cores.objects:
         return frozenset()
     newest = zip(cores.objects, fresh_values(cores)[:, -1].tolist(), strict=True)
@@ -44,8 +44,8 @@ def idle_workloads(cores: Grid | None) -> frozenset[str]:
 def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool]) -> tuple[Pod, ...]:
     """Return the placeholders on nodes that kube-scheduler would preempt before any other pod.
 
-    It takes the lowest priority first, anywhere in the cluster. A placeholder that does not rank below all other pods
-    therefore does not count: one of those could go in its place.
+    kube-scheduler preempts the lowest priority in the cluster first. A placeholder therefore counts only if its
+    priority is below that of all other pods; otherwise one of those could be preempted instead.
     """
     if not context.policy.eviction.placeholder_room or PDBS in context.cluster.unreadable:
         return ()
@@ -61,7 +61,7 @@ def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool
 
 
 def only_placeholders_up_to(priority: int, context: EvictionContext) -> bool:
-    """Tell whether every pod up to a priority is still a placeholder. Their use is not measured again."""
+    """Return whether every pod up to a priority is still a placeholder. Their use is not measured again."""
     found = {pod.uid for pod in find_placeholders(context, is_idle=lambda _pod: True)}
     lowest = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority <= priority)
     return all(pod.uid in found for pod in lowest)
@@ -72,7 +72,7 @@ def _on_nodes(pods: Iterable[Pod]) -> list[Pod]:
 
 
 def _is_unprotected(pod: Pod, context: EvictionContext, scope: PodScope) -> bool:
-    """Tell whether nobody has asked to keep the pod. Which scheduler placed it does not matter."""
+    """Return whether nothing protects the pod from eviction, regardless of its scheduler."""
     candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="")
     return (
         (scope.exemption(pod) is None or scope.only_scheduler_differs(pod))

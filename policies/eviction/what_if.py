@@ -14,11 +14,11 @@ from pydantic.alias_generators import to_snake
 from policies.eviction.bystanders import check_relief
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, check_failed_replacement
 from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import evictions_in_window
 from policies.eviction.rails.order import RAILS
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
-from policies.eviction.rails.replacements import FAILED_REPLACEMENT, check_failed_replacement
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
 from policies.eviction.rules.registry import RULES, RuleInput
@@ -39,7 +39,7 @@ _MOST: Final = 100  # replicas or evictions that a change may add
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class EvictionCase:
-    """What is known when a pod's eviction is judged.
+    """The inputs for evaluating the eviction of one pod.
 
     `history` and `pod_use` cover only the nodes in `measured`. `standings` and `use` (by resource and pod UID) are
     given only with a whole cluster, as the destination search needs every pod. `siblings_unknown` holds the UIDs of
@@ -94,7 +94,7 @@ class EvictionVerdict:
 
 
 def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
-    """Ask every rule and every rail about a bound pod, as if it were the first candidate of a cycle."""
+    """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
     ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
     context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked))
     wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
@@ -125,21 +125,21 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
 
 
 def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
-    """Yield the refusal of every rail for which enough was read."""
+    """Yield the refusal of every rail whose inputs were read."""
     unknown = candidate.pod.uid in case.siblings_unknown
     skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
     return filter(None, (rail.check(candidate, context) for rail in RAILS if rail.name not in skipped))
 
 
 def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
-    """Judge a neighbour without a destination. If its workload was not read, only a veto counts against it."""
+    """Check a neighbouring pod against the rails alone. If its workload was not read, only a veto counts."""
     unread = is_evictable_kind(candidate.pod) and context.workload(candidate) is None
     refusal = check_vetoes(candidate, context) if unread else next(_refusals(case, context, candidate), None)
     return refusal or Victim(candidate=candidate, destination=None)
 
 
 def _candidate(case: EvictionCase, uid: str) -> Candidate:
-    """Return a pod that no rule proposes as a candidate, with the scores of its recorded use."""
+    """Build a candidate for a pod that no rule proposes, with scores from its recorded usage."""
     cluster, scores = case.context.cluster, {}
     pod = cluster.pods[uid]
     for name, signal in case.context.policy.signals.resources.items():
@@ -162,7 +162,7 @@ class _Variation:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionChange:
-    """Changes made together, and the obstacles that they lifted and that stood afterwards."""
+    """Changes made together, the obstacles that they removed, and those that remained."""
 
     changes: tuple[str, ...]
     lifts: tuple[str, ...]
@@ -269,7 +269,7 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
 
 
 def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
-    """Return the removal of those annotations that make the veto rail refuse when each stands alone."""
+    """Return the variation that removes every annotation that would veto the eviction on its own."""
     ref = case.context.cluster.workload_of.get(pod.uid)
     places = (("the pod", "pods", pod.uid), (str(ref), "workloads", ref), (f"node {pod.node}", "nodes", pod.node))
     present = [
@@ -294,7 +294,7 @@ def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
 def _scale_up(pod: Pod, case: EvictionCase, count: int) -> EvictionCase:
     cluster = case.context.cluster
     uids = [f"{pod.uid}+{number}" for number in range(count)]
-    # On no node: where they would run is not known, and they must not take room from the pod's destination.
+    # The new pods are unbound: their nodes are unknown, and they must not take room from the pod's destination.
     added = {uid: replace(pod, uid=uid, name=uid, node=None, ready=True) for uid in uids}
     owned = dict.fromkeys(uids, cluster.workload_of[pod.uid])
     return _in_cluster(case, pods={**cluster.pods, **added}, workload_of={**cluster.workload_of, **owned})

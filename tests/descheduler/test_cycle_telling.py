@@ -72,7 +72,7 @@ def test_a_refusal_about_a_node_is_told_on_it_and_logged_once(caplog: pytest.Log
 
     ((where, message),) = site.events("EvictionRefused")
     assert where == "Node/n1"
-    assert message.startswith("no pod evicted (no-candidate): no pod on n1 has a fresh and verified score for cpu")
+    assert message.startswith("no pod evicted (no-candidate): no pod on n1 has a fresh, verified measurement of cpu")
     (event,) = site.server.all("events")
     node = next(raw for raw in site.server.all("nodes") if raw["metadata"]["name"] == "n1")
     assert event["metadata"]["namespace"] == "default"

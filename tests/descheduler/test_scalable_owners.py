@@ -64,7 +64,7 @@ def test_a_kind_is_read_and_evicted_only_once_the_policy_names_it():
     process = site.process()
     (line,) = process.run().decisions
     assert (line.rail, reads(site)) == ("rollout", 0)
-    assert "eviction.scalableOwners does not name" in line.message
+    assert "eviction.scalableOwners does not list" in line.message
 
     site.policy = policy(scalableOwners=[CLONE_SET])
     process.run(after=15)

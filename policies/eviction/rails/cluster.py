@@ -7,6 +7,7 @@ from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.values import cluster
 from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.formatting import format_share
 
 PAUSED: Final = "paused"
 
@@ -14,11 +15,10 @@ PAUSED: Final = "paused"
 def check_paused(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted after `bayplan pause`, or while `eviction.paused` is set; evaluation and reporting continue.
 
-    The command takes effect before the next eviction and lasts until `bayplan resume`. The setting takes effect when
-    the changed policy has reached the descheduler, in about a minute.
+    The command applies from the next eviction until `bayplan resume`. The setting takes about a minute to apply.
     """
     if (pause := context.controls.pause) is not None:
-        return Refusal(PAUSED, f"{pause}; `bayplan resume` ends it", Scope.CLUSTER)
+        return Refusal(PAUSED, f"{pause}; run `bayplan resume` to continue", Scope.CLUSTER)
     if not context.policy.eviction.paused:
         return None
     return Refusal(PAUSED, "eviction.paused is set in the policy", Scope.CLUSTER)
@@ -28,9 +28,9 @@ POLICY_REJECTED: Final = "policy-rejected"
 
 
 def check_policy_rejected(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted while the newest policy is invalid, empty or unreadable: it may have been meant to protect it.
+    """No pod is evicted while the newest policy is invalid, empty or unreadable: it may contain new protections.
 
-    The extender goes on with the last valid policy.
+    The extender keeps using the last valid policy.
     """
     rejection = context.controls.rejection
     if rejection is None:
@@ -51,9 +51,8 @@ _VOLUMES: Final = (cluster.CLAIMS, cluster.VOLUMES, cluster.STORAGE_CLASSES)
 def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """An eviction is refused if it depends on a list that could not be read.
 
-    Every eviction depends on nodes, pods, PDBs and eviction records. Controllers, volumes and attach limits (CSINodes,
-    CSIDrivers, VolumeAttachments) matter only for the pods that have them. Enforcing also depends on the Leases in
-    Bayplan's namespace, which hold the pause.
+    Nodes, pods, PDBs and eviction records are always needed; controllers, volumes and attach limits only for pods that
+    have them. Enforcing also needs Bayplan's Leases, which hold the pause.
     """
     if context.controls.unreadable is not None and not context.observing:
         message = f"leases could not be read, so evictions count as paused: {context.controls.unreadable}"
@@ -61,7 +60,7 @@ def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | 
     for kind, scope in _needed(candidate):
         cause = context.cluster.unreadable.get(kind)
         if cause is not None:
-            return Refusal(READABLE, f"{kind} could not be read, so they are unknown: {cause}", scope)
+            return Refusal(READABLE, f"{kind} could not be read: {cause}", scope)
     return None
 
 
@@ -83,8 +82,8 @@ LEDGER: Final = "ledger"
 def check_ledger(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted while the ledger holds `eviction.maxRecords` records.
 
-    A record is deleted only when no limit window or cool-down needs it, so limits could not be enforced beyond a full
-    ledger. Observations about pods of other schedulers count only against further such observations.
+    Records are kept while a limit or cool-down needs them. Observations of out-of-scope pods block only further such
+    observations.
     """
     most = context.policy.eviction.max_records
     if len(context.records) + len(context.victims) < most:
@@ -101,15 +100,17 @@ UNUSABLE_NODES: Final = "unusable-nodes"
 def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted while more than `eviction.maxUnusableNodes` of the nodes are unusable.
 
-    A node is unusable if it is cordoned, not Ready or being removed. Many such nodes indicate an upgrade or an outage,
-    when the remaining capacity is needed and evictions would add churn. Evictions resume when the nodes are back.
+    Unusable means cordoned, not Ready or being removed. Many such nodes indicate an upgrade or outage.
     """
     left_out = len(context.view.left_out)
     nodes, unusable = len(context.cluster.nodes) - left_out, len(context.view.unusable) - left_out
     most = context.policy.eviction.max_unusable_nodes
     if unusable <= most * nodes + 1e-9:
         return None
-    message = f"{unusable} of {nodes} nodes take no pods (cordoned, not Ready or going), at most {most:.0%} may"
+    message = (
+        f"{unusable} of {nodes} nodes are cordoned, not Ready or being removed, "
+        f"eviction.maxUnusableNodes is {format_share(most)}"
+    )
     return Refusal(UNUSABLE_NODES, message, Scope.CLUSTER)
 
 
@@ -119,9 +120,8 @@ NO_EXTENDER: Final = "no-extender"
 def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted for load or by a plan while no live extender replica serves its scheduler.
 
-    kube-scheduler alone does not see load, so the replacement may fare worse. A replica is live if it has listed the
-    cluster and renewed its Lease within 6 s; it serves the `scope.schedulerNames` of its policy. Observing runs only
-    remark on it. `steering.requireExtender: false` lifts this rail.
+    kube-scheduler alone ignores load. A replica serves its `scope.schedulerNames` once it has listed the cluster, while
+    its Lease is under 6 s old. Observing only warns. `steering.requireExtender: false` lifts this rail.
     """
     served, scheduler, policy = (
         context.controls.schedulers,

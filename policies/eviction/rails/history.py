@@ -7,35 +7,35 @@ from policies.eviction.context import EvictionContext
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope
+from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 
 RECORDED: Final = "recorded"
 
 
 def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A pod is evicted only once: a record for its UID blocks another attempt, unless that one was refused.
+    """A pod is evicted, or reported while observing, only once: an earlier request may still arrive.
 
-    The request of the earlier attempt may still arrive. Observing runs likewise report each pod once.
+    Only a refused attempt may be repeated.
     """
     uid = candidate.pod.uid
     if any(victim.candidate.pod.uid == uid for victim in context.victims):
-        return Refusal(RECORDED, f"{candidate.pod} is chosen already in this cycle")
+        return Refusal(RECORDED, f"{candidate.pod} was already chosen in this cycle")
     for record in context.view.pod_records(uid):
         if context.counts(record) or (context.observing and record.hypothetical):
-            return Refusal(RECORDED, f"record {record.name} stands for this pod already: {record.state}")
+            return Refusal(RECORDED, f"record {record.name} already exists for this pod: {record.state}")
     return None
 
 
 REFUSED_LATELY: Final = "refused-lately"
-_INITIAL_BACKOFF: Final = 60.0  # seconds; arbitrary: longer than a budget or a busy server is usually waited for
+_INITIAL_BACKOFF: Final = 60.0  # seconds; arbitrary: longer than the usual wait for a PDB or a busy server
 _DOUBLINGS: Final = 30  # caps the exponent; the longest cool-down is reached much earlier
 
 
 def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A refused eviction is retried with back-off: after one minute, doubling up to `eviction.coolDown.max`.
 
-    Retrying at once would not fix a missing permission or another system's veto, and would fill the ledger. Meanwhile
-    another pod may be evicted.
+    An immediate retry would not fix a missing permission or another system's veto. Other pods may be evicted meanwhile.
     """
     records = context.view.pod_records(candidate.pod.uid)
     refused = [record for record in records if record.state is RecordState.REFUSED]
@@ -47,7 +47,7 @@ def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refu
     if left <= 0:
         return None
     times = "once" if len(refused) == 1 else f"{len(refused)} times"
-    return Refusal(REFUSED_LATELY, f"its eviction was not granted {times}, tried again in {left:.0f} s")
+    return Refusal(REFUSED_LATELY, f"its eviction was refused {times}; retrying in {format_duration(left)}")
 
 
 IN_FLIGHT: Final = "in-flight"
@@ -56,8 +56,8 @@ IN_FLIGHT: Final = "in-flight"
 def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """One eviction per workload is in flight at a time, until its replacement has been Ready for `eviction.readyFor`.
 
-    The wait ends after `eviction.landingTimeout` at the latest. Readiness is read from the replacement if it is known,
-    so a flapping pod restarts the wait. Plans may have up to `plan.eviction.victimsPerWorkload` evictions in flight.
+    The wait restarts if the replacement flaps, and ends after `eviction.landingTimeout`. Plans may have
+    `plan.eviction.victimsPerWorkload` evictions in flight.
     """
     ref = context.ref(candidate)
     others = tuple(in_flight(ref, context))
@@ -74,11 +74,12 @@ def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str
             yield f"{victim.candidate.pod} of {ref} was chosen in this cycle"
     for record in context.view.workload_records(ref):
         if is_in_flight(record, context):
-            yield f"{record.pod} of {ref} was evicted {context.now - record.at:.0f} s ago, not settled"
+            ago = format_duration(context.now - record.at)
+            yield f"{record.pod} of {ref} was evicted {ago} ago; waiting for its replacement"
 
 
 def is_in_flight(record: EvictionRecord, context: EvictionContext) -> bool:
-    """Tell whether an eviction still waits for its replacement; an observed one never happened, so it does not."""
+    """Return whether an eviction is still waiting for its replacement. An observed eviction never is."""
     eviction = context.policy.eviction
     if not record.counts or context.now - record.at >= eviction.landing_timeout:
         return False
@@ -102,10 +103,9 @@ STARTING: Final = "starting"
 def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A workload with starting pods is left alone: it is scaling up, rolling out or recovering.
 
-    A pod is starting if it is not Ready and was bound (or, if unbound, created) less than `eviction.landingTimeout`
-    ago. An older one does not count, or a broken replica would keep its siblings on a hot node for ever; `ready-floor`
-    still accounts for it. If `plan.eviction.victimsPerWorkload` lets plans evict several pods of a workload, fewer than
-    that number may be starting, and unbound pods do not count.
+    A starting pod is unready and was bound (if unbound, created) less than `eviction.landingTimeout` ago. Older unready
+    pods count only for `ready-floor`. With `plan.eviction.victimsPerWorkload` above 1, plans tolerate fewer starting
+    pods than that and ignore unbound ones.
     """
     starting = starting_siblings(candidate, context)
     if len(starting) < context.per_workload:
@@ -117,7 +117,7 @@ def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
 
 def starting_siblings(candidate: Candidate, context: EvictionContext) -> list[str]:
-    """Name the siblings that are starting."""
+    """Return the names of the siblings that are starting."""
     youngest = context.now - context.policy.eviction.landing_timeout
     one_by_one = context.per_workload == 1
     return sorted(
@@ -128,7 +128,7 @@ def starting_siblings(candidate: Candidate, context: EvictionContext) -> list[st
 
 
 def _came_at(pod: Pod) -> float:
-    """Return when a pod was bound, or made: it may have waited for a node, or behind scheduling gates, for hours."""
+    """Return when a pod was bound, or else created. It may have waited hours for a node or a scheduling gate."""
     return max(pod.created_at, pod.bound_at or 0.0)
 
 
@@ -137,11 +137,10 @@ _MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the
 
 
 def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """After an eviction, no other pod of that workload is evicted from the same node until a cool-down has passed.
+    """After an eviction, a cool-down protects the workload's other pods on that node.
 
-    The first cool-down is `eviction.coolDown.initial`. Each further consecutive move whose replacement came back, found
-    no node or did no better multiplies it by `factor`, up to `max`. A move that helped resets it. It is computed from
-    the ledger, so it survives restarts, and it applies to the workload, not to a pod name.
+    It starts at `eviction.coolDown.initial` and is multiplied by `factor`, up to `max`, for each consecutive move whose
+    replacement came back, found no node or did no better. A helpful move resets it; a restart does not.
     """
     records = context.view.workload_records(context.ref(candidate))
     together = {victim.candidate.pod.uid for victim in context.victims}  # one plan's victims don't block each other
@@ -161,7 +160,8 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     why = f", {streak} moves in a row did not help" if streak > 1 else ""
     rule = f"{context.section}.coolDown"
     return Refusal(
-        COOL_DOWN, f"{ref} was recently evicted from this node{why}: rests for another {left:.0f} s by {rule}"
+        COOL_DOWN,
+        f"{ref} was recently evicted from this node{why}: in cool-down for another {format_duration(left)} ({rule})",
     )
 
 
@@ -177,7 +177,7 @@ def unhelpful_streak(records: Sequence[EvictionRecord]) -> int:
 
 
 def helped(record: EvictionRecord) -> bool:
-    """Tell whether a move reached another node, and something that was measured has clearly become better by it."""
+    """Return whether a move reached another node and clearly improved a measured value."""
     if record.verification.landing is not Landing.MOVED:
         return False
     before, after = record.verification.before, record.verification.after
@@ -206,10 +206,9 @@ JUST_MOVED: Final = "just-moved"
 
 
 def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """The replacement of an evicted pod is not moved again until a cool-down has passed.
+    """A replacement pod is in cool-down too, so a pod that overloads every node is not passed around.
 
-    It is `eviction.coolDown.initial` after the first move, multiplied by `factor` for each further move in the ledger,
-    up to `max`. This keeps a pod that overloads every node from being passed around.
+    `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`.
     """
     moves = _moves(candidate.pod.uid, context)
     if not moves:
@@ -219,11 +218,12 @@ def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal 
     if context.now - landed >= rest:
         return None
     left = landed + rest - context.now
-    return Refusal(JUST_MOVED, f"moved here by {describe_move_count(len(moves))}, rests for another {left:.0f} s")
+    message = f"moved here by {describe_move_count(len(moves))}, in cool-down for another {format_duration(left)}"
+    return Refusal(JUST_MOVED, message)
 
 
 def describe_move_count(moves: int) -> str:
-    """Say how many moves in a row brought a pod where it is."""
+    """Describe a number of consecutive moves."""
     return "one move" if moves == 1 else f"{moves} moves in a row"
 
 

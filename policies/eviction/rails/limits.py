@@ -8,18 +8,20 @@ from policies.eviction.limit_usage import LimitKey, frees_at, limit_key, limit_u
 from policies.model.eviction import Limit
 from policies.values.cluster import Pdb
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope
+from policies.values.formatting import format_count, format_duration
 from policies.values.pods import Pod
 
 PER_CYCLE: Final = "victims-per-node"
 
 
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """At most `eviction.victimsPerNode` pods leave a node in one cycle; then its fresh samples are awaited."""
+    """At most `eviction.victimsPerNode` pods leave a node per cycle; more must wait for fresh samples."""
     most = context.policy.eviction.victims_per_node
     chosen = sum(1 for victim in context.victims if victim.candidate.node == candidate.node)
     if chosen < most:
         return None
-    message = f"{chosen} pods of {candidate.node} chosen in this cycle, eviction.victimsPerNode is {most}"
+    pods = format_count(chosen, "pod")
+    message = f"{pods} on {candidate.node} already chosen in this cycle, eviction.victimsPerNode is {most}"
     return Refusal(PER_CYCLE, message, Scope.NODE)
 
 
@@ -39,7 +41,7 @@ def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionCon
 
 
 def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -> LimitKey:
-    """Return whose allowance a candidate's eviction would use."""
+    """Return the key under which a limit counts a candidate's eviction."""
     return limit_key(limit, workload=context.ref(candidate), namespace=candidate.pod.namespace, node=candidate.node)
 
 
@@ -61,12 +63,11 @@ _WIDTH: Final = {"cluster": 0, "namespace": 1, "node": 2, "workload": 3}
 
 
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Rolling limits: at most so many evictions per window for each workload, namespace, node and for the cluster.
+    """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
-    All of `eviction.limits` hold at once, and the refusal names the one that decided and when it frees again. A maximum
-    of 0 means none, not unlimited. What counts is what the ledger holds (an eviction that may have happened counts as
-    one that did), so limits hold over restarts, whatever the interval of the loop. Observed evictions count only while
-    observing; real ones always.
+    All limits apply at once; 0 means none, not unlimited. Counts come from the ledger, so they survive restarts.
+    Evictions with an unknown outcome count; observed ones count only while observing.
+    The refusal names the exhausted limit and when it allows the next eviction.
     """
     widest_first = sorted(context.policy.eviction.limits, key=lambda limit: _WIDTH[limit.scope])
     for limit in widest_first:
@@ -80,11 +81,11 @@ def _check_limit(limit: Limit, candidate: Candidate, context: EvictionContext) -
     used = evictions_in_window(candidate, limit, context)
     if len(used) < limit.max:
         return None
-    window = f"{limit.max} per {limit.window:.0f} s in {context.section}.limits"
+    window = f"{limit.max} per {format_duration(limit.window)} in {context.section}.limits"
     frees = frees_at(limit, used)
     if frees is None:
-        return Refusal(LIMITS, f"{limit.scope} limit of {window}: none is allowed", Scope(limit.scope))
-    message = f"{limit.scope} limit of {window}: {len(used)} used, frees in {frees - context.now:.0f} s"
+        return Refusal(LIMITS, f"{limit.scope} limit of {window}: no evictions allowed", Scope(limit.scope))
+    message = f"{limit.scope} limit of {window}: {len(used)} used, next in {format_duration(frees - context.now)}"
     return Refusal(LIMITS, message, Scope(limit.scope))
 
 
@@ -92,12 +93,11 @@ PDB: Final = "pdb"
 
 
 def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """PodDisruptionBudgets are checked before the Eviction API is called, counting all victims of the cycle.
+    """PodDisruptionBudgets are checked before calling the Eviction API, counting all victims of the cycle.
 
-    A budget with an unknown status refuses. A pod under two budgets cannot be evicted at all (the API answers 500). A
-    pod that is not Ready passes without using the budget if that has `unhealthyPodEvictionPolicy: AlwaysAllow` or
-    enough healthy pods. If the disruption controller failed (condition `DisruptionAllowed`, reason `SyncFailed`), the 0
-    that the budget shows is not a real count, and the refusal quotes the controller's message.
+    A budget refuses if its status is unknown or its controller failed (`SyncFailed`). A pod under two budgets cannot be
+    evicted. An unready pod does not use the budget if that has `unhealthyPodEvictionPolicy: AlwaysAllow` or enough
+    healthy pods.
     """
     budgets = budgets_of(candidate.pod, context)
     if not budgets:
@@ -106,8 +106,8 @@ def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
         return Refusal(PDB, f"several PDBs: {', '.join(sorted(map(str, budgets)))} select {candidate.pod}")
     pdb = budgets[0]
     if pdb.disruptions_allowed is None:
-        why = f"its controller failed: {pdb.failure}" if pdb.failure else "its status is missing or lags"
-        return Refusal(PDB, f"what PDB {pdb} allows is not known, {why}")
+        why = f"its controller failed: {pdb.failure}" if pdb.failure else "its status is missing or out of date"
+        return Refusal(PDB, f"cannot tell what PDB {pdb} allows: {why}")
     if exempt_from_pdb(candidate.pod, pdb):
         return None
     used = sum(1 for victim in context.victims if _draws_on(pdb, victim.candidate.pod, context))
@@ -123,16 +123,16 @@ def budgets_of(pod: Pod, context: EvictionContext) -> list[Pdb]:
 
 
 def exempt_from_pdb(pod: Pod, pdb: Pdb) -> bool:
-    """Tell whether evicting this pod leaves the budget as it is (a pod that is not Ready, as the policy has it)."""
+    """Return whether a pod is unready and the PDB lets it be evicted without using the budget."""
     if pod.ready:
         return False
     return pdb.always_allows_unhealthy or 0 < pdb.desired_healthy <= pdb.healthy
 
 
 def _draws_on(pdb: Pdb, pod: Pod, context: EvictionContext) -> bool:
-    """Tell whether a victim of this cycle is still to be taken off a budget's allowance.
+    """Return whether a victim of this cycle must still be deducted from a PDB.
 
-    A victim that the snapshot shows terminating or gone has been taken off by the API server.
+    The API server has already deducted victims that are terminating or gone.
     """
     known = context.cluster.pods.get(pod.uid)
     standing = known is not None and not known.terminating

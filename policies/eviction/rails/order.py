@@ -29,6 +29,12 @@ from policies.eviction.rails.cluster import (
     check_readable,
     check_unusable_nodes,
 )
+from policies.eviction.rails.failed_starts import (
+    FAILED_REPLACEMENT,
+    PODS_NOT_STARTING,
+    check_failed_replacement,
+    check_pods_not_starting,
+)
 from policies.eviction.rails.history import (
     COOL_DOWN,
     IN_FLIGHT,
@@ -70,13 +76,6 @@ from policies.eviction.rails.pod import (
     check_terminating,
     check_vetoes,
 )
-from policies.eviction.rails.replacement import TEMPLATE, check_template
-from policies.eviction.rails.replacements import (
-    FAILED_REPLACEMENT,
-    PODS_NOT_STARTING,
-    check_failed_replacement,
-    check_pods_not_starting,
-)
 from policies.eviction.rails.storage import (
     CLAIMS,
     DEVICE_CLAIMS,
@@ -87,6 +86,7 @@ from policies.eviction.rails.storage import (
     check_local_storage,
     check_node_bound_volume,
 )
+from policies.eviction.rails.template import TEMPLATE, check_template
 from policies.eviction.rails.workload import (
     MIN_AGE,
     READY_FLOOR,
@@ -104,6 +104,7 @@ from policies.eviction.rails.workload import (
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Refusal
+from policies.values.formatting import format_duration
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,19 +192,19 @@ MAX_GRACE: Final = "max-grace"
 FAILED_PLAN: Final = "failed-plan"
 
 WorkloadOnNode: TypeAlias = tuple[WorkloadRef | None, str]
-"""A workload and the node that a plan would have taken a pod of it from."""
+"""A workload, and the node from which a plan would have moved one of its pods."""
 _NO_COOL_DOWNS: Final[Mapping[WorkloadOnNode, float]] = MappingProxyType({})
 
 
 def under_plan_rules(policy: Policy) -> Policy:
-    """Return a policy whose `eviction` has the values that disruptions of a plan must respect."""
+    """Return the policy with the values of `plan.eviction` copied into `eviction`."""
     plan = policy.plan
     changes = {
         "limits": plan.eviction.limits,
         "min_ready_replicas": plan.eviction.min_ready_replicas,
         "min_pod_age": plan.eviction.min_pod_age,
         "cool_down": plan.eviction.cool_down,
-        # A node's share of a joint decision is bounded by its limit alone.
+        # In a plan, only the node limit caps the victims per node.
         "victims_per_node": max(1, plan.max_disruptions),
         "destination": "off",
         "net_gain": "off",
@@ -234,19 +235,23 @@ def first_plan_refusal(
 
 
 def _too_slow(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Refuse pods that take long to end: the whole plan would wait for them, and hold its reservations meanwhile."""
+    """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
     grace, most = candidate.pod.grace_seconds, context.policy.plan.max_grace
     if grace <= most:
         return None
-    return Refusal(MAX_GRACE, f"{candidate.pod} may take {grace:.0f} s to end, plan.maxGrace is {most:.0f} s")
+    message = (
+        f"{candidate.pod} has a grace period of {format_duration(grace)}, plan.maxGrace is {format_duration(most)}"
+    )
+    return Refusal(MAX_GRACE, message)
 
 
 def _failed_lately(
     candidate: Candidate, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
 ) -> Refusal | None:
-    """Refuse what the last plans failed with, so that the same plan is not made again and again."""
+    """Refuse the moves of recently failed plans, so that the same plan is not retried endlessly."""
     ref = context.ref(candidate)
     left = resting.get((ref, candidate.node), context.now) - context.now
     if left <= 0:
         return None
-    return Refusal(FAILED_PLAN, f"a plan that moved {ref} off {candidate.node} failed: rests for another {left:.0f} s")
+    message = f"a plan that moved {ref} off {candidate.node} failed: in cool-down for another {format_duration(left)}"
+    return Refusal(FAILED_PLAN, message)

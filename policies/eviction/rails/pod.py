@@ -8,6 +8,7 @@ from policies.eviction.context import EvictionContext
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope
 from policies.values import pods
 from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.formatting import format_duration
 from policies.values.pods import (
     DO_NOT_DISRUPT,
     EVICT,
@@ -23,17 +24,17 @@ STATIC: Final = "static"
 
 
 def check_static(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Static pods and their mirrors are never evicted: the kubelet runs them from a file, only there."""
+    """Static pods and their mirrors are never evicted: they can only run on their node."""
     if not candidate.pod.static:
         return None
-    return Refusal(STATIC, f"{candidate.pod} is run by the kubelet from a file of {candidate.node}")
+    return Refusal(STATIC, f"{candidate.pod} is a static pod on {candidate.node}")
 
 
 DAEMON_SET: Final = "daemonset"
 
 
 def check_daemon_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods of DaemonSets are never evicted: their controller would put them back on the very same node."""
+    """DaemonSet pods are never evicted: they would return to the same node."""
     ref = context.ref(candidate)
     kinds = {candidate.pod.owner.kind if candidate.pod.owner else "", ref.kind if ref else ""}
     if "DaemonSet" not in kinds:
@@ -45,16 +46,12 @@ CRITICAL: Final = "system-critical"
 
 
 def check_critical(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """System-critical pods are never evicted.
-
-    They have the priority class system-cluster-critical or system-node-critical, or a priority of 2000000000 or more,
-    which Kubernetes reserves for these classes.
-    """
+    """Pods of priority class system-cluster-critical or system-node-critical (2000000000 or more) are never evicted."""
     pod = candidate.pod
     if pod.priority_class in SYSTEM_CRITICAL:
         return Refusal(CRITICAL, f"priority class {pod.priority_class}")
     if pod.priority >= SYSTEM_PRIORITY:
-        return Refusal(CRITICAL, f"priority {pod.priority}, below {SYSTEM_PRIORITY} is allowed")
+        return Refusal(CRITICAL, f"priority {pod.priority} is system-critical ({SYSTEM_PRIORITY} or more)")
     return None
 
 
@@ -62,17 +59,16 @@ PROTECTED: Final = "protected-namespace"
 
 
 def check_protected(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods of Bayplan's own namespace, the metrics source's and `eviction.protectedNamespaces` are never evicted.
+    """Pods in Bayplan's namespace, Prometheus' namespace or `eviction.protectedNamespaces` are never evicted.
 
-    The next decision depends on these pods. The metrics source's namespace is read from `signals.prometheus.url` if
-    that names a Service. The list defaults to kube-system and the usual namespaces of Bayplan and of monitoring.
+    Prometheus' namespace comes from `signals.prometheus.url`, if that names a Service.
     """
     namespace = candidate.pod.namespace
     if namespace == context.own_namespace:
         return Refusal(PROTECTED, f"{namespace} is Bayplan's own namespace", Scope.NAMESPACE)
     signals = context.policy.signals
     if signals.source == "prometheus" and namespace == signals.prometheus.namespace:
-        return Refusal(PROTECTED, f"{namespace} is where signals.prometheus.url leads", Scope.NAMESPACE)
+        return Refusal(PROTECTED, f"{namespace} hosts the Service in signals.prometheus.url", Scope.NAMESPACE)
     if namespace in context.policy.eviction.protected_namespaces:
         return Refusal(PROTECTED, f"namespace {namespace} is in eviction.protectedNamespaces", Scope.NAMESPACE)
     return None
@@ -82,15 +78,14 @@ SCOPE: Final = "scope"
 
 
 def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods outside the policy's `scope` are left alone: by namespace, by label, by scheduler name.
+    """Pods outside the policy's `scope` (namespace, labels, scheduler name) are left alone.
 
-    A pod that another scheduler places is out of scope because nothing would keep its replacement off the node it left.
-    With `scope.enrolment` the scheduler of the replacement counts, as long as admission is known to work.
+    Nothing would keep another scheduler's replacement off the node it left. With `scope.enrolment`, the replacement's
+    scheduler counts, as long as admission is known to work.
 
-    With `eviction.mode: observe` such a pod is judged all the same, where no pod in scope would be evicted for the same
-    trouble. Its reason then begins with "only if placed by" and the names in `scope.schedulerNames`. These observations
-    use up no limit of pods in scope, steer nothing and ask for no plan. Under `enforce`, and in plans, this rail
-    refuses them.
+    With `eviction.mode: observe`, another scheduler's pod is still evaluated if no pod in scope would be evicted for
+    the same problem; its reason begins with "only if placed by". These observations do not count against the limits of
+    pods in scope, steer nothing and trigger no plan.
     """
     scope = PodScope.of(context.policy.scope, context.own_namespace, context.cluster)
     if context.observing and context.hypothetical and scope.only_scheduler_differs(candidate.pod):
@@ -105,16 +100,16 @@ BARE: Final = "bare"
 def check_bare(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods that no known controller would recreate are never evicted, and do not count as replicas.
 
-    Besides pods without a controller, these are pods that name a Deployment directly (Flink's TaskManagers), do not
-    match their controller's selector, lack a StatefulSet's ordinal, or whose controller is deleted or being deleted.
+    This includes pods that name a Deployment directly (Flink's TaskManagers), do not match their controller's selector,
+    lack a StatefulSet ordinal, or whose controller is deleted or terminating.
     """
     pod = candidate.pod
     if pod.owner is None:
-        return Refusal(BARE, f"{pod} has no controller, so nobody would create it again")
-    # Not the candidate's workload: that is as old as the decision. A terminating pod has a rail of its own.
+        return Refusal(BARE, f"{pod} has no controller, so it would not be recreated")
+    # Look the workload up again: the candidate's dates from the decision. Terminating pods have their own rail.
     if pod.uid not in context.cluster.workload_of and not pod.terminating:
         owner = f"{pod.owner.kind} {pod.namespace}/{pod.owner.name}"
-        return Refusal(BARE, f"the workload behind {owner} is not known, or would not recreate {pod}")
+        return Refusal(BARE, f"the workload behind {owner} is unknown or would not recreate {pod}")
     return None
 
 
@@ -124,21 +119,17 @@ POD_GROUP: Final = "pod-group"
 def check_pod_group(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Members of a pod group that fails as a whole are never evicted.
 
-    Groups of LeaderWorkerSet, JobSet and Kueue, and gangs of scheduler-plugins, Volcano and Koordinator, are recognised
-    by labels and annotations. Pods of a native PodGroup (`spec.schedulingGroup`) may be evicted if its `disruptionMode`
-    allows disrupting them singly; if it cannot be read, they are protected.
-
-    A group of one pod is not protected, nor is a group that Kueue or Volcano created only to queue an ordinary
-    workload. LeaderWorkerSet objects are not read, so one with `restartPolicy: None` is protected too.
+    LeaderWorkerSet (even with `restartPolicy: None`), JobSet, Kueue, scheduler-plugins, Volcano and Koordinator groups
+    are recognised by labels and annotations. A native PodGroup (`spec.schedulingGroup`) protects unless it is readable
+    and its `disruptionMode` allows single disruptions. Single-pod groups, and those that Kueue or Volcano create only
+    for queueing, do not protect.
     """
     for named in candidate.pod.groups:
         group = context.cluster.described(named)
         if group.singly is None:
-            return Refusal(
-                POD_GROUP, f"{candidate.pod} belongs to {group}, and what that loses with a pod is not known"
-            )
+            return Refusal(POD_GROUP, f"{candidate.pod} belongs to {group}, which may not survive losing a pod")
         if not group.singly:
-            return Refusal(POD_GROUP, f"{candidate.pod} belongs to {group}, whose pods live and die together")
+            return Refusal(POD_GROUP, f"{candidate.pod} belongs to {group}, which fails if it loses a pod")
     return None
 
 
@@ -147,7 +138,7 @@ _JOB_KINDS: Final = frozenset({"Job", "CronJob"})
 
 
 def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods of Jobs (and so of CronJobs) are never evicted: their work would be lost."""
+    """Job and CronJob pods are never evicted: their work would be lost."""
     ref, owner = context.ref(candidate), candidate.pod.owner
     if not _JOB_KINDS & {ref.kind if ref else "", owner.kind if owner else ""}:
         return None
@@ -161,7 +152,7 @@ def check_completed(candidate: Candidate, _context: EvictionContext) -> Refusal 
     """Succeeded and Failed pods are left alone: they hold no resources."""
     if not candidate.pod.ended:
         return None
-    return Refusal(COMPLETED, f"{candidate.pod} has ended: phase {candidate.pod.phase}")
+    return Refusal(COMPLETED, f"{candidate.pod} has finished: phase {candidate.pod.phase}")
 
 
 TERMINATING: Final = "terminating"
@@ -171,17 +162,14 @@ def check_terminating(candidate: Candidate, _context: EvictionContext) -> Refusa
     """Terminating pods are left alone: they have already been evicted or deleted."""
     if not candidate.pod.terminating:
         return None
-    return Refusal(TERMINATING, f"{candidate.pod} is terminating already")
+    return Refusal(TERMINATING, f"{candidate.pod} is already terminating")
 
 
 PENDING: Final = "pending"
 
 
 def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods that are not Running are left alone, bound or not, even on a node that is not Ready.
-
-    Only Running pods cause contention; this is not a clean-up for stuck pods.
-    """
+    """Pods that are not Running are left alone, even on an unready node: they cause no contention."""
     if candidate.pod.node is None:
         return Refusal(PENDING, f"{candidate.pod} is not bound to a node")
     if candidate.pod.phase is not Phase.RUNNING:
@@ -194,9 +182,7 @@ VETO_KEYS: Final = pods.VETOES
 
 
 def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Annotations against eviction are respected, Bayplan's own and those of other tools, by their values.
-
-    They are read on the pod, on its workload and, where the table says so, on its node. One veto is enough.
+    """An annotation on the pod, its workload or (where noted) its node can veto an eviction.
 
     | annotation | protects | does not protect |
     |---|---|---|
@@ -208,12 +194,9 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
     | `cluster-autoscaler.kubernetes.io/safe-to-evict` | `"false"` | `"true"` |
     | `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes` | | volume names, separated by commas |
 
-    Any other value protects, also an empty one or `"False"`. kubernetes-sigs/descheduler takes `evict` as a permission
-    whatever its value; here `"false"` protects and `"true"` lifts no rail. The Cluster Autoscaler's two annotations can
-    lift [`local-storage`](#local-storage), and nothing else.
-
-    On the workload they are read from Deployments, StatefulSets and ReplicaSets; workloads of other kinds (an Argo
-    Rollout) are not read, so there the annotation belongs in the pod template.
+    Any other value protects, including an empty one or `"False"`. Unlike in kubernetes-sigs/descheduler, `evict` never
+    lifts a rail. Cluster Autoscaler's two annotations can lift only [`local-storage`](#local-storage). Workloads other
+    than Deployments, StatefulSets and ReplicaSets are not read; annotate their pod template.
     """
     workload, node = context.workload(candidate), context.cluster.nodes.get(candidate.node)
     started = candidate.pod.started_at
@@ -232,10 +215,10 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
 
 def veto_since_decision(before: Mapping[str, str], now: Mapping[str, str]) -> str | None:
-    """Say why a pod's current annotations void a decision made on earlier ones: a veto, or a changed permission."""
+    """Return how a pod's annotations have changed to invalidate a decision: a new veto or a changed permission."""
     for key in VETO_KEYS:
         same = before.get(key) == now.get(key)
-        # A duration that the decision saw had passed by then; a new one is left to the next decision.
+        # A duration that was present at the decision had already expired. A new one is left to the next decision.
         if key in now and _veto(key, now[key], math.inf if same else 0.0) is not None:
             return f"carries {key}"
         if key in {SAFE_TO_EVICT, SAFE_VOLUMES} and key in before and not same:
@@ -254,15 +237,15 @@ def _first_veto(
 
 
 def _veto(key: str, value: str, age: float | None) -> str | None:
-    """Return None where a value does not protect, else what the message has to add, which may be nothing."""
+    """Return None if a value does not protect the pod, otherwise a suffix for the message (possibly empty)."""
     if key == SAFE_VOLUMES:
-        return None if volume_names(value) else ": not a list of volume names, so it protects"
+        return None if volume_names(value) else ": not a list of volume names, so treated as a veto"
     if value in {"true", "false"}:
         permitting = "true" if key in {EVICT, SAFE_TO_EVICT} else "false"
         return None if value == permitting else ""
     if key != DO_NOT_DISRUPT or age is None:
-        return ": neither 'true' nor 'false', so it protects"
+        return ": neither 'true' nor 'false', so treated as a veto"
     seconds = duration(value)
     if seconds is None:
-        return ": neither 'true', 'false' nor a duration such as 4h, so it protects"
-    return f", for another {seconds - age:.0f} s" if age < seconds else None
+        return ": neither 'true', 'false' nor a duration such as 4h, so treated as a veto"
+    return f", for another {format_duration(seconds - age)}" if age < seconds else None

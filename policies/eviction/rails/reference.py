@@ -10,83 +10,66 @@ _HEAD: Final = """\
 
 <!-- Generated from policies/eviction/rails by `python -m bayplan.reference`; change the docstrings there, not here. -->
 
-A rail protects a pod, a workload, a node or the cluster from an eviction. Each candidate is checked in the order of
-this page, and the first refusal is the reason that logs, events, metrics (label `rail`), records and reports show.
-Observing runs (`eviction.mode: observe`) run the same checks. Accepted and refused examples of every rail are in
-`tests/cases/rails/`.
-
-Broad and permanent reasons come first: cluster-wide stops, the pod's kind and state, annotations, storage and devices,
-the state of its node and workload, recent evictions, and budgets.
+A rail protects a pod, workload, node or the cluster from an eviction. Candidates are checked in this page's order, also
+under `eviction.mode: observe`. Logs, events, metrics (label `rail`), records and reports show the first refusal.
+`tests/cases/rails/` has examples of every rail.
 """
 _AFTERWARDS: Final = """\
 ## After the rails
 
-A candidate that passes them all needs a destination, and is checked again on fresh state just before it is
-evicted.
+A candidate also needs a destination, and is checked again on fresh state just before its eviction.
 
 | name | meaning |
 |---|---|
 | `no-destination` | kube-scheduler would place the pod on no other node; the message counts the nodes by reason |
-| `no-useful-move` | other nodes could take it, but none that is fully measured would keep enough headroom \
-and give a net gain; the \
-message gives the buoyancy they would have |
-| `moved-in-vain` | it, or another pod of its workload here, was moved and came back, or fared no better; the \
-message says what it waits for: a new destination, one with clearly more headroom, or other requests, \
-for `eviction.coolDown.max` at most |
-| `bystander` | neither it nor a set of pods that may go within an hour would close `eviction.minRelief` of the \
-node's gap; the message names the pods that cause the load and what keeps each |
+| `no-useful-move` | no fully measured node that fits the pod would keep enough headroom and give a net gain |
+| `moved-in-vain` | the pod or a sibling on its node was moved without benefit; a retry needs a new or clearly better \
+destination, changed requests, or `eviction.coolDown.max` to pass |
+| `bystander` | evicting the pod, even with others evictable within an hour, would remove less than \
+`eviction.minRelief` of the excess load; the message names the pods that cause it |
 | `gone` | the pod no longer exists |
 """
 _PLANS: Final = """\
 ## For plans
 
-A move or eviction of a [plan](../design/plans.md) passes the same rails, with the values of `plan.eviction` in place of
-those of `eviction` with the same names (refusals name them so), and as many victims of a node as its limit allows. No
-destination is searched for, as the plan names it. Three more rails apply only to plans:
+[Plans](../design/plans.md) pass the same rails, with `plan.eviction` overriding `eviction`. They choose their own
+destinations, and only the node limit caps victims per node. These rails are added:
 
 | name | meaning |
 |---|---|
-| `max-grace` | the pod may take longer to end than `plan.maxGrace`, and the whole plan would wait for it |
-| `failed-plan` | a plan that took a pod of this workload off this node failed after its validation: that workload \
-and node wait for `plan.eviction.coolDown` |
-| `other-size` | a sibling of another size is pending, and the replacement could take its place |
-| `placeholder` | it is a [placeholder](../design/buoyancy.md#4d-placeholders), whose room counts as free; or it may \
-not preempt, and the plan counts on such room |
-| `shared-volume` | another pod uses the same volume, and one node at a time may attach it |
+| `max-grace` | the pod's grace period exceeds `plan.maxGrace`, which would delay the whole plan |
+| `failed-plan` | a plan that moved this workload off this node failed after validation, within \
+`plan.eviction.coolDown` |
+| `other-size` | the replacement could take the place of a pending sibling of another size |
+| `placeholder` | the pod is a [placeholder](../design/buoyancy.md#4d-placeholders), or needs a placeholder's room \
+but may not preempt |
+| `shared-volume` | another pod uses the same single-node volume |
 
-A plan leaves out these pending pods, and `bayplan plan solve` lists them:
-
-| name | meaning |
-|---|---|
-| `not-placed` | another scheduler's or system-critical pods, those of DaemonSets and out of `scope`, \
-gated ones, those of negative priority, those that are nominated or terminating, \
-those with devices by ResourceClaims or by an extended resource that \
-only DRA serves, and those with volumes while the \
-nodes' attach limits cannot be read |
-| `too-large` | no node is eligible, or none would have room if it were empty |
-| `shared-volume` | another pending pod uses the same volume, and one node at a time may attach it |
-| `gang` | its group could not start: fewer of its pods can be placed than it needs at once, or what it needs is not \
-known |
-
-Before its first eviction, and in part before each one, a plan itself may be refused:
+Plans skip these pending pods; `bayplan plan solve` lists them:
 
 | name | meaning |
 |---|---|
-| `plan-drift` | a pod of the plan is gone, moved, resized or bound, or there are more or fewer of its kind than it \
-was made for |
-| `plan-absent` | a pod of the plan is gone, and its owner still wants it but does not \
-recreate it within 5 s; or a gang has too few pods left to start |
-| `plan-node` | a target node is gone, or the target of a move has been Ready for less than \
-`plan.eviction.minPodAge` |
-| `plan-room` | the requests on a node would exceed its allocatable at the end of the plan |
-| `plan-size` | more disruptions than `plan.maxDisruptions`, or more than one object holds |
-| `plan-doomed` | a rail would not let one of the later steps pass, and still would not 5 s later |
+| `not-placed` | out-of-scope, system-critical, DaemonSet, gated, negative-priority, nominated or terminating pods; \
+pods with DRA devices; pods with volumes while attach limits are unreadable |
+| `too-large` | no eligible node would fit the pod, even if empty |
+| `shared-volume` | another pending pod uses the same single-node volume |
+| `gang` | too few pods of its group can be placed, or the group's minimum is unknown |
+
+A plan is validated before its first eviction, and partly before each later one:
+
+| name | meaning |
+|---|---|
+| `plan-drift` | a planned pod was deleted, moved, resized or bound, or the number of such pods changed |
+| `plan-absent` | a deleted pod is still wanted but not recreated within 5 s, or a gang has too few pods left |
+| `plan-node` | a target node is gone, or a move's target has been Ready for less than `plan.eviction.minPodAge` |
+| `plan-room` | a node's requests would end above its allocatable |
+| `plan-size` | the plan exceeds `plan.maxDisruptions` or the size of one object |
+| `plan-doomed` | a rail refuses a later step, and still does 5 s later |
 | `plan-worth` | a pod would be evicted for higher-priority pods that no longer exist |
-| `no-gain` | a pod would be evicted without a gain at a higher priority, or no pod waits any more for the room \
-that a step frees: that step is left out, and the plan goes on |
+| `no-gain` | an eviction gains nothing at a higher priority, or frees room no longer needed; only that step is \
+skipped |
 | `node-state`, `node-affinity`, `taints`, `volumes`, `csi-drivers`, `attach-limits`, `host-ports`, \
-`anti-affinity`, `affinity`, `topology-spread` | kube-scheduler would not put a planned pod on its node, with \
-all other pods placed as planned |
+`anti-affinity`, `affinity`, `topology-spread` | kube-scheduler would reject a planned placement |
 """
 
 

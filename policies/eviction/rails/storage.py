@@ -12,21 +12,15 @@ LOCAL_STORAGE: Final = "local-storage"
 
 
 def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods whose data would not follow them are not evicted: a replacement starts with empty volumes.
+    """Pods that would lose data are not evicted.
 
-    What is in emptyDir and hostPath volumes stays on the node. Generic ephemeral volumes (`volumes[].ephemeral`) are
-    deleted with their pod, wherever their disk is. So are a driver's inline volumes (`volumes[].csi`), which protect
-    unless they say `readOnly: true`, as those with secrets and certificates do. The same holds for
-    PersistentVolumeClaims that the pod owns by an owner reference, and for those that are being deleted: they last only
-    as long as a pod uses them.
+    This covers emptyDir, hostPath and generic ephemeral volumes, inline CSI volumes without `readOnly: true` (secrets
+    usually set it), and PersistentVolumeClaims that the pod owns or that are being deleted. A pod can be evicted once
+    all such volumes are marked as disposable, which only these can do:
 
-    A volume that holds nothing worth keeping can be released. A pod may go once all of its local volumes are:
-
-    * `eviction.discardEmptyDirs` releases emptyDir volumes: `all`, those in `memory`, or those up to `maxSizeLimit`.
-    * `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"` on the pod releases the emptyDir and
-      hostPath volumes of these names; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` on the pod, all of them.
-
-    Nothing releases the other kinds of volume.
+    * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, or those up to `maxSizeLimit`.
+    * The pod annotation `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`, for the named
+      emptyDir and hostPath volumes; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` for all of them.
     """
     pod = candidate.pod
     released = _released(pod, context) if pod.node_volumes else ()
@@ -38,7 +32,7 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
 
 
 def _released(pod: Pod, context: EvictionContext) -> set[str]:
-    """Return the names of the volumes whose content the pod's annotations or the policy give up."""
+    """Return the names of the volumes that the pod's annotations or the policy mark as disposable."""
     safe = pod.annotations.get(SAFE_TO_EVICT) == "true"
     named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
     discarded = context.policy.eviction.discard_empty_dirs
@@ -46,7 +40,7 @@ def _released(pod: Pod, context: EvictionContext) -> set[str]:
 
 
 def _hint(pod: Pod, volumes: list[str]) -> str:
-    """Name the setting, where it could release all of these volumes."""
+    """Return a hint about `eviction.discardEmptyDirs` if it could cover all these volumes."""
     empty_dirs = {one.name for one in pod.node_volumes if not one.host_path}
     return " (emptyDir, not covered by eviction.discardEmptyDirs)" if empty_dirs.issuperset(volumes) else ""
 
@@ -66,24 +60,23 @@ CLAIMS: Final = "claims"
 def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """With `eviction.evictPodsWithClaims: false`, no pod that uses a PersistentVolumeClaim is evicted.
 
-    Otherwise such a pod may move if every volume can be attached at the destination, given its zone or node affinity,
-    its access mode and the attach limit in that node's CSINode.
+    Otherwise its volumes must be attachable at the destination, given zone, node affinity, access mode and CSINode
+    attach limit.
     """
     claims = candidate.pod.claims
     if not claims or context.policy.eviction.evict_pods_with_claims:
         return None
-    return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod claims {', '.join(claims)}")
+    return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod uses PVC {', '.join(claims)}")
 
 
 NODE_BOUND_VOLUME: Final = "node-bound-volume"
 
 
 def check_node_bound_volume(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods whose volume exists on one node only are never evicted; nor those whose claim is unbound or unknown.
+    """Pods with a node-bound volume, or an unbound or unknown claim, are never evicted.
 
-    A volume is bound to a node if it is `local` or `hostPath`, if its node affinity names a single host, or if one node
-    at most matches it (drivers of local disks label nodes by keys of their own). Zones and regions bind to no
-    node.
+    A volume is node-bound if it is `local` or `hostPath`, or its node affinity names one host or matches at most one
+    node. Zones and regions do not count.
     """
     for name in candidate.pod.claims:
         why = _why_node_bound(f"{candidate.pod.namespace}/{name}", context)
@@ -95,14 +88,14 @@ def check_node_bound_volume(candidate: Candidate, context: EvictionContext) -> R
 def _why_node_bound(key: str, context: EvictionContext) -> str | None:
     claim = context.cluster.claims.get(key)
     if claim is None:
-        return f"claim {key} is not known"
+        return f"PVC {key} not found"
     if claim.volume is None:
-        return f"claim {key} is unbound"
+        return f"PVC {key} is unbound"
     volume = context.cluster.volumes.get(claim.volume)
     if volume is None:
-        return f"volume {claim.volume} of claim {key} is not known"
+        return f"volume {claim.volume} of PVC {key} not found"
     if volume.local or _reaches_one_node(volume, context):
-        return f"volume {claim.volume} of claim {key} exists on one node only"
+        return f"volume {claim.volume} of PVC {key} exists on one node only"
     return None
 
 
@@ -122,11 +115,9 @@ DEVICE_CLAIMS: Final = "device-claims"
 
 
 def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods with devices from ResourceClaims are never evicted: Bayplan does not read which devices are free.
+    """Pods with DRA devices are never evicted or placed by plans: Bayplan cannot see which devices are free.
 
-    The device of a claim may be on one node only, or all others may be taken: kube-scheduler would leave the
-    replacement pending. Plans place no pending pod with such claims either. The same holds for a pod whose extended
-    resource DRA serves; one that a device plugin advertises does not protect the pod.
+    This covers ResourceClaims and extended resources served by DRA, but not those of device plugins.
     """
     devices = candidate.pod.devices
-    return Refusal(DEVICE_CLAIMS, f"claims devices: {', '.join(devices)}") if devices else None
+    return Refusal(DEVICE_CLAIMS, f"uses DRA devices: {', '.join(devices)}") if devices else None

@@ -6,16 +6,16 @@ from policies.eviction.context import EvictionContext
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.formatting import format_count, format_duration
 from policies.values.pods import Pod
 
 SOURCE_NODE: Final = "source-node"
 
 
 def check_source_node(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods on a node that is not Ready, being drained or being removed are left to whatever manages that node.
+    """Pods stay on nodes that are not Ready, draining, being removed or in `scope.excludeNodes`.
 
-    A drain is recognised by a cordon, the node's deletion, or the taint of Cluster Autoscaler or Karpenter. Pods on a
-    node that is left out (`scope.excludeNodes`) stay too.
+    A cordon, a deletion, or a Cluster Autoscaler or Karpenter taint marks a drain.
     """
     known = candidate.node in context.cluster.nodes
     why = context.view.unusable.get(candidate.node) if known else "not known"
@@ -26,18 +26,16 @@ ROLLOUT: Final = "rollout"
 
 
 def check_rollout(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Workloads that are being rolled out or scaled are left alone, and those whose state is not known.
+    """Workloads that are rolling out, scaling or in an unknown state are left alone.
 
-    A pod evicted in between would come back from another revision, or count twice against the rollout's own budget.
-
-    An owner of another kind that controls pods directly (an OpenKruise CloneSet, a CloudNativePG Cluster) is known only
-    if `eviction.scalableOwners` names the kind. It is at rest while its `scale` subresource shows as many replicas as
-    it wants and its pods agree in the label `controller-revision-hash`.
+    Custom owners (such as an OpenKruise CloneSet) are known only if listed in `eviction.scalableOwners`. They are
+    stable when their `scale` subresource shows the desired replicas and their pods share one
+    `controller-revision-hash`.
     """
     workload = context.workload(candidate)
     if workload is None:
         ref = context.ref(candidate)
-        return Refusal(ROLLOUT, f"the state of {ref} is not known{_cause(ref, context)}", Scope.WORKLOAD)
+        return Refusal(ROLLOUT, f"the state of {ref} is unknown{_cause(ref, context)}", Scope.WORKLOAD)
     if workload.rollout is None:
         return None
     return Refusal(ROLLOUT, f"{workload.ref} is in a rollout: {workload.rollout}", Scope.WORKLOAD)
@@ -47,7 +45,7 @@ def _cause(ref: WorkloadRef | None, context: EvictionContext) -> str:
     if ref is None or ref.kind in cluster.BUILT_IN:
         return ""
     if all(one.kind != ref.kind for one in context.policy.eviction.scalable_owners):
-        return ": eviction.scalableOwners does not name its kind"
+        return ": eviction.scalableOwners does not list its kind"
     cause = context.cluster.unreadable.get(ref.kind + cluster.SCALE)
     return ": its scale was not read" if cause is None else f"; first failure for this kind: {cause}"
 
@@ -57,9 +55,9 @@ _REVISION_LABEL: Final = "controller-revision-hash"
 
 
 def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """StatefulSet pods are left alone where their recreation would change the revision they run.
+    """A StatefulSet pod is left alone if it would come back with another revision.
 
-    This happens with `OnDelete`, with a partition, or after a rollback in progress: an eviction would deploy something.
+    This happens with `OnDelete`, a partition or an ongoing rollback.
     """
     workload = context.workload(candidate)
     if workload is None or workload.ref.kind != "StatefulSet":
@@ -74,10 +72,9 @@ STATEFUL_SET_ORDER: Final = "stateful-set-order"
 
 
 def check_stateful_set_order(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """StatefulSet pods go one at a time, and of those proposed together the highest ordinal first.
+    """StatefulSet pods are evicted one at a time, highest proposed ordinal first.
 
-    All other pods of the set must be Ready, none terminating, none missing. A proposed pod that something else protects
-    holds up those with lower ordinals: the order is never skipped.
+    All other pods of the set must exist, be Ready and not be terminating. A protected candidate blocks lower ordinals.
     """
     workload = context.workload(candidate)
     if workload is None or workload.ref.kind != "StatefulSet":
@@ -87,12 +84,15 @@ def check_stateful_set_order(candidate: Candidate, context: EvictionContext) -> 
     if unready:
         return Refusal(STATEFUL_SET_ORDER, f"{unready[0]} of {workload.ref} is not Ready")
     if workload.wanted is None or len(others) + 1 < workload.wanted:
-        wanted = "unknown" if workload.wanted is None else workload.wanted
-        return Refusal(STATEFUL_SET_ORDER, f"{workload.ref} has {len(others) + 1} pods that stay, wanted are {wanted}")
+        wanted = "an unknown number" if workload.wanted is None else workload.wanted
+        message = f"{workload.ref} has {format_count(len(others) + 1, 'live pod')}, expected {wanted}"
+        return Refusal(STATEFUL_SET_ORDER, message)
     first = max((pod for pod in others if pod.uid in context.proposed), key=_ordinal, default=candidate.pod)
     if _ordinal(first) <= _ordinal(candidate.pod):
         return None
-    return Refusal(STATEFUL_SET_ORDER, f"{first.name} is proposed too and goes before {candidate.pod.name}")
+    return Refusal(
+        STATEFUL_SET_ORDER, f"{first.name} is also a candidate and must be evicted before {candidate.pod.name}"
+    )
 
 
 def _ordinal(pod: Pod) -> int:
@@ -104,9 +104,9 @@ READY_FLOOR: Final = "ready-floor"
 
 
 def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """After the eviction `eviction.minReadyReplicas` replicas must be left that are Ready and not terminating.
+    """An eviction must leave `eviction.minReadyReplicas` Ready replicas, excluding terminating pods and victims.
 
-    The default of 2 leaves single replicas and pairs alone. Pods chosen in the same cycle no longer count.
+    The default of 2 protects single replicas and pairs.
     """
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
@@ -114,16 +114,16 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
         return None
     ref = context.ref(candidate)
     setting = f"{context.section}.minReadyReplicas"
-    return Refusal(READY_FLOOR, f"{left} Ready replicas of {ref} would be left, {setting} is {floor}")
+    return Refusal(READY_FLOOR, f"{format_count(left, 'Ready replica')} of {ref} would be left, {setting} is {floor}")
 
 
 MIN_AGE: Final = "min-age"
 
 
 def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods younger than `eviction.minPodAge` are left alone, counted from when they last became Ready.
+    """Pods that last became Ready less than `eviction.minPodAge` ago are left alone.
 
-    The usage of a pod that is warming up is not representative, and moving it can cause eviction loops.
+    Warm-up usage is not representative, and acting on it can cause eviction loops.
     """
     pod, least = candidate.pod, context.policy.eviction.min_pod_age
     known = [at for at in (pod.started_at, pod.ready_since) if at is not None]
@@ -133,4 +133,4 @@ def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | N
     if age >= least:
         return None
     setting = f"{context.section}.minPodAge"
-    return Refusal(MIN_AGE, f"too young: {age:.0f} s since it became Ready, {setting} is {least:.0f} s")
+    return Refusal(MIN_AGE, f"too young: Ready for {format_duration(age)}, {setting} is {format_duration(least)}")

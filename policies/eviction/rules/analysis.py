@@ -48,8 +48,8 @@ from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecid
 class SignalAnalysis:
     """A cluster with its measured saturation, its contention corrected by the ledger, and every objective.
 
-    `pod_scores` holds `R_i` by resource and `namespace/name`, at least for `resources_to_query`. `saturation` has no
-    rows for the nodes that are left out.
+    `pod_scores` is keyed by resource and `namespace/name`, at least for `resources_to_query`. `saturation` has
+    no rows for the nodes that are left out.
     """
 
     cluster: Cluster
@@ -73,7 +73,7 @@ def analyse_signals(
     """Analyse a history at its newest evaluation. `with_pod_use` adds the pod scores.
 
     The history is trimmed to the policy's span, so that a long-running loop decides as a single run does.
-    `bound_pods` saves indexing the cluster's pods, for a caller that has done so.
+    Pass `bound_pods` to avoid indexing the cluster's pods again.
     """
     seen = trim_history(history, span=policy.history_span)
     bound_pods = bound_pods or LiveBoundPods.of(cluster)
@@ -101,8 +101,8 @@ def undecided(
 ) -> Undecided:
     """Return the objects for which older evaluations can change what the shipped rules decide.
 
-    A node whose newest headroom ends trouble is out of it whatever came before; taking off the load of departed pods
-    later only adds headroom. An SLO's debounce matters only while its newest average breaches.
+    A node whose newest headroom is above `clearAbove` is healthy regardless of its past; subtracting the load of
+    departed pods later only adds headroom. An SLO's debounce matters only while its newest average breaches.
     """
     policy = with_rate_windows(policy, recent.rate_windows)
     measured = compute_saturation(
@@ -176,7 +176,7 @@ def _last_notable_departure(left: Iterable[DepartedLoad], saturation: Saturation
 
 
 def buoyancy_trigger(policy: Policy, *, step: float) -> Trigger:
-    """Return when headroom means that a node is oversubscribed, and when no longer."""
+    """Return the headroom thresholds at which a node becomes, and stops being, oversubscribed."""
     buoyancy = policy.buoyancy
     return Trigger(
         below=buoyancy.deschedule_below,
@@ -201,14 +201,14 @@ def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
 
 
 def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
-    """Name the resources whose pod use the rules need: the contested ones of the sources."""
+    """Return the resources whose per-pod usage the rules need: those contested on the source nodes."""
     contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
     signals = analysis.policy.signals
     return frozenset(name for name in contested if name is not None and signals.measure_pods(name))
 
 
 def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
-    """Name the pods whose use the rules compare: all on the sources, by `namespace/name`."""
+    """Return the `namespace/name` of every pod on the source nodes; the rules compare their usage."""
     return frozenset(str(pod) for node in troubled_source_nodes(analysis) for pod in analysis.bound_pods.on(node))
 
 
@@ -219,7 +219,7 @@ def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAna
 
 
 def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mapping[str, float]:
-    """Return `R_i` of the pods on known nodes that have a fresh value, by `namespace/name`.
+    """Return the scores of the pods on known nodes that have a fresh value, by `namespace/name`.
 
     Values of unknown age (no `age` query) give no scores, because pod scores choose victims.
     """
@@ -281,7 +281,7 @@ def apply_fall_back(pods: Sequence[Pod], *, fall_back: Literal["next", "none"]) 
 
 
 def is_evictable_kind(pod: Pod) -> bool:
-    """Tell whether a pod is of a kind that moves by being evicted: its controller makes another one elsewhere."""
+    """Return whether evicting a pod moves it, that is, whether its controller recreates it elsewhere."""
     return (
         pod.owner is not None
         and pod.owner.kind != "DaemonSet"

@@ -13,6 +13,7 @@ from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, bu
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
+from policies.values.formatting import format_count, format_duration, format_share
 from policies.values.pods import Pod
 
 NAME: Final = "buoyancy"
@@ -35,7 +36,7 @@ def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
-    """Return what would keep this rule from judging any node, whether or not one is in trouble."""
+    """Return why this rule cannot evaluate any node, or None if it can."""
     if not analysis.policy.signals.resources:
         return None
     return _thin_coverage(analysis) if analysis.contention.remembers else _no_history(analysis)
@@ -48,7 +49,10 @@ def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
     share, wanted = coverage(analysis.saturation, among=names), analysis.policy.signals.min_coverage
     if not below(share, wanted):
         return None
-    message = f"{share:.0%} of {len(names)} ready nodes have all signals fresh; allowed is {wanted:.0%} or more"
+    message = (
+        f"only {format_share(share)} of {len(names)} Ready nodes have fresh signals, "
+        f"signals.minCoverage is {format_share(wanted)}"
+    )
     return Refusal("coverage", message, Scope.CLUSTER)
 
 
@@ -60,13 +64,13 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
     if refusal is not None:
         return _refused(analysis, node, refusal)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
-    since = f"{_trouble(analysis, node)} for {analysis.policy.buoyancy.deschedule_after:g} s"
+    since = f"{_trouble(analysis, node)} for {format_duration(analysis.policy.buoyancy.deschedule_after)}"
     ranked = {
         pod.uid: build_candidate(
             analysis,
             pod,
             rule=NAME,
-            reason=f"{since}; {pod} takes {scores[str(pod)]:.3g} of it",
+            reason=f"{since}; {pod} uses {format_share(scores[str(pod)])}",
             slack=slack.get(pod.uid),
         )
         for pod in measured
@@ -83,7 +87,7 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
 
 
 def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
-    """Tell whether a pod is a placeholder, whose eviction would relieve nothing."""
+    """Return whether a pod is a placeholder, whose eviction would relieve nothing."""
     idle = pod.pauses or score < _IDLE_SCORE
     return analysis.policy.eviction.placeholder_room and idle and looks_like_placeholder(pod)
 
@@ -91,8 +95,8 @@ def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
 def _overload(analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...]) -> Overload | None:
     """Return what a move off the node must achieve; None where the policy asks for no minimum.
 
-    Pressure is taken to fall in a straight line to 0 at the gate. Scores that do not add up tell only which pods stand
-    out, so there a victim also needs `minRelief` of the highest pod's score.
+    Pressure is assumed to fall linearly to 0 at the gate. Non-additive scores only show which pods stand out, so for
+    those a victim also needs `minRelief` of the highest pod score.
     """
     policy, scores = analysis.policy, analysis.pod_scores[resource]
     share = policy.eviction.min_relief
@@ -116,15 +120,15 @@ def _overload(analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[
 
 
 def _order(pod: Pod, *, score: float, slack: float | None) -> tuple[float, float, str]:
-    """Sort by `R_i`, largest first; of equals the lower `s_bar` goes first (unknown last), then by name."""
+    """Sort by pod score, largest first; then by average slack, lowest first and unknown last; then by name."""
     return -round_to_tolerance(score), math.inf if slack is None else slack, str(pod)
 
 
 def _trouble(analysis: SignalAnalysis, node: str) -> str:
     resource = analysis.contention.contested_on(node) or ""
-    room, score = analysis.contention.headroom_of(node), analysis.contention.scores_on(node).get(resource)
+    score = analysis.contention.scores_on(node)[resource]
     threshold = analysis.policy.buoyancy.deschedule_below
-    return f"{node} has headroom {room:.3g}, below {threshold:g}, over {resource} at {score:.3g}"
+    return f"{node} is at {format_share(score)} of {resource} (limit {format_share(1 - threshold)})"
 
 
 def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal) -> Proposal:
@@ -136,19 +140,20 @@ def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | 
     evicted, sampled = analysis.evictions.last_by_node.get(node), analysis.contention.sampled_at(node, resource)
     if evicted is None or (sampled is not None and sampled > evicted):
         return None
-    lag = "of unknown age" if sampled is None else f"{evicted - sampled:.0f} s older than its last eviction"
-    return Refusal("fresh-samples", f"the newest sample of {resource} on {node} is {lag}; it must be newer", Scope.NODE)
+    lag = "of unknown age" if sampled is None else f"{format_duration(evicted - sampled)} older than the last eviction"
+    message = f"the newest {resource} sample of {node} is {lag}; waiting for a newer one"
+    return Refusal("fresh-samples", message, Scope.NODE)
 
 
 def _no_candidate(node: str, resource: str, measured: Sequence[Pod]) -> Refusal | None:
     if measured:
         return None
-    message = f"no pod on {node} has a fresh and verified score for {resource}; allowed are only pods with one"
+    message = f"no pod on {node} has a fresh, verified measurement of {resource}"
     return Refusal("no-candidate", message, Scope.NODE)
 
 
 def _no_history(analysis: SignalAnalysis) -> Refusal:
     wanted = analysis.policy.buoyancy.deschedule_after
     seen = len(analysis.saturation.times)
-    message = f"no history: {seen} evaluations are known; allowed are at least {wanted:g} s of them"
+    message = f"not enough history: need {format_duration(wanted)}, have {format_count(seen, 'evaluation')}"
     return Refusal("no-history", message, Scope.CLUSTER)

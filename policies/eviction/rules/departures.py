@@ -24,29 +24,29 @@ from policies.values.signals import Floats, Traces
 NODE_PREFIX: Final = "node."
 GRACE: Final = "grace"
 REQUEST_PREFIX: Final = "request."
-DESTINATION: Final = "destination.headroom"  # what the best destination would have had left with the pod
-DEFAULT_GRACE: Final = 30.0  # the API's own
+DESTINATION: Final = "destination.headroom"  # the headroom of the best destination after the move
+DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period
 
 
 def evidence(*, node: Mapping[str, float], pod: Mapping[str, float], **figures: float | None) -> dict[str, float]:
-    """Return the numbers behind a candidate by name: `R_n`, `R_i` by resource, and single figures that are known."""
+    """Return the evidence for a candidate: node and pod scores by resource, and those of `figures` that are known."""
     known = {name: figure for name, figure in figures.items() if figure is not None}
     scores = {f"{NODE_PREFIX}{name}": score for name, score in node.items()}
     return known | scores | {f"{POD_PREFIX}{name}": score for name, score in pod.items()}
 
 
 def grace_in(recorded: Mapping[str, float]) -> float:
-    """Return how many seconds an evicted pod had to end, as its record keeps them."""
+    """Return an evicted pod's grace period in seconds, from its record's evidence."""
     return recorded.get(GRACE, DEFAULT_GRACE)
 
 
 def pod_scores_in(recorded: Mapping[str, float]) -> dict[str, float]:
-    """Return the `R_i` of an evicted pod by resource, as its record keeps them."""
+    """Return an evicted pod's scores by resource, from its record's evidence."""
     return {name.removeprefix(POD_PREFIX): score for name, score in recorded.items() if name.startswith(POD_PREFIX)}
 
 
 def requests_of(requests: Resources) -> dict[str, float]:
-    """Return what a pod requests, as its record keeps it."""
+    """Return a pod's requests as evidence for its record."""
     return {f"{REQUEST_PREFIX}{name}": float(amount) for name, amount in requests.amounts.items()}
 
 
@@ -118,7 +118,7 @@ def possible_departures(cluster: Cluster, *, since: float) -> PossibleDepartures
 
 @dataclass(frozen=True, slots=True)
 class DepartedSince:
-    """The names of `possible_departures`, looked up one by one among the bound pods by `namespace/name`."""
+    """Like `possible_departures`, but looks up each `namespace/name` among the bound pods on demand."""
 
     bound: Mapping[str, Pod]
     since: float
@@ -129,7 +129,7 @@ class DepartedSince:
 
 
 def leaving_pods(cluster: Cluster, nodes: Container[str]) -> frozenset[str]:
-    """Name the pods on some nodes that are terminating or have ended."""
+    """Return the names of the terminating or finished pods on the given nodes."""
     return frozenset(str(pod) for pod in cluster.pods.values() if pod.node in nodes and not _stays(pod))
 
 
@@ -153,8 +153,9 @@ def departed_loads(
 
 
 def _places(pod: Pod | None, seen_on: frozenset[str]) -> Iterable[str]:
-    """Return the nodes that a departed pod loaded; `pod` is that pod while it exists, or a successor of its name.
+    """Return the nodes that a departed pod ran on.
 
+    `pod` is that pod if it still exists, or a successor of the same name.
     The successor's node is left out, because the load has returned there.
     """
     if pod is None or pod.node is None:

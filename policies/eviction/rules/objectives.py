@@ -75,10 +75,10 @@ class SloSubject:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SloReading:
-    """One subject under one objective.
+    """The result of one objective for one pod or workload.
 
-    `average` is `s_bar`, None where unknown. `trouble` is after debounce and hysteresis, `breaching` the newest
-    evaluation alone.
+    `average` is the average slack, None if unknown. `trouble` includes debounce and hysteresis; `breaching` reflects
+    only the newest evaluation.
     """
 
     pods: tuple[Pod, ...]
@@ -102,7 +102,7 @@ class Objective:
     remembers: bool
 
     def lasting(self) -> Iterator[Pod]:
-        """Yield the pods whose breach lasts and is there now."""
+        """Yield the pods with a sustained breach that is still ongoing."""
         for at in np.flatnonzero(self.verdicts.trouble & self.verdicts.breaching):
             yield from self.subjects[at].pods
 
@@ -121,7 +121,7 @@ class Objective:
         return groups
 
     def averages(self) -> Iterator[tuple[Pod, float]]:
-        """Yield pods with their known `s_bar`; none for a per-workload SLO, which does not measure replicas."""
+        """Yield pods with their average slack, if known. A per-workload SLO yields none."""
         if self.slo.per == "pod":
             for subject, average in zip(self.subjects, self.verdicts.average.tolist(), strict=True):
                 if not math.isnan(average):
@@ -140,12 +140,12 @@ class Objective:
 def evaluate_objectives(
     history: SignalHistory, bound_pods: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
 ) -> tuple[Objective, ...]:
-    """Return every objective of the policy as the history measures it."""
+    """Evaluate every objective of the policy against the history."""
     return tuple(_objective(slo, history, bound_pods, policy=policy, evictions=evictions) for slo in policy.slos)
 
 
 def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:
-    """Return an objective as numbers; without any it can be neither kept nor breached (NaN)."""
+    """Return an SLO as a `SoftLimit`. Its objective is NaN if the SLO sets none."""
     more_is_better = slo.at_most is None
     objective = slo.at_least if more_is_better else slo.at_most
     return SoftLimit(
@@ -157,12 +157,12 @@ def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:
 
 
 def evaluations_averaged(policy: Policy) -> int:
-    """Return how many evaluations can enter the newest average of any objective."""
+    """Return the largest number of evaluations that any objective averages over."""
     return max((samples_kept(slo.window, policy.signals.step) for slo in policy.slos), default=1)
 
 
 def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
-    """Name the objects whose newest average breaches an objective if all their samples count.
+    """Return the names of the objects whose newest average breaches an objective if all their samples count.
 
     Leaving out samples from before a pod was Ready, or before an eviction, can only make that average unknown.
     """
@@ -176,12 +176,12 @@ def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
 
 
 def slack_by_pod(objectives: Iterable[Objective]) -> Mapping[str, float]:
-    """Return the least known `s_bar` of each pod, by UID."""
+    """Return the lowest known average slack of each pod, by UID."""
     return _least((pod.uid, average) for objective in objectives for pod, average in objective.averages())
 
 
 def node_slacks(objectives: Iterable[Objective]) -> NodeSlacks:
-    """Return the least known `s_bar` of each node's pods, with and without unverified objectives."""
+    """Return the lowest known average slack on each node, with and without unverified objectives."""
     measured = tuple(objectives)
     verified = [objective for objective in measured if objective.verified]
     least = _least(_nodes(measured))
@@ -233,7 +233,7 @@ def _workloads(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) ->
 
 
 def slo_matcher(slo: Slo, policy: Policy) -> PodMatcher:
-    """Return the test whether an objective is about a pod: its namespaces (or those in scope) and its selector."""
+    """Return a predicate for the pods that an objective applies to, by namespace and selector."""
     selector, named = slo.selector.compiled(), frozenset(slo.namespaces)
     covers = named.__contains__ if named else policy.scope.namespaces.cover
     return lambda pod: covers(pod.namespace) and selector.matches(pod.labels)
@@ -242,7 +242,7 @@ def slo_matcher(slo: Slo, policy: Policy) -> PodMatcher:
 def _samples(
     grid: Grid, subjects: Sequence[SloSubject], history: SignalHistory, *, slo: Slo, evictions: PastEvictions
 ) -> IndicatorSamples:
-    """Return the subjects' samples. Those of a pod count only from when it became Ready."""
+    """Return the subjects' samples. A pod's samples count only from when it became Ready."""
     if slo.per == "workload":
         since = [-math.inf] * len(subjects)
         judged_from = [_last(evictions.last_by_workload, subject.workload) for subject in subjects]

@@ -24,7 +24,7 @@ class RuleInput:
     def signals(self) -> SignalAnalysis:
         """The analysis, for a rule that declares `needs_signals`."""
         if self.analysis is None:
-            raise LookupError("there are no signals; a rule that reads them must declare needs_signals")
+            raise LookupError("no signals available: a rule that reads them must declare needs_signals")
         return self.analysis
 
 

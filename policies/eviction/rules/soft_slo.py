@@ -14,11 +14,12 @@ from policies.eviction.rules.objectives import Objective, SloReading
 from policies.model.slos import Slo
 from policies.scoring.resource_scores import above, below, round_to_tolerance
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
+from policies.values.formatting import format_count, format_duration, format_headroom, format_share, format_slack
 
 NAME: Final = "soft-slo"
 NOT_PLACEMENT: Final = "not-a-placement-problem"
 MOST_NAMED: Final = 3
-FEWEST_REPLICAS: Final = 3  # a share of fewer says nothing: one of two is always half of them
+FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is already half
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
@@ -28,7 +29,7 @@ def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
-    """Return what would keep this rule from judging an objective, whether or not it is breached."""
+    """Return why this rule cannot evaluate an objective, or None if it can evaluate all."""
     short = (objective.slo for objective in analysis.objectives if objective.verified and not objective.remembers)
     return next((_no_history(analysis, slo) for slo in short), None)
 
@@ -59,8 +60,8 @@ def _whole_workload(analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloRe
     if slo.per == "workload" or len(measured) < FEWEST_REPLICAS or not above(breaching / len(measured), allowed):
         return None
     message = (
-        f"not a placement problem: {breaching} of {len(measured)} measured replicas breach {slo.name} at once; "
-        f"at most {allowed:.0%} may"
+        f"not a placement problem: {breaching} of {len(measured)} measured replicas breach {slo.name} at once, "
+        f"eviction.maxBreachedShare is {format_share(allowed)}"
     )
     return Refusal(NOT_PLACEMENT, message, Scope.WORKLOAD)
 
@@ -68,8 +69,11 @@ def _whole_workload(analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloRe
 def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iterator[Candidate]:
     for pod in reading.pods:
         room = analysis.contention.headroom_of(pod.node or "")
-        where = f"{pod.node} with {'unknown headroom' if room is None else f'headroom {room:.3g}'}"
-        reason = f"{slo.name} has an average slack of {reading.average:.3g}, below {slo.evict_below:g}, on {where}"
+        where = f"{pod.node} with {'unknown headroom' if room is None else format_headroom(room)}"
+        reason = (
+            f"{slo.name} is on average {format_slack(reading.average)} "
+            f"(evictBelow is {format_share(slo.evict_below)}), on {where}"
+        )
         yield build_candidate(analysis, pod, rule=NAME, reason=reason, slack=reading.average)
 
 
@@ -95,9 +99,9 @@ def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Can
 
 
 def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Candidate]) -> Proposal:
-    """Order by `s_bar`, lowest first, then by the node with least headroom (unknown last), then by name.
+    """Order candidates by average slack, then by their node's headroom (lowest first, unknown last), then by name.
 
-    The replicas of one workload-wide reading share their `s_bar`, so that the node decides between them.
+    Replicas under a per-workload SLO share one average slack, so the node decides between them.
     """
     by_pod = {candidate.pod.uid: candidate for candidate in candidates}
     pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_order)]
@@ -111,19 +115,19 @@ def _order(candidate: Candidate) -> tuple[float, float, str]:
 
 
 def _not_placement(roomy: Sequence[Candidate], rooms: Mapping[str, float | None], *, limit: float) -> Refusal:
-    where = _listed(f"{one.pod} on {one.node} with headroom {rooms[one.node]:.3g}" for one in roomy)
-    message = f"not a placement problem: {where}; allowed is only below {limit:g}"
+    where = _listed(f"{one.pod} on {one.node} with {format_headroom(rooms[one.node])}" for one in roomy)
+    message = f"not a placement problem: {where}; eviction.onlyIfNodeBelow is {format_share(limit)}"
     return Refusal(NOT_PLACEMENT, message, Scope.POD)
 
 
 def _unknown_headroom(unknown: Sequence[Candidate]) -> Refusal:
     where = _listed(f"{one.pod} on {one.node}" for one in unknown)
-    message = f"unknown headroom: {where}; without it nobody can tell whether moving would help"
+    message = f"unknown headroom: {where}; cannot tell whether a move would help"
     return Refusal("unknown-headroom", message, Scope.POD)
 
 
 def _listed(texts: Iterable[str]) -> str:
-    """Name a few and count the rest: a message must stay readable in an event."""
+    """List the first few texts and count the rest, to keep events readable."""
     known = sorted(texts)
     more = len(known) - MOST_NAMED
     return ", ".join(known[:MOST_NAMED]) + (f" and {more} more" if more > 0 else "")
@@ -132,7 +136,7 @@ def _listed(texts: Iterable[str]) -> str:
 def _no_history(analysis: SignalAnalysis, slo: Slo) -> Refusal:
     seen, consecutive = len(analysis.saturation.times), analysis.policy.eviction.consecutive
     message = (
-        f"no history: {seen} evaluations are known; allowed are enough for a window of {slo.window:g} s "
-        f"before each of {consecutive} in a row"
+        f"not enough history: need {format_count(consecutive, 'evaluation')} in a row, "
+        f"each averaged over {format_duration(slo.window)}, have {format_count(seen, 'evaluation')} in total"
     )
     return Refusal("no-history", message, Scope.CLUSTER)

@@ -1,7 +1,7 @@
 - name: the switch excludes pods with claims (FC-017)
   pod: {claims: [data, logs]}
   policy: {evictPodsWithClaims: false}
-  refused: eviction.evictPodsWithClaims is false and the pod claims data, logs
+  refused: eviction.evictPodsWithClaims is false and the pod uses PVC data, logs
 - name: with the switch on, claims are no reason by themselves (FC-017)
   pod: {claims: [data]}
   policy: {evictPodsWithClaims: true}

@@ -1,13 +1,13 @@
 - name: the replacement returned to the node (FC-001)
   records: [{pod: web-9, ago: 300, landing: Returned, landedOn: n1, readyAgo: 280}]
-  refused: "Deployment default/web was recently evicted from this node: rests for another 300 s by eviction.coolDown"
+  refused: "Deployment default/web was recently evicted from this node: in cool-down for another 5 min (eviction.coolDown)"
 - name: the first rest is over
   records: [{pod: web-9, ago: 600, landing: Returned, landedOn: n1}]
 - name: evicted from another node
   records: [{pod: web-9, ago: 300, node: n7, landing: Returned, landedOn: n7}]
 - name: two moves in a row did not help
   records: [{pod: web-8, ago: 2000, landing: TimedOut}, {pod: web-9, ago: 700, landing: Returned, landedOn: n1}]
-  refused: "2 moves in a row did not help: rests for another 500 s by eviction.coolDown"
+  refused: "2 moves in a row did not help: in cool-down for another 8.3 min (eviction.coolDown)"
 - name: a move that helped starts over
   records: [{pod: web-7, ago: 9000, landing: Returned, landedOn: n1}, {pod: web-8, ago: 5000, landing: Returned, landedOn: n1},
             {pod: web-9, ago: 700, landing: Moved, landedOn: n2}]
@@ -18,7 +18,7 @@
 - name: the rest never exceeds its longest
   policy: {coolDown: {initial: 10m, factor: 100, max: 1h}}
   records: [{pod: web-8, ago: 9000, landing: TimedOut}, {pod: web-9, ago: 3000, landing: TimedOut}]
-  refused: rests for another 600 s by eviction.coolDown
+  refused: in cool-down for another 10 min (eviction.coolDown)
 - name: an observed eviction counts in an observing run
   observing: true
   records: [{pod: web-9, ago: 300, state: Observed}]

@@ -1,16 +1,16 @@
 - name: an eviction whose replacement was not seen yet
   records: [{pod: web-9, ago: 20}]
-  refused: default/web-9 of Deployment default/web was evicted 20 s ago, not settled
+  refused: default/web-9 of Deployment default/web was evicted 20 s ago; waiting for its replacement
   scope: workload
 - name: a replacement that is not Ready (FC-032)
   records: [{pod: web-9, ago: 20, landing: Moved, replacement: web-1, landedOn: n2}]
   others: [{name: web-1, ready: false}, {name: web-2}]
-  refused: not settled
+  refused: waiting for its replacement
   scope: workload
 - name: a replacement that has been Ready for 20 s (FC-032)
   records: [{pod: web-9, ago: 80, landing: Moved, replacement: web-1, landedOn: n2, readyAgo: 40}]
   others: [{name: web-1, readyAge: 20}, {name: web-2}]
-  refused: not settled
+  refused: waiting for its replacement
   scope: workload
 - name: a replacement that has been Ready for 30 s (FC-032)
   records: [{pod: web-9, ago: 90, landing: Moved, replacement: web-1, landedOn: n2, readyAgo: 50}]
@@ -27,7 +27,7 @@
   records: [{pod: web-9, ago: 20, state: Refused}]
 - name: an intent of another process
   records: [{pod: web-9, ago: 20, state: Intent}]
-  refused: not settled
+  refused: waiting for its replacement
   scope: workload
 - name: an observed eviction never left, so nothing is in flight
   observing: true

@@ -1,7 +1,7 @@
 - name: the workload's limit is used up (FC-014)
   policy: {limits: [{scope: workload, max: 2, window: 5m}]}
   records: [{pod: a, node: n7, ago: 200}, {pod: b, node: n8, ago: 100}]
-  refused: "workload limit of 2 per 300 s in eviction.limits: 2 used, frees in 100 s"
+  refused: "workload limit of 2 per 5 min in eviction.limits: 2 used, next in 100 s"
   scope: workload
 - name: the first eviction has just left the window (FC-014)
   policy: {limits: [{scope: workload, max: 2, window: 5m}]}
@@ -12,28 +12,28 @@
 - name: the namespace's limit
   policy: {limits: [{scope: namespace, max: 1, window: 10m}]}
   records: [{pod: api-1, workload: api, node: n7, ago: 100}]
-  refused: "namespace limit of 1 per 600 s in eviction.limits: 1 used, frees in 500 s"
+  refused: "namespace limit of 1 per 10 min in eviction.limits: 1 used, next in 8.3 min"
   scope: namespace
 - name: the node's limit
   policy: {limits: [{scope: node, max: 1, window: 3m}]}
   records: [{pod: api-1, workload: api, ago: 100}]
-  refused: "node limit of 1 per 180 s in eviction.limits: 1 used, frees in 80 s"
+  refused: "node limit of 1 per 3 min in eviction.limits: 1 used, next in 80 s"
   scope: node
 - name: the cluster's limit
   policy: {limits: [{scope: cluster, max: 1, window: 10m}]}
   records: [{pod: api-1, workload: api, namespace: other, node: n7, ago: 100}]
-  refused: "cluster limit of 1 per 600 s in eviction.limits: 1 used, frees in 500 s"
+  refused: "cluster limit of 1 per 10 min in eviction.limits: 1 used, next in 8.3 min"
   scope: cluster
 - name: 0 means none, not unlimited (FC-030)
   policy: {limits: [{scope: cluster, max: 0, window: 10m}]}
-  refused: "cluster limit of 0 per 600 s in eviction.limits: none is allowed"
+  refused: "cluster limit of 0 per 10 min in eviction.limits: no evictions allowed"
   scope: cluster
 - name: no limits at all
   policy: {limits: []}
 - name: this cycle's victims count
   policy: {limits: [{scope: namespace, max: 1, window: 10m}]}
   victims: [web-1]
-  refused: "namespace limit of 1 per 600 s in eviction.limits: 1 used, frees in 600 s"
+  refused: "namespace limit of 1 per 10 min in eviction.limits: 1 used, next in 10 min"
   scope: namespace
 - name: a victim of another namespace does not
   policy: {limits: [{scope: namespace, max: 1, window: 10m}]}

@@ -2,23 +2,23 @@
   pod: {claims: [data]}
   claims: [{name: data, volume: pv-1}]
   volumes: [{name: pv-1, local: true}]
-  refused: volume pv-1 of claim default/data exists on one node only
+  refused: volume pv-1 of PVC default/data exists on one node only
 - name: an unbound claim that waits for its first consumer (FC-017)
   pod: {claims: [data]}
   claims: [{name: data}]
-  refused: claim default/data is unbound
+  refused: PVC default/data is unbound
 - name: a claim that was not read
   pod: {claims: [data]}
-  refused: claim default/data is not known
+  refused: PVC default/data not found
 - name: a volume that was not read
   pod: {claims: [data]}
   claims: [{name: data, volume: pv-1}]
-  refused: volume pv-1 of claim default/data is not known
+  refused: volume pv-1 of PVC default/data not found
 - name: the second of two claims is bound to the node
   pod: {claims: [shared, data]}
   claims: [{name: shared, volume: nfs}, {name: data, volume: pv-1}]
   volumes: [{name: nfs}, {name: pv-1, local: true}]
-  refused: volume pv-1 of claim default/data
+  refused: volume pv-1 of PVC default/data
 - name: a network volume (FC-017)
   pod: {claims: [data]}
   claims: [{name: data, volume: pv-1}]
@@ -28,7 +28,7 @@
   claims: [{name: data, volume: pv-1}]
   nodes: [{name: n1, labels: {topology.topolvm.io/node: n1}}, {name: n2, labels: {topology.topolvm.io/node: n2}}]
   volumes: [{name: pv-1, nodeTerms: {topology.topolvm.io/node: n1}}]
-  refused: volume pv-1 of claim default/data exists on one node only
+  refused: volume pv-1 of PVC default/data exists on one node only
 - name: a disk that several nodes of a rack reach
   pod: {claims: [data]}
   claims: [{name: data, volume: pv-1}]

@@ -14,12 +14,12 @@
 - name: two budgets select the pod (FC-026)
   pdbs: [{name: web, allowed: 1}, {name: all, allowed: 5, selector: {}}]
   refused: "several PDBs: default/all, default/web select default/web-0"
-- name: a budget whose status is missing or lags
+- name: a budget whose status is missing or out of date
   pdbs: [{name: web, allowed: null}]
-  refused: what PDB default/web allows is not known
+  refused: cannot tell what PDB default/web allows
 - name: a budget whose controller failed says why, not "allows 0"
   pdbs: [{name: web, allowed: null, failure: found no controllers for pod web-0}]
-  refused: "what PDB default/web allows is not known, its controller failed: found no controllers for pod web-0"
+  refused: "cannot tell what PDB default/web allows: its controller failed: found no controllers for pod web-0"
 - name: a budget of another namespace
   pdbs: [{name: web, namespace: other, allowed: 0}]
 - name: a budget without a selector matches nobody

@@ -14,7 +14,7 @@
 - name: a pod of the namespace that Prometheus' Service is in
   pod: {namespace: observability}
   prometheus: http://prometheus-server.observability.svc.cluster.local:9090
-  refused: observability is where signals.prometheus.url leads
+  refused: observability hosts the Service in signals.prometheus.url
   scope: namespace
 - name: a pod of a namespace that only looks like it
   pod: {namespace: example}

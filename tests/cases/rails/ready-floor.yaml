@@ -8,14 +8,14 @@
   others: [{name: web-1}, {name: web-2}]
 - name: a replica that is going does not count
   others: [{name: web-1}, {name: web-2, terminating: true}]
-  refused: 1 Ready replicas
+  refused: 1 Ready replica
 - name: a replica that has failed does not count
   others: [{name: web-1}, {name: web-2, phase: Failed}]
-  refused: 1 Ready replicas
+  refused: 1 Ready replica
 - name: a replica chosen in this cycle does not count
   others: [{name: web-1}, {name: web-2}]
   victims: [web-2]
-  refused: 1 Ready replicas
+  refused: 1 Ready replica
 - name: a floor of 0 lets single replicas go
   policy: {minReadyReplicas: 0}
   others: []

@@ -1,11 +1,11 @@
 - name: refused half a minute ago
   records: [{pod: web-0, ago: 30, state: Refused}]
-  refused: its eviction was not granted once, tried again in 30 s
+  refused: its eviction was refused once; retrying in 30 s
 - name: refused a minute ago
   records: [{pod: web-0, ago: 60, state: Refused}]
 - name: each refusal doubles the rest
   records: [{pod: web-0, ago: 900, state: Refused}, {pod: web-0, ago: 600, state: Refused}, {pod: web-0, ago: 200, state: Refused}]
-  refused: its eviction was not granted 3 times, tried again in 40 s
+  refused: its eviction was refused 3 times; retrying in 40 s
 - name: the rest after three refusals is over
   records: [{pod: web-0, ago: 900, state: Refused}, {pod: web-0, ago: 600, state: Refused}, {pod: web-0, ago: 240, state: Refused}]
 - name: the rest never grows beyond the longest cool-down

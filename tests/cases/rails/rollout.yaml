@@ -4,7 +4,7 @@
   scope: workload
 - name: a workload whose state was not read
   unread: true
-  refused: the state of Deployment default/web is not known
+  refused: the state of Deployment default/web is unknown
   scope: workload
 - name: a Deployment at rest
   workload: {}

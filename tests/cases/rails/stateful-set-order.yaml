@@ -3,7 +3,7 @@
   workload: {name: kafka, kind: StatefulSet, wanted: 3}
   others: [{name: kafka-1}, {name: kafka-4}]
   proposed: [kafka-1, kafka-3, kafka-4]
-  refused: kafka-4 is proposed too and goes before kafka-3
+  refused: kafka-4 is also a candidate and must be evicted before kafka-3
 - name: the highest ordinal of those proposed (FC-044)
   pod: {name: kafka-4, owner: {kind: StatefulSet, name: kafka}}
   workload: {name: kafka, kind: StatefulSet, wanted: 3}
@@ -19,7 +19,7 @@
   workload: {name: kafka, kind: StatefulSet, wanted: 2}
   others: [{name: kafka-10}]
   proposed: [kafka-9, kafka-10]
-  refused: kafka-10 is proposed too and goes before kafka-9
+  refused: kafka-10 is also a candidate and must be evicted before kafka-9
 - name: another pod of the set is not Ready yet (FC-044)
   pod: {name: kafka-3, owner: {kind: StatefulSet, name: kafka}}
   workload: {name: kafka, kind: StatefulSet, wanted: 2}
@@ -34,23 +34,23 @@
   pod: {name: kafka-3, owner: {kind: StatefulSet, name: kafka}}
   workload: {name: kafka, kind: StatefulSet, wanted: 3}
   others: [{name: kafka-4}]
-  refused: StatefulSet default/kafka has 2 pods that stay, wanted are 3
+  refused: StatefulSet default/kafka has 2 live pods, expected 3
 - name: another pod of the set was chosen in this cycle
   pod: {name: kafka-3, owner: {kind: StatefulSet, name: kafka}}
   workload: {name: kafka, kind: StatefulSet, wanted: 2}
   others: [{name: kafka-4}]
   victims: [kafka-4]
-  refused: StatefulSet default/kafka has 1 pods that stay, wanted are 2
+  refused: StatefulSet default/kafka has 1 live pod, expected 2
 - name: how many pods the set wants is not known
   pod: {name: kafka-3, owner: {kind: StatefulSet, name: kafka}}
   workload: {name: kafka, kind: StatefulSet, wanted: null}
   others: [{name: kafka-4}]
-  refused: wanted are unknown
+  refused: expected an unknown number
 - name: a name without an ordinal comes last
   pod: {name: kafka-x, owner: {kind: StatefulSet, name: kafka}}
   workload: {name: kafka, kind: StatefulSet, wanted: 2}
   others: [{name: kafka-0}]
   proposed: [kafka-x, kafka-0]
-  refused: kafka-0 is proposed too
+  refused: kafka-0 is also a candidate
 - name: pods of a Deployment have no order
   proposed: [web-0, web-1, web-2]

@@ -1,4 +1,4 @@
 - name: a mirror pod
   pod: {static: true}
-  refused: default/web-0 is run by the kubelet from a file of n1
+  refused: default/web-0 is a static pod on n1
 - name: an ordinary pod

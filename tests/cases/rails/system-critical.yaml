@@ -3,6 +3,6 @@
   refused: priority class system-node-critical
 - name: a priority of the reserved range without a known class
   pod: {priority: 2000000000}
-  refused: priority 2000000000, below 2000000000 is allowed
+  refused: priority 2000000000 is system-critical (2000000000 or more)
 - name: the highest priority that users may give
   pod: {priority: 1000000000}

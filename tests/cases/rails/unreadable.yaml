@@ -1,6 +1,6 @@
 - name: PDBs could not be listed (FC-037)
   unreadable: {poddisruptionbudgets: 403 Forbidden}
-  refused: "poddisruptionbudgets could not be read, so they are unknown: 403 Forbidden"
+  refused: "poddisruptionbudgets could not be read: 403 Forbidden"
   scope: cluster
 - name: the ledger could not be listed
   unreadable: {evictionrecords: timed out}
@@ -27,14 +27,14 @@
 - name: CSINodes could not be listed and the pod has a claim
   pod: {claims: [data]}
   unreadable: {csinodes: 403 Forbidden}
-  refused: "csinodes could not be read, so they are unknown: 403 Forbidden"
+  refused: "csinodes could not be read: 403 Forbidden"
 - name: CSINodes could not be listed, but the pod has no claim
   unreadable: {csinodes: 403 Forbidden}
 - name: VolumeAttachments could not be listed and the pod has a claim
   pod: {claims: [data]}
   unreadable: {volumeattachments: 403 Forbidden}
-  refused: "volumeattachments could not be read, so they are unknown: 403 Forbidden"
+  refused: "volumeattachments could not be read: 403 Forbidden"
 - name: CSIDrivers could not be listed and the pod has a claim
   pod: {claims: [data]}
   unreadable: {csidrivers: 403 Forbidden}
-  refused: "csidrivers could not be read, so they are unknown: 403 Forbidden"
+  refused: "csidrivers could not be read: 403 Forbidden"

@@ -1,7 +1,7 @@
 - name: four of ten nodes are cordoned (FC-038)
   nodes: [{name: n1}, {name: n2}, {name: n3}, {name: n4}, {name: n5}, {name: n6}, {name: n7, cordoned: true},
           {name: n8, cordoned: true}, {name: n9, ready: false}, {name: n10, terminating: true}]
-  refused: 4 of 10 nodes take no pods
+  refused: 4 of 10 nodes are cordoned, not Ready or being removed
   scope: cluster
 - name: one node of three is drained, as every day
   nodes: [{name: n1}, {name: n2}, {name: n3, cordoned: true}]

@@ -16,7 +16,7 @@
   pod: {annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: cache}}
 - name: Karpenter's do-not-disrupt, with a duration
   pod: {annotations: {karpenter.sh/do-not-disrupt: 4h}}
-  refused: karpenter.sh/do-not-disrupt='4h' on the pod, for another 10800 s
+  refused: karpenter.sh/do-not-disrupt='4h' on the pod, for another 3 h
 - name: our own annotation on the workload (FC-036)
   workload: {annotations: {bayplan.dev/no-evict: "yes"}}
   refused: annotation bayplan.dev/no-evict='yes' on Deployment default/web
@@ -46,10 +46,10 @@
   refused: for another 1 s
 - name: days are no unit of a Go duration
   pod: {age: 100000, annotations: {karpenter.sh/do-not-disrupt: 1d}}
-  refused: nor a duration such as 4h, so it protects
+  refused: nor a duration such as 4h, so treated as a veto
 - name: a duration on a node
   nodes: [{name: n1, annotations: {karpenter.sh/do-not-disrupt: 1s}}]
-  refused: neither 'true' nor 'false', so it protects
+  refused: neither 'true' nor 'false', so treated as a veto
   scope: node
 - name: vetoes that are switched off
   pod: {annotations: {karpenter.sh/do-not-disrupt: "false", descheduler.alpha.kubernetes.io/prefer-no-eviction: "false"}}

@@ -43,9 +43,11 @@ def test_refusal_names_the_load_and_what_protects_it():
     found = outcomes([HOG, *small(1)], overload={"pressure": 0.1, "unmeasured": (make_pod("dark"),)})
 
     assert refusals(found)["w0"] == (
-        "bystander: evicting default/w0 would close 20% of the gap, eviction.minRelief is 50%. n1 is at 130% of cpu: "
-        "default/hog takes 100% (veto: annotation bayplan.dev/no-evict='true' on the pod); "
-        "default/w0 takes 6% (may go); 14% is used by no measured pod; pressure adds 10%; not measured: default/dark"
+        "bystander: evicting default/w0 would remove 20% of the excess load, "
+        "eviction.minRelief is 50%. n1 is at 130% of cpu: "
+        "default/hog uses 100% (veto: annotation bayplan.dev/no-evict='true' on the pod); "
+        "default/w0 uses 6% (evictable); 14% is not attributed to any pod; "
+        "pressure adds 10%; not measured: default/dark"
     )
 
 

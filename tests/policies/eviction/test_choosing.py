@@ -34,7 +34,7 @@ def test_first_candidate_that_passes_is_the_victim_and_refusals_before_it_are_ke
 
     assert chosen(outcomes) == [("api-0", "n2")]
     assert refusals(outcomes) == {
-        "web-0": "veto: annotation bayplan.dev/no-evict='' on the pod: neither 'true' nor 'false', so it protects"
+        "web-0": "veto: annotation bayplan.dev/no-evict='' on the pod: neither 'true' nor 'false', so treated as a veto"
     }
     victim = outcomes[0].victim
     assert victim is not None
@@ -73,7 +73,7 @@ def test_pod_that_two_rules_propose_is_taken_once() -> None:
     outcomes = choose(proposals, make_situation(make_cluster(NODES, web)), STANDINGS, HOT)
 
     assert chosen(outcomes) == [("web-0", "n2")]
-    assert refusals(outcomes[1:])["web-0"].startswith("recorded: default/web-0 is chosen already in this cycle")
+    assert refusals(outcomes[1:])["web-0"].startswith("recorded: default/web-0 was already chosen in this cycle")
 
 
 def test_refusal_of_a_scope_speaks_for_everybody_in_it() -> None:
@@ -83,7 +83,7 @@ def test_refusal_of_a_scope_speaks_for_everybody_in_it() -> None:
 
     outcomes = choose([make_proposal(web[0]), make_proposal(api[0])], make_situation(cluster), STANDINGS, HOT)
 
-    words = "unreadable: poddisruptionbudgets could not be read, so they are unknown: 403 Forbidden"
+    words = "unreadable: poddisruptionbudgets could not be read: 403 Forbidden"
     assert refusals(outcomes) == {"web-0": words, "api-0": words}
     assert outcomes[0].refused[0][1] is outcomes[1].refused[0][1]
 
@@ -149,7 +149,7 @@ def test_rails_are_asked_of_the_pod_as_it_is_now() -> None:
     web = make_replicas()
     situation = make_situation(make_cluster(NODES, (replace(web[0], terminating=True), *web[1:])))
 
-    assert str(recheck(_victim(), situation, STANDINGS, HOT)) == "terminating: default/web-0 is terminating already"
+    assert str(recheck(_victim(), situation, STANDINGS, HOT)) == "terminating: default/web-0 is already terminating"
 
 
 def test_destination_that_is_gone_or_full_or_hot_by_now_is_refused() -> None:
@@ -161,7 +161,9 @@ def test_destination_that_is_gone_or_full_or_hot_by_now_is_refused() -> None:
     assert str(recheck(_victim(), gone, STANDINGS, HOT)) == "no-destination: destination n2 is gone"
     assert "1 not enough cpu" in str(recheck(_victim(), full, STANDINGS, HOT))
     assert "1 in trouble" in str(recheck(_victim(), same, STANDINGS, {"n1", "n2"}))
-    assert "less than 0.1 left" in str(recheck(_victim(), same, STANDINGS | {"n2": make_standing("n2", 3.9)}, HOT))
+    assert "less than 10% headroom left" in str(
+        recheck(_victim(), same, STANDINGS | {"n2": make_standing("n2", 3.9)}, HOT)
+    )
 
 
 def test_source_is_never_confirmed_as_destination() -> None:
@@ -186,7 +188,7 @@ def test_victims_acted_upon_before_count_in_the_second_look() -> None:
     earlier = _victim(make_candidate(api[0]))
     situation = make_situation(make_cluster(NODES, (*web, *api)), victims=(earlier,))
 
-    assert str(recheck(_victim(), situation, STANDINGS, HOT)).startswith("victims-per-node: 1 pods of n1 chosen")
+    assert str(recheck(_victim(), situation, STANDINGS, HOT)).startswith("victims-per-node: 1 pod on n1 already chosen")
 
 
 def test_shuffled_snapshot_gives_the_same_choice() -> None:

@@ -33,8 +33,8 @@ def test_fc_001_a_pod_that_came_back_stays_and_the_refusal_says_what_it_waits_fo
 
     assert chosen(outcomes) == []
     assert refusals(outcomes)["web-0"] == (
-        "moved-in-vain: default/web-9 was moved off n1 and came back: waits for another destination than n2, "
-        "for one with a headroom of 0.47, or for other requests, at most 82800 s more"
+        "moved-in-vain: default/web-9 was moved off n1 and came back: waiting for a destination other than n2, "
+        "one with 48% headroom, or changed requests, for at most another 23 h"
     )
 
 

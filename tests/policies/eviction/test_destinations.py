@@ -88,19 +88,19 @@ def test_a_bigger_node_feels_the_pod_less() -> None:
 def test_node_that_is_not_measured_in_full_is_no_destination(changes: dict[str, Any]) -> None:
     found = _search({"n1": make_standing("n1", 4.6), "n2": make_standing("n2", 1.0, **changes)})
 
-    assert _message(found) == "no-useful-move: no useful move: 1 of 1 nodes could take it: 1 not measured in full"
+    assert _message(found) == "no-useful-move: no useful move: 1 of 1 nodes could take the pod: 1 not fully measured"
 
 
 def test_node_without_any_standing_is_no_destination() -> None:
     found = _search(make_standings(n1=4.6), nodes=[make_node("n1"), make_node("n2")])
 
-    assert "1 not measured in full" in _message(found)
+    assert "1 not fully measured" in _message(found)
 
 
 def test_source_that_is_not_measured_gives_nobody_away() -> None:
     found = _search(make_standings(n2=1.0), nodes=[make_node("n1"), make_node("n2")])
 
-    assert "1 source not measured in full" in _message(found)
+    assert "1 source not fully measured" in _message(found)
 
 
 def test_node_in_trouble_is_no_destination_whatever_it_measures_now() -> None:
@@ -124,7 +124,7 @@ def test_headroom_must_stay_what_the_filter_asks_for() -> None:
     below = _search(make_standings(n1=4.6, n2=2.9), candidate=make_candidate(cpu=0.2))
 
     assert _names(exactly) == ["n2"]
-    assert _message(below).endswith("1 less than 0.1 left; buoyancy with it: n2 0.07")
+    assert _message(below).endswith("1 less than 10% headroom left; buoyancy after the move: n2 7.5%")
 
 
 def test_slack_counts_as_the_filter_counts_it() -> None:
@@ -132,14 +132,16 @@ def test_slack_counts_as_the_filter_counts_it() -> None:
     by_slack = make_policy().model_copy(update={"buoyancy": Buoyancy(include_slack="filter")})
 
     assert _names(_search(standings)) == ["n2"]
-    assert _message(_search(standings, policy=by_slack)).endswith("1 less than 0.1 left; buoyancy with it: n2 0.05")
+    assert _message(_search(standings, policy=by_slack)).endswith(
+        "1 less than 10% headroom left; buoyancy after the move: n2 5%"
+    )
 
 
 def test_move_that_only_moves_the_trouble_gains_nothing() -> None:
     standings = make_standings(n1=2.0, n2=1.8)
     candidate = make_candidate(cpu=0.2)
 
-    assert "1 no net gain; buoyancy with it: n2 0.35" in _message(_search(standings, candidate=candidate))
+    assert "1 no net gain; buoyancy after the move: n2 35%" in _message(_search(standings, candidate=candidate))
     indifferent = make_policy(net_gain="off")
     assert _names(_search(standings, candidate=candidate, policy=indifferent)) == ["n2"]
 
@@ -149,7 +151,7 @@ def test_candidate_without_a_measured_score_needs_more_headroom_beforehand() -> 
 
     assert _names(_search(make_standings(n1=4.6, n2=3.2), candidate=unmeasured)) == ["n2"]
     found = _search(make_standings(n1=4.6, n2=3.3), candidate=unmeasured)
-    assert "1 not 0.1 more than 0.1 beforehand" in _message(found)
+    assert "1 less than 20% headroom before the move" in _message(found)
 
 
 def test_fc_052_resource_that_does_not_add_up_takes_one_pod_until_the_next_samples() -> None:
@@ -166,7 +168,7 @@ def test_fc_052_resource_that_does_not_add_up_takes_one_pod_until_the_next_sampl
     assert _names(_search(standings, candidate=mover, pods=(other.pod,), policy=policy, victims=arrived)) == ["n3"]
     left = (Victim(candidate=make_candidate(make_pod("api-0", workload="api"), cpu=None), destination="n2"),)
     found = _search(standings, candidate=mover, policy=policy, victims=left)
-    assert "2 waits for samples of an earlier move" in _message(found)
+    assert "2 waiting for samples after an earlier move" in _message(found)
 
 
 @pytest.mark.parametrize(
@@ -200,7 +202,7 @@ def test_both_kinds_of_resources_must_agree() -> None:
     found = _search(standings, policy=policy)
 
     assert _names(found) == ["n3"]
-    assert found.useless == {"not 0.1 more than 0.1 beforehand": 1}
+    assert found.useless == {"less than 20% headroom before the move": 1}
 
 
 def test_planned_moves_add_their_load() -> None:
@@ -212,7 +214,7 @@ def test_planned_moves_add_their_load() -> None:
     afterwards = _search(standings, pods=(other.pod,), victims=victims, troubled=("n1", "n3"))
 
     assert _names(before) == ["n2"]
-    assert "1 less than 0.1 left; buoyancy with it: n2 0.05" in _message(afterwards)
+    assert "1 less than 10% headroom left; buoyancy after the move: n2 5%" in _message(afterwards)
 
 
 def test_destination_of_a_move_in_flight_of_unknown_size_is_closed() -> None:
@@ -235,7 +237,7 @@ def test_victim_without_a_destination_takes_no_room() -> None:
 def test_where_nobody_is_measured_there_is_nothing_to_compute() -> None:
     found = _search({}, nodes=[make_node("n1"), make_node("n2")])
 
-    assert "1 source not measured in full" in _message(found)
+    assert "1 source not fully measured" in _message(found)
 
 
 def test_cluster_of_one_node_has_no_destination() -> None:
@@ -261,8 +263,8 @@ def test_useless_and_infeasible_nodes_are_told_apart() -> None:
     found = _search(standings, nodes=nodes)
 
     assert _message(found) == (
-        "no-useful-move: no useful move: 5 of 6 nodes could take it: 5 less than 0.1 left; "
-        "buoyancy with it: n2 -0.07, n3 -0.10, n4 -0.12; not feasible: 1 cordoned"
+        "no-useful-move: no useful move: 5 of 6 nodes could take the pod: 5 less than 10% headroom left; "
+        "buoyancy after the move: n2 -7.5%, n3 -10%, n4 -12%; not feasible: 1 cordoned"
     )
 
 

@@ -64,7 +64,7 @@ def test_fc_017_pods_with_claims_move_where_their_volume_can_be_attached() -> No
     )
 
     assert chosen(outcomes) == [("p1-0", "n3"), ("p2-0", "n2"), ("p4-0", "n2")]
-    assert refusals(outcomes) == {"p3-0": "node-bound-volume: claim default/later is unbound"}
+    assert refusals(outcomes) == {"p3-0": "node-bound-volume: PVC default/later is unbound"}
     assert chosen(without) == [("p4-0", "n2")]
     assert {why.partition(":")[0] for why in refusals(without).values()} == {"claims"}
 

@@ -32,8 +32,8 @@ def test_fc_005_pod_too_big_for_any_headroom_stays_however_often_one_looks() -> 
         outcomes = run(case, now=NOW + 60 * cycle)
 
         assert chosen(outcomes) == []
-        assert refusals(outcomes)["big-0"].startswith("no-useful-move: no useful move: 2 of 3 nodes could take it")
-        assert "buoyancy with it: n2 -0.20, n3 -0.20" in refusals(outcomes)["big-0"]
+        assert refusals(outcomes)["big-0"].startswith("no-useful-move: no useful move: 2 of 3 nodes could take the pod")
+        assert "buoyancy after the move: n2 -20%, n3 -20%" in refusals(outcomes)["big-0"]
 
 
 def _three_hot(spare: float) -> Case:
@@ -78,7 +78,7 @@ def test_fc_009_two_rules_with_ten_candidates_each_keep_the_cluster_limit() -> N
     outcomes = run(case, policy=policy, times=20)
 
     assert len(chosen(outcomes)) == 6
-    assert "cluster limit of 6 per 3600 s in eviction.limits: 6 used" in refusals(outcomes)["w19-0"]
+    assert "cluster limit of 6 per 1 h in eviction.limits: 6 used" in refusals(outcomes)["w19-0"]
 
 
 def test_fc_010_pod_that_may_only_run_where_it_is_stays() -> None:
@@ -117,7 +117,7 @@ def test_fc_012_move_in_progress_blocks_a_second_one() -> None:
     outcomes = run(case, records=(moving,))
 
     assert refusals(outcomes)["vm-0"].startswith(
-        "in-flight: default/vm-7 of Deployment default/vm was evicted 60 s ago"
+        "in-flight: default/vm-7 of Deployment default/vm was evicted 1 min ago"
     )
     assert chosen(outcomes) == [("x-0", "n3")]
 
@@ -132,6 +132,6 @@ def test_fc_014_third_eviction_of_a_workload_waits_and_others_do_not() -> None:
     outcomes = run(case, policy=policy, records=records)
     later = run(case, policy=policy, records=records, now=NOW + 1)
 
-    assert "workload limit of 2 per 300 s in eviction.limits: 2 used, frees in 1 s" in refusals(outcomes)["web-0"]
+    assert "workload limit of 2 per 5 min in eviction.limits: 2 used, next in 1 s" in refusals(outcomes)["web-0"]
     assert chosen(outcomes)[0][0] == "api-0"
     assert chosen(later)[0][0] == "web-0"

@@ -105,10 +105,10 @@ def test_fc_030_all_limits_hold_at_once_and_a_limit_of_zero_means_none() -> None
         return said(plan, cluster, limits=(Limit.model_validate({"scope": scope, "max": most, "window": 600.0}),))
 
     assert limited("node", 3) is None
-    within = "per 600 s in plan.eviction.limits"
+    within = "per 10 min in plan.eviction.limits"
     assert str(limited("node", 2)).startswith(f"limits: node limit of 2 {within}: 2 used")
     assert str(limited("namespace", 1)).startswith(f"limits: namespace limit of 1 {within}: 1 used")
-    assert limited("cluster", 0) == f"limits: cluster limit of 0 {within}: none is allowed"
+    assert limited("cluster", 0) == f"limits: cluster limit of 0 {within}: no evictions allowed"
 
 
 def test_fc_032_a_plan_takes_nobody_while_the_last_replacement_is_not_settled() -> None:
@@ -121,7 +121,9 @@ def test_fc_032_a_plan_takes_nobody_while_the_last_replacement_is_not_settled() 
 
     refusal = first_plan_refusal(make_candidate(cluster.pods["uid-web-2"]), situation)
 
-    assert str(refusal) == ("in-flight: default/web-9 of Deployment default/web was evicted 60 s ago, not settled")
+    assert str(refusal) == (
+        "in-flight: default/web-9 of Deployment default/web was evicted 1 min ago; waiting for its replacement"
+    )
 
 
 def test_fc_033_a_plan_that_never_finishes_runs_out_of_time_and_leaves_only_a_rest() -> None:

@@ -44,9 +44,7 @@ def test_fc_037_list_that_was_not_read_is_unknown_and_everybody_is_told_why() ->
 
     assert chosen(blind) == []
     assert len(refusals(blind)) == 40
-    assert set(refusals(blind).values()) == {
-        "unreadable: poddisruptionbudgets could not be read, so they are unknown: 403 Forbidden"
-    }
+    assert set(refusals(blind).values()) == {"unreadable: poddisruptionbudgets could not be read: 403 Forbidden"}
     assert len(chosen(seeing)) == 1
 
 
@@ -64,7 +62,9 @@ def test_fc_038_four_cordoned_nodes_of_ten_pause_everything_until_they_are_back(
 
     paused, resumed = run(Case(demand, nodes=cordoned)), run(Case(demand))
 
-    assert refusals(paused)["web-0"].startswith("unusable-nodes: 4 of 10 nodes take no pods")
+    assert refusals(paused)["web-0"].startswith(
+        "unusable-nodes: 4 of 10 nodes are cordoned, not Ready or being removed"
+    )
     assert chosen(resumed) == [("web-0", "n2")]
 
 
@@ -75,7 +75,7 @@ def test_fc_039_young_pod_is_passed_over_for_an_older_one() -> None:
     outcomes = run(case)
 
     assert chosen(outcomes) == [("b-0", "n2")]
-    assert refusals(outcomes)["a-0"].startswith("min-age: too young: 30 s")
+    assert refusals(outcomes)["a-0"].startswith("min-age: too young: Ready for 30 s")
 
 
 def test_fc_041_the_same_choice_in_fifty_random_orders() -> None:
@@ -101,7 +101,7 @@ def test_fc_043_at_most_one_victim_a_node_and_cycle_by_default() -> None:
     assert len(chosen(outcomes)) == 1
     assert (
         refusals(outcomes[1:])["w1-0"]
-        == "victims-per-node: 1 pods of n1 chosen in this cycle, eviction.victimsPerNode is 1"
+        == "victims-per-node: 1 pod on n1 already chosen in this cycle, eviction.victimsPerNode is 1"
     )
 
 
@@ -128,7 +128,7 @@ def test_fc_044_highest_ordinal_goes_first_and_never_two_at_once() -> None:
     afterwards = _kafka({**elsewhere, "kafka-1": {}, "kafka-3": {}, "kafka-4": {"node": "n2"}})
 
     assert chosen(first) == [("kafka-4", "n2")]
-    assert refusals(first)["kafka-3"].endswith("kafka-4 is proposed too and goes before kafka-3")
+    assert refusals(first)["kafka-3"].endswith("kafka-4 is also a candidate and must be evicted before kafka-3")
     assert chosen(meanwhile) == []
     assert refusals(meanwhile)["kafka-3"].endswith("kafka-4 of StatefulSet default/kafka is not Ready")
     assert chosen(afterwards) == [("kafka-3", "n2")]

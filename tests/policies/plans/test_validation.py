@@ -22,7 +22,7 @@ DRIFTED: Mapping[str, Cluster] = {
     "default/web-2 on n2 is gone": GONE,
     "default/web-2 on n2 is gone ": changed("web-2", phase=Phase.FAILED),
     "default/web-2 is on n1, the plan takes it off n2": changed("web-2", node="n1"),
-    "default/web-2 on n2 is terminating already": changed("web-2", terminating=True),
+    "default/web-2 on n2 is already terminating": changed("web-2", terminating=True),
     "default/web-2 on n2 has other requests than the plan knows": changed("web-2", requests=make_resources(cpu=1)),
     "such pods of ReplicaSet default/big-rs that stay on n3: 1, the plan was made for 0": changed("big-0", node="n3"),
     "such pods of ReplicaSet default/big-rs that stay on n3: 1, the plan was made for 0 ": changed(
@@ -127,4 +127,4 @@ def test_an_evicted_pod_is_among_those_that_get_no_node() -> None:
 def test_what_could_not_be_read_is_unknown(kind: str) -> None:
     blind = replace(the_paper(), unreadable={kind: "403"})
 
-    assert said(the_papers_plan(), blind) == f"unreadable: {kind} could not be read, so they are unknown: 403"
+    assert said(the_papers_plan(), blind) == f"unreadable: {kind} could not be read: 403"

@@ -39,7 +39,9 @@ def test_pdbs_are_counted_jointly() -> None:
     plan = make_plan(two_moves(), move=BOTH)
     assert said(plan, pdb(2)) is None
     assert said(plan, pdb(1)) == "pdb: PDB default/team allows 1, 1 used by this cycle"
-    assert said(plan, pdb(None)) == ("pdb: what PDB default/team allows is not known, its status is missing or lags")
+    assert said(plan, pdb(None)) == (
+        "pdb: cannot tell what PDB default/team allows: its status is missing or out of date"
+    )
 
 
 def test_limits_are_counted_jointly_with_the_ledger() -> None:
@@ -48,7 +50,7 @@ def test_limits_are_counted_jointly_with_the_ledger() -> None:
 
     assert said(plan, two_moves(), policy) is None
     assert said(plan, two_moves(), policy, records=(record,)) == (
-        "limits: node limit of 2 per 600 s in plan.eviction.limits: 2 used, frees in 540 s"
+        "limits: node limit of 2 per 10 min in plan.eviction.limits: 2 used, next in 9 min"
     )
 
 
@@ -63,4 +65,6 @@ def test_what_a_plan_failed_with_lately_is_refused() -> None:
 
     reason = said(the_papers_plan(), the_paper(), resting={pair: NOW + 60})
 
-    assert reason == "failed-plan: a plan that moved Deployment default/web off n2 failed: rests for another 60 s"
+    assert (
+        reason == "failed-plan: a plan that moved Deployment default/web off n2 failed: in cool-down for another 1 min"
+    )

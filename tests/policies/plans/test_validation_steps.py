@@ -69,4 +69,4 @@ def test_room_that_is_gone_stops_the_next_step() -> None:
 def test_a_step_looks_at_nothing_that_could_not_be_read() -> None:
     blind = replace(the_paper(), unreadable={"nodes": "timeout"})
 
-    assert step(the_papers_plan(), blind) == "unreadable: nodes could not be read, so they are unknown: timeout"
+    assert step(the_papers_plan(), blind) == "unreadable: nodes could not be read: timeout"

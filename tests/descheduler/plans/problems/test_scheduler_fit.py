@@ -135,7 +135,7 @@ def test_pod_that_holds_a_device_through_an_extended_resource_stays():
 
     refusal = problem(make_cluster(NODES, [pod])).fixed[pod.uid]
 
-    assert (refusal.rail, refusal.message) == ("device-claims", f"claims devices: {GPU}")
+    assert (refusal.rail, refusal.message) == ("device-claims", f"uses DRA devices: {GPU}")
 
 
 @pytest.mark.parametrize("resource", [GPU, "deviceclass.resource.kubernetes.io/gpu"])

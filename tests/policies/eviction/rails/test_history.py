@@ -66,7 +66,7 @@ def test_fc_004_a_returned_pod_starts_the_back_off() -> None:
     refusal = check_cool_down(make_candidate(), _situation(returned))
 
     assert refusal is not None
-    assert "2 moves in a row did not help: rests for another 200 s by eviction.coolDown" in refusal.message
+    assert "2 moves in a row did not help: in cool-down for another 3.3 min (eviction.coolDown)" in refusal.message
 
 
 @given(

@@ -8,10 +8,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.limits import check_limits
+from policies.eviction.limit_usage import frees_at
+from policies.eviction.rails.limits import check_limits, evictions_in_window
 from policies.model.eviction import Limit
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim
+from policies.values.formatting import format_duration
 from tests.builders import NOW, make_pod
 from tests.policies.situations import make_calm_cluster, make_candidate, make_policy, make_record, make_situation
 
@@ -133,7 +135,9 @@ def test_refusal_tells_exactly_when_the_limit_frees(
 
     if refusal is None or cap.max == 0:
         return
-    frees = float(refusal.message.rpartition("frees in ")[2].removesuffix(" s"))
+    used = evictions_in_window(candidate, cap, _situation(at=at, caps=(cap,), records=tuple(records)))
+    frees = frees_at(cap, used) - at
+    assert refusal.message.endswith(f"next in {format_duration(frees)}")
     later, sooner = (_situation(at=at + wait, caps=(cap,), records=tuple(records)) for wait in (frees, frees - 1))
     assert check_limits(candidate, later) is None
     assert check_limits(candidate, sooner) is not None
@@ -154,7 +158,7 @@ def test_record_dated_after_now_counts_as_well() -> None:
     refusal = check_limits(make_candidate(), _situation(at=NOW, caps=(cap,), records=(make_record(ago=-30.0),)))
 
     assert refusal is not None
-    assert refusal.message == "cluster limit of 1 per 600 s in eviction.limits: 1 used, frees in 630 s"
+    assert refusal.message == "cluster limit of 1 per 10 min in eviction.limits: 1 used, next in 10 min"
 
 
 def test_of_several_exceeded_limits_the_widest_is_named() -> None:
@@ -163,7 +167,7 @@ def test_of_several_exceeded_limits_the_widest_is_named() -> None:
     refusal = check_limits(make_candidate(), _situation(at=NOW, caps=caps, records=(make_record(ago=60.0),)))
 
     assert refusal is not None
-    assert refusal.message.startswith("cluster limit of 1 per 600 s")
+    assert refusal.message.startswith("cluster limit of 1 per 10 min")
 
 
 @pytest.mark.parametrize("interval", [10, 300])

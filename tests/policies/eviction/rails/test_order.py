@@ -60,7 +60,7 @@ def test_an_age_that_is_too_young_names_the_setting_of_plans() -> None:
 
     said = refusal_of(make_candidate(young), make_plan_situation(young, *make_replicas()[1:], policy=policy))
 
-    assert said == "min-age: too young: 10 s since it became Ready, plan.eviction.minPodAge is 60 s"
+    assert said == "min-age: too young: Ready for 10 s, plan.eviction.minPodAge is 1 min"
 
 
 def test_several_pods_may_leave_a_node_at_once() -> None:
@@ -85,7 +85,7 @@ def test_records_of_single_evictions_use_up_the_limits_of_plans() -> None:
 
     said = refusal_of(make_candidate(), make_plan_situation(policy=policy, records=(record,)))
 
-    assert said == "limits: cluster limit of 1 per 600 s in plan.eviction.limits: 1 used, frees in 540 s"
+    assert said == "limits: cluster limit of 1 per 10 min in plan.eviction.limits: 1 used, next in 9 min"
 
 
 @pytest.mark.parametrize(("grace", "allowed"), [(60.0, True), (61.0, False)])
@@ -94,13 +94,13 @@ def test_pods_that_take_longer_to_end_than_a_plan_waits_are_fixed(grace: float, 
 
     said = refusal_of(make_candidate(slow), make_plan_situation(slow, *make_replicas()[1:]))
 
-    assert said == (None if allowed else "max-grace: default/web-0 may take 61 s to end, plan.maxGrace is 60 s")
+    assert said == (None if allowed else "max-grace: default/web-0 has a grace period of 61 s, plan.maxGrace is 1 min")
 
 
 def test_what_a_plan_failed_with_rests() -> None:
     said = refusal_of(make_candidate(), make_plan_situation(), resting={(WEB, "n1"): NOW + 90})
 
-    assert said == "failed-plan: a plan that moved Deployment default/web off n1 failed: rests for another 90 s"
+    assert said == "failed-plan: a plan that moved Deployment default/web off n1 failed: in cool-down for another 90 s"
 
 
 @pytest.mark.parametrize("resting", [{(WEB, "n2"): NOW + 90}, {(WEB, "n1"): NOW}])

@@ -42,15 +42,13 @@ def test_the_pod_that_takes_most_of_the_contested_resource_is_proposed_first() -
 
     assert proposal.node == "n1"
     assert names(proposal) == ["big", "small"]
-    assert proposal.trouble == "n1 has headroom -0.15, below 0, over cpu at 1.15"
+    assert proposal.trouble == "n1 is at 115% of cpu (limit 100%)"
 
 
 def test_a_candidate_carries_the_numbers_that_decided() -> None:
     candidate = hot().proposals()[0].candidates[0]
 
-    assert candidate.reason == (
-        "n1 has headroom -0.15, below 0, over cpu at 1.15 for 180 s; default/big takes 0.3 of it"
-    )
+    assert candidate.reason == ("n1 is at 115% of cpu (limit 100%) for 3 min; default/big uses 30%")
     assert candidate.evidence == pytest.approx({"headroom": -0.15, "node.cpu": 1.15, "pod.cpu": 0.3})
     assert candidate.scores == pytest.approx({"cpu": 0.3})
     assert str(candidate.workload) == "Deployment default/web"
@@ -138,9 +136,7 @@ def test_without_any_candidate_the_node_is_refused_and_counted() -> None:
 
     assert proposal.candidates == ()
     assert proposal.refusal is not None
-    assert str(proposal.refusal) == (
-        "no-candidate: no pod on n1 has a fresh and verified score for cpu; allowed are only pods with one"
-    )
+    assert str(proposal.refusal) == ("no-candidate: no pod on n1 has a fresh, verified measurement of cpu")
     assert proposal.refusal.scope is Scope.NODE
 
 
@@ -167,7 +163,7 @@ def test_a_history_too_short_to_judge_is_refused_as_such() -> None:
 
     assert proposal.refusal is not None
     assert proposal.refusal.rail == "no-history"
-    assert proposal.refusal.message == "no history: 2 evaluations are known; allowed are at least 180 s of them"
+    assert proposal.refusal.message == "not enough history: need 3 min, have 2 evaluations"
 
 
 def test_low_coverage_refuses_every_hot_node() -> None:
@@ -175,7 +171,9 @@ def test_low_coverage_refuses_every_hot_node() -> None:
     (proposal,) = hot(scores={"cpu": {"n1": steady(1.15), **cold}}).proposals()
 
     assert proposal.refusal is not None
-    assert str(proposal.refusal) == ("coverage: 20% of 5 ready nodes have all signals fresh; allowed is 80% or more")
+    assert str(proposal.refusal) == (
+        "coverage: only 20% of 5 Ready nodes have fresh signals, signals.minCoverage is 80%"
+    )
     assert proposal.refusal.scope is Scope.CLUSTER
 
 
@@ -211,7 +209,7 @@ def test_until_the_node_is_sampled_again_nobody_else_is_taken() -> None:
 
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "fresh-samples: the newest sample of cpu on n1 is 5 s older than its last eviction; it must be newer"
+        "fresh-samples: the newest cpu sample of n1 is 5 s older than the last eviction; waiting for a newer one"
     )
 
 
@@ -223,7 +221,7 @@ def test_a_sample_of_unknown_age_may_be_older_than_the_eviction() -> None:
     (proposal,) = buoyancy.propose(world)
 
     assert proposal.refusal is not None
-    assert "of unknown age; it must be newer" in proposal.refusal.message
+    assert "of unknown age; waiting for a newer one" in proposal.refusal.message
 
 
 def test_observed_and_refused_evictions_took_nothing_off_the_node() -> None:

@@ -18,7 +18,9 @@ def test_a_lasting_breach_on_a_contended_node_is_proposed() -> None:
     assert proposal.trouble == "p99 of Deployment default/web"
     candidate = proposal.candidates[0]
     assert candidate.rule == soft_slo.NAME
-    assert candidate.reason == "p99 has an average slack of -0.2, below 0, on n0 with headroom 0.2"
+    assert (
+        candidate.reason == "p99 is on average 20% worse than its objective (evictBelow is 0%), on n0 with 20% headroom"
+    )
     assert candidate.evidence == pytest.approx({"headroom": 0.2, "slack": -0.2, "node.cpu": 0.8})
 
 
@@ -30,8 +32,8 @@ def test_where_the_node_has_headroom_it_is_not_a_placement_problem() -> None:
     assert str(proposal.workload) == proposal.trouble.removeprefix("p99 of ")
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "not-a-placement-problem: not a placement problem: default/web-0 on n0 with headroom 0.55; "
-        "allowed is only below 0.3"
+        "not-a-placement-problem: not a placement problem: default/web-0 on n0 with 55% headroom; "
+        "eviction.onlyIfNodeBelow is 30%"
     )
 
 
@@ -46,7 +48,7 @@ def test_where_the_headroom_is_unknown_nobody_is_moved() -> None:
 
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "unknown-headroom: unknown headroom: default/web-0 on n0; without it nobody can tell whether moving would help"
+        "unknown-headroom: unknown headroom: default/web-0 on n0; cannot tell whether a move would help"
     )
 
 
@@ -70,7 +72,7 @@ def test_a_breach_of_most_replicas_is_refused_for_the_whole_workload() -> None:
     assert proposal.refusal is not None
     assert proposal.refusal.scope is Scope.WORKLOAD
     assert proposal.refusal.message == (
-        "not a placement problem: 2 of 3 measured replicas breach p99 at once; at most 50% may"
+        "not a placement problem: 2 of 3 measured replicas breach p99 at once, eviction.maxBreachedShare is 50%"
     )
 
 
@@ -121,8 +123,8 @@ def test_a_history_too_short_to_judge_is_refused_as_such() -> None:
 
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "no-history: no history: 2 evaluations are known; "
-        "allowed are enough for a window of 0 s before each of 3 in a row"
+        "no-history: not enough history: need 3 evaluations in a row, "
+        "each averaged over 0 s, have 2 evaluations in total"
     )
 
 
@@ -215,7 +217,7 @@ def test_many_pods_are_named_a_few_and_counted() -> None:
     (proposal,) = given.proposals()
 
     assert proposal.refusal is not None
-    assert "default/web-2 on n0 with headroom 0.9 and 2 more; allowed" in proposal.refusal.message
+    assert "default/web-2 on n0 with 90% headroom and 2 more; eviction" in proposal.refusal.message
 
 
 def test_a_daemon_does_not_use_up_the_papers_one_try() -> None:

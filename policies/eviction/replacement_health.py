@@ -1,6 +1,6 @@
-"""Which evictions left their workload with a replacement that does not start.
+"""Detect evictions whose replacement pod failed to start.
 
-The answer follows from the ledger and the pods alone, so it survives restarts and does not lapse with time.
+The answer depends only on the ledger and the pods, so it survives restarts and does not expire.
 """
 
 from collections.abc import Sequence
@@ -14,7 +14,7 @@ from policies.values.evictions import EvictionRecord, Landing, RecordState
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 
-# Several API servers stamp by clocks of their own, cut to whole seconds: a replacement may look older than the record.
+# API servers' clocks differ and timestamps are whole seconds, so a replacement may look older than its record.
 CLOCKS_APART: Final = 2.0
 # Seconds that a pod must stay Ready once it has lost its readiness: a crash loop is Ready between crashes. Arbitrary.
 _READY_FOR_AFTER_RELAPSE: Final = 300.0
@@ -22,7 +22,7 @@ _READY_FOR_AFTER_RELAPSE: Final = 300.0
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class LandingTimes:
-    """How long (s) a replacement must have been ready, and how long after the eviction the landing times out."""
+    """How long a replacement must stay Ready, and how long to wait for it after the eviction, in seconds."""
 
     ready_for: float
     timeout: float
@@ -34,13 +34,13 @@ class LandingTimes:
 
 
 def can_judge(record: EvictionRecord, view: ClusterIndex) -> bool:
-    """Tell whether a record's pods and controllers could be read; without them a broken workload looks deleted."""
+    """Return whether a record's pods and controllers could be read; without them a broken workload looks deleted."""
     lists = (cluster.LISTS_OF.get(ref.kind) for ref in (record.workload, record.controller) if ref is not None)
     return not any(kind in view.cluster.unreadable for kind in (cluster.PODS, *lists))
 
 
 def never_ready(record: EvictionRecord) -> bool:
-    """Tell whether a record awaits, or awaited in vain, the first Ready pod after its eviction."""
+    """Return whether no replacement has become Ready since the eviction, whether or not the wait has timed out."""
     seen = record.verification
     if seen.ready_at is not None or not record.counts or record.workload is None:
         return False
@@ -50,12 +50,12 @@ def never_ready(record: EvictionRecord) -> bool:
 
 
 def is_overdue(record: EvictionRecord, now: float, times: LandingTimes) -> bool:
-    """Tell whether the wait for a record's replacement is over."""
+    """Return whether the wait for a record's replacement is over."""
     return now - record.at >= times.timeout or record.verification.landing is Landing.TIMED_OUT
 
 
 def has_failed(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> bool:
-    """Tell whether an eviction cost its workload a pod, and no new pod of the workload is steadily Ready since."""
+    """Return whether an eviction removed a pod and no new pod of its workload has become steadily Ready."""
     seen, now = record.verification, view.cluster.now
     if not record.counts or record.workload is None or seen.landing is Landing.SCALED_DOWN:
         return False
@@ -66,7 +66,7 @@ def has_failed(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) 
 
 
 def recovered_at(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> float | None:
-    """Return since when a pod created after an eviction has been steadily Ready; None if there is no such pod."""
+    """Return when a pod created after the eviction became steadily Ready; None if there is no such pod."""
     steady = [pod for pod in _new_pods(record, view, times) if _is_steady(pod, record, view.cluster.now, times)]
     return min((pod.ready_since or 0.0 for pod in steady), default=None)
 
@@ -77,7 +77,7 @@ def _victim_runs(record: EvictionRecord, view: ClusterIndex) -> bool:
 
 
 def _lacks_a_pod(record: EvictionRecord, view: ClusterIndex) -> bool:
-    """Tell whether the workload still exists and the attempt took a pod from it."""
+    """Return whether the workload still exists and the eviction removed one of its pods."""
     pods = _pods_of(record.workload, view)
     workload = None if record.workload is None else view.cluster.workloads.get(record.workload)
     wanted = 0 if workload is None else workload.wanted or 0
@@ -88,7 +88,7 @@ def _lacks_a_pod(record: EvictionRecord, view: ClusterIndex) -> bool:
 
 
 def _has_relapsed(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> bool:
-    """Tell whether the replacement, or a later pod that has had its time to start, is not steadily Ready."""
+    """Return whether the replacement, or a later pod that has had time to start, is not steadily Ready."""
     now, uid = view.cluster.now, record.verification.replacement_uid
     replacement = view.cluster.pods.get(uid or "")
     if replacement is not None and not replacement.ended and not replacement.terminating:

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.replacements import LandingTimes, has_failed, is_overdue, never_ready
+from policies.eviction.replacement_health import LandingTimes, has_failed, is_overdue, never_ready
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope
 
@@ -14,9 +14,9 @@ FAILED_REPLACEMENT: Final = "failed-replacement"
 def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A workload whose replacement failed loses no further pod until a new pod of it is Ready.
 
-    A replacement has failed if it was not created, scheduled and Ready within `eviction.landingTimeout`, or has lost
-    its readiness since. The new pod must stay Ready for `eviction.readyFor`; one that was Ready before, for 5 minutes.
-    Waiting, restarting Bayplan or scaling the broken pod away does not lift this.
+    A replacement fails if it is not Ready within `eviction.landingTimeout`, or later becomes unready. The new pod must
+    stay Ready for `eviction.readyFor` (5 minutes if it lost readiness before). Waiting, restarting Bayplan or scaling
+    down does not lift this.
     """
     ref, view, times = context.ref(candidate), context.view, LandingTimes.of(context.policy)
 
@@ -33,16 +33,16 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
 
 PODS_NOT_STARTING: Final = "pods-not-starting"
 _NAMED: Final = 5
-# Their pods come and go all day, mostly from images that the nodes have already.
+# Pods of these kinds start all the time, mostly from images that the nodes have cached.
 _NO_EVIDENCE: Final = frozenset({"DaemonSet", "Job", "CronJob", "Node"})
 
 
 def check_pods_not_starting(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted after replacements failed to start in more than `eviction.maxFailedWorkloads` workloads.
 
-    The cause is probably shared: a registry, the network or an admission webhook. Evictions resume when those workloads
-    recover or are deleted, or when pods created since the failures are Ready in more workloads than they are stuck in.
-    Pods of Jobs and DaemonSets, and bare pods, do not count. In a quiet cluster, restart any healthy Deployment.
+    The cause is probably shared, such as a registry or webhook. Evictions resume when those workloads recover or are
+    deleted, or when newer pods are Ready in more workloads than they are stuck in (ignoring Job, DaemonSet and bare
+    pods). In a quiet cluster, restart any healthy Deployment.
     """
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
     return context.view.memo((PODS_NOT_STARTING, most, times), lambda: _cluster_stop(context, most, times))
@@ -55,7 +55,7 @@ def _cluster_stop(context: EvictionContext, most: int, times: LandingTimes) -> R
             evicted_at[record.workload] = max(record.at, evicted_at.get(record.workload, record.at))
     if len(evicted_at) <= most:
         return None
-    # A failure that pods have started after is that workload's own, so only the latest ones can be too many.
+    # If other pods have started since a failure, it is specific to its workload. Only later failures count.
     newest_first = sorted(evicted_at, key=lambda ref: (-evicted_at[ref], ref))
     if _pods_start(context, since=evicted_at[newest_first[most]] + times.timeout, besides=evicted_at):
         return None
@@ -69,20 +69,20 @@ def _cluster_stop(context: EvictionContext, most: int, times: LandingTimes) -> R
 
 
 def overdue_records(context: EvictionContext) -> list[EvictionRecord]:
-    """Return the records whose replacement was never seen Ready although its time is up."""
+    """Return the records whose replacement did not become Ready in time."""
     times = LandingTimes.of(context.policy)
     return [record for record in context.records if never_ready(record) and is_overdue(record, context.now, times)]
 
 
 def _is_short(ref: WorkloadRef, context: EvictionContext) -> bool:
-    """Tell whether a workload has fewer Ready pods than it wants."""
+    """Return whether a workload has fewer Ready pods than it wants."""
     workload = context.cluster.workloads.get(ref)
     wanted = len(context.view.pods_in(ref)) if workload is None or workload.wanted is None else workload.wanted
     return len(context.view.ready_in(ref)) < wanted
 
 
 def _pods_start(context: EvictionContext, *, since: float, besides: Collection[WorkloadRef]) -> bool:
-    """Tell whether pods created since a time have become Ready in more workloads than they are stuck in."""
+    """Return whether pods created since a time have become Ready in more workloads than they are stuck in."""
     eviction, now = context.policy.eviction, context.now
     started, stuck = set[WorkloadRef](), set[WorkloadRef]()
     for pod in context.cluster.pods.values():

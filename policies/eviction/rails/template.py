@@ -15,8 +15,8 @@ TEMPLATE: Final = "template"
 def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods are left alone if their controller's template sets `nodeName`, or makes pods that are out of `scope`.
 
-    Nothing would steer such a replacement. A label that the template lacks counts for `scope.podSelector` only if
-    every pod of the workload has it; otherwise it was added by hand.
+    Nothing would steer the replacement. A label missing from the template counts for `scope.podSelector` only if all
+    the workload's pods have it.
     """
     pod, scope = candidate.pod, context.policy.scope
     template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
