@@ -26,7 +26,7 @@ EXTENDER: Final = "extender"
 DESCHEDULER: Final = "descheduler"
 SCHEDULER: Final = "kube-scheduler"
 REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
-_NEEDS_LOOP: Final = "under --once nobody is evicted"
+_NEEDS_LOOP: Final = "with --once no pod is evicted"
 _OTHER_SCHEDULERS: Final = "pods of default-scheduler"
 _RUN_AS_LOOP: Final = (
     "run the descheduler as a loop: with Helm, set `descheduler.kind: Deployment`\n"

@@ -14,7 +14,7 @@ import yaml
 
 from policies.model.fields import Location, shown, without_login
 
-_SURROGATE: Final = re.compile("[\ud800-\udfff]")  # an escape can make one; no encoding can carry it
+_SURROGATE: Final = re.compile("[\ud800-\udfff]")  # a YAML escape can produce one, but it cannot be encoded
 MAX_YAML_DEPTH: Final = 40  # far beyond any policy; keeps a hostile file from exhausting the stack
 _CORE: Final = (
     ("bool", r"true|True|TRUE|false|False|FALSE", "tTfF"),
@@ -38,7 +38,7 @@ class PolicyProblem:
         return f"{self.file}:{self.line}: {place}{self.message}"
 
 
-class PolicyErrors(Exception):  # noqa: N818  # it is all errors of a policy at once
+class PolicyErrors(Exception):  # noqa: N818  # it holds all errors of a policy
     """A policy that does not validate, with every error in it, in the order of the lines."""
 
     def __init__(self, problems: Sequence[PolicyProblem]) -> None:
@@ -77,9 +77,9 @@ class _Loader(yaml.SafeLoader):
         if isinstance(event, yaml.AliasEvent):
             _refuse("aliases are not allowed; write the value out", event)
         if getattr(event, "tag", None) is not None:
-            _refuse(f"seen the tag {event.tag!r}; allowed are values without tags", event)
+            _refuse(f"tags are not allowed, got {event.tag!r}", event)
         if self.depth > MAX_YAML_DEPTH:
-            _refuse(f"nested deeper than the allowed {MAX_YAML_DEPTH} levels", event)
+            _refuse(f"nested deeper than {MAX_YAML_DEPTH} levels", event)
         node = super().compose_node(parent, index)
         self.depth -= 1
         return node
@@ -131,10 +131,10 @@ def parse_yaml_document(text: str, *, file: str, kind: str = "Policy") -> YamlDo
         document.problems.append(_syntax(error, file, text))
         return document
     if root is None:
-        document.problems.append(document.problem((), f"the file is empty; allowed is one {kind}"))
+        document.problems.append(document.problem((), f"expected one {kind}, got an empty file"))
     elif not isinstance(root, yaml.MappingNode):
-        seen = "a list" if isinstance(root, yaml.SequenceNode) else f"the text {shown(root.value)}"
-        document.problems.append(document.problem((), f"seen {seen}; allowed is one {kind}, a mapping"))
+        got = "a list" if isinstance(root, yaml.SequenceNode) else f"the string {shown(root.value)}"
+        document.problems.append(document.problem((), f"expected one {kind} (a mapping), got {got}"))
     else:
         document.data = _NodeConverter(document).value(root, ())
     return document
@@ -148,7 +148,7 @@ def _syntax(error: yaml.YAMLError, file: str, text: str) -> PolicyProblem:
     else:  # a character that YAML does not allow, with its position
         position = getattr(error, "position", 0)
         line, words = text.count("\n", 0, position) + 1, f"character {text[position]!r} is not allowed"
-    return PolicyProblem(file=file, line=line, path="", message=f"not YAML: {words}")
+    return PolicyProblem(file=file, line=line, path="", message=f"invalid YAML: {words}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,7 +162,7 @@ class _NodeConverter:
         if isinstance(node, yaml.SequenceNode):
             return [self.value(item, (*at, index)) for index, item in enumerate(node.value)]
         if _SURROGATE.search(node.value):
-            self.document.problems.append(self.document.problem(at, "half a surrogate pair; allowed is Unicode text"))
+            self.document.problems.append(self.document.problem(at, "invalid Unicode: unpaired surrogate"))
         return _scalar(node)
 
     def _entries(self, node: yaml.MappingNode, at: Location) -> Iterator[tuple[str, Any]]:
@@ -170,7 +170,7 @@ class _NodeConverter:
         for key_node, value_node in node.value:
             line = key_node.start_mark.line + 1
             if not isinstance(key_node, yaml.ScalarNode):
-                self.document.problems.append(self.document.problem(at, f"line {line} has a key that is no word"))
+                self.document.problems.append(self.document.problem(at, f"line {line} has a key that is not a string"))
                 continue
             key = str(key_node.value)
             if key in seen:
@@ -181,14 +181,14 @@ class _NodeConverter:
             yield key, self.value(value_node, (*at, key))
 
     def _again(self, at: Location, *, line: int, first: int) -> None:
-        message = f"seen again (first in line {first}); allowed is each key once"
+        message = f"duplicate key (first defined on line {first})"
         self.document.problems.append(
             PolicyProblem(file=self.document.file, line=line, path=path_text(at), message=message)
         )
 
 
 def _scalar(node: yaml.Node) -> str | int | float | bool | None:
-    """Convert a plain scalar by the kind that `_CORE` saw in it; everything else is text."""
+    """Convert a plain scalar to the type that `_CORE` resolved for it; everything else stays a string."""
     match node.tag.rpartition(":")[2]:
         case "bool":
             return str(node.value).lower() == "true"

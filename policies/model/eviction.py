@@ -30,15 +30,13 @@ class Limit(Section):
     """At most `max` evictions per `window` for each member of the scope; 0 means none, not unlimited."""
 
     scope: Literal["workload", "namespace", "node", "cluster"] = Field(
-        description="Whose evictions are counted: each workload's, each namespace's, each node's, or all.",
+        description="Whether evictions are counted per workload, namespace, node or cluster.",
         examples=["cluster"],
     )
     max: Count = Field(
-        description="Evictions allowed in the window; an eviction whose fate is unknown counts.", examples=[10]
+        description="Evictions allowed in the window; those with an unknown outcome count.", examples=[10]
     )
-    window: Seconds = Field(
-        gt=0, description="The rolling window, ending now by the API server's clock.", examples=["10m"]
-    )
+    window: Seconds = Field(gt=0, description="The rolling window, by the API server's clock.", examples=["10m"])
 
 
 def duplicate_limits(limits: Sequence[Limit]) -> Iterator[Remark]:
@@ -49,8 +47,8 @@ def duplicate_limits(limits: Sequence[Limit]) -> Iterator[Remark]:
         if first != index:
             yield Remark(
                 at=("limits", index),
-                message=f"scope {limit.scope} with window {duration_text(limit.window)} stands in limits[{first}] "
-                "already; allowed is one limit for the two together",
+                message=f"duplicate of limits[{first}] (scope {limit.scope}, window {duration_text(limit.window)}): "
+                "expected one limit per scope and window",
                 about=tuple(("limits", place, key) for place in (first, index) for key in ("scope", "window")),
             )
 
@@ -58,32 +56,27 @@ def duplicate_limits(limits: Sequence[Limit]) -> Iterator[Remark]:
 def limit_warnings(limits: Sequence[Limit]) -> Iterator[Remark]:
     """Warn if there is no cluster-wide limit, or if a limit is 0."""
     if not any(limit.scope == "cluster" for limit in limits):
-        yield Remark(
-            at=("limits",), message="none for scope cluster: nothing bounds the evictions of the whole cluster"
-        )
+        yield Remark(at=("limits",), message="no limit has scope cluster, so total evictions are unlimited")
     for index, limit in enumerate(limits):
         if limit.max == 0:
-            yield Remark(at=("limits", index, "max"), message=f"seen 0: no {limit.scope} allows any eviction")
+            yield Remark(at=("limits", index, "max"), message=f"a {limit.scope} limit of 0 blocks all evictions")
 
 
 class CoolDown(Section):
-    """How long a (workload, node) pair rests after an eviction; grows by `factor` while moves do not help."""
+    """How long a workload is not evicted from the same node again."""
 
     initial: Seconds = Field(
         default=600.0,
-        description="The first rest. 0s: none. Default 10m: the time a moved pod needs to show whether the move "
-        "helped.",
+        description="The first cool-down; 0s disables it. Default 10m, long enough to see whether a move helped.",
     )
     factor: Number = Field(
         default=2.0,
         ge=1,
-        description="What the rest is multiplied by after each move that did not help. 1: it stays the same. Default "
-        "2: a workload that no node helps is left in peace after a few tries.",
+        description="The multiplier after each move that did not help; 1 keeps it constant. Default 2.",
     )
     max: Seconds = Field(
         default=86400.0,
-        description="The longest rest, also for a pod that was moved in vain and waits for a better chance. Not less "
-        "than initial. Default 1d: what did not help for a day is tried again.",
+        description="The longest cool-down, also for `moved-in-vain`. At least `initial`. Default 1d.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -91,8 +84,7 @@ class CoolDown(Section):
         if self.max < self.initial:
             yield Remark(
                 at=("max",),
-                message=f"seen {duration_text(self.max)}, less than initial ({duration_text(self.initial)}); allowed "
-                "is initial or longer",
+                message=f"expected at least initial ({duration_text(self.initial)}), got {duration_text(self.max)}",
                 about=(("max",), ("initial",)),
             )
 
@@ -106,22 +98,22 @@ DEFAULT_LIMITS: Final = (
 
 
 class EmptyDirs(Section):
-    """The emptyDir volumes whose content may be lost; a volume needs to meet only one of the settings."""
+    """The emptyDir volumes whose content may be lost; one matching setting is enough."""
 
     all: Flag = Field(
         default=False,
-        description="Every emptyDir volume, as with `kubectl drain --delete-emptydir-data`. Default: false, since "
-        "some hold the only copy of hours of work.",
+        description="Every emptyDir volume, like `kubectl drain --delete-emptydir-data`. Default false: some hold the "
+        "only copy of hours of work.",
     )
     memory: Flag = Field(
         default=False,
-        description="Those with `medium: Memory`, which sidecars use for sockets and certificates. Default: false, "
-        "since they may hold a cache that is slow to fill.",
+        description="Those with `medium: Memory`, which sidecars use for sockets and certificates. Default false: "
+        "they may hold a slow-to-fill cache.",
     )
     max_size_limit: SizeOrOff = Field(
         default="off",
-        description="Those with a `sizeLimit` of at most this size, such as `500Mi`; a volume without a limit is not "
-        "among them. Default: off, since small data may matter too.",
+        description="Those with a `sizeLimit` of at most this, such as `500Mi`. Default off: small data may matter "
+        "too.",
     )
 
     def cover(self, volume: NodeVolume) -> bool:
@@ -153,177 +145,169 @@ class ScalableOwner(Section):
     """A namespaced kind that controls pods directly and has a `scale` subresource."""
 
     api_version: ApiVersion = Field(description="Its API group and version.", examples=["apps.kruise.io/v1alpha1"])
-    kind: KindName = Field(description="The kind, as the pods' owner references spell it.", examples=["CloneSet"])
+    kind: KindName = Field(description="The kind, as in the pods' owner references.", examples=["CloneSet"])
     resource: Name = Field(description="Its plural name, as in `kubectl api-resources`.", examples=["clonesets"])
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse the names of built-in kinds, in whatever group: workloads are told apart by kind and name."""
+        """Reject the names of built-in kinds in any group: workloads are identified by kind and name alone."""
         if self.kind in BUILT_IN:
             yield Remark(
                 at=("kind",),
-                message=f"seen {self.kind}, which has rules of its own; allowed is a kind that is not named like "
-                "one of these: " + ", ".join(sorted(BUILT_IN)),
+                message=f"expected a custom kind, got {self.kind}; built-in kinds: " + ", ".join(sorted(BUILT_IN)),
                 about=(("kind",),),
             )
 
 
 class Eviction(Section):
-    """The descheduler's limits. Shipped as `observe`: everything is decided, nothing is evicted."""
+    """What the descheduler may evict, and how often."""
 
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
-        description="Whether victims are evicted (`enforce`) or only recorded by the identical path (`observe`). "
-        "Default: observe, so that an installation is read before it acts.",
+        description="Whether victims are evicted, or go through the same checks and are only recorded. Default "
+        "`observe`, so that you can review decisions first.",
     )
     paused: Flag = Field(
         default=False,
-        description="Refuses every eviction while true; deciding, recording refusals and scheduling go on. Default: "
-        "false; it is the switch for an incident.",
+        description="Refuses every eviction, for use in incidents; evaluation, reporting and scheduling continue. "
+        "Default false.",
     )
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
-        description="Evictions allowed per rolling window; all of them hold at once. A list given here replaces all "
-        "of the default. Default: 1 a workload, 5 a namespace and 10 in the cluster in 10 minutes, 1 a node in 3 "
-        "minutes, because a moved pod needs minutes to show whether the move helped.",
+        description="Evictions allowed per rolling window; all limits apply at once. Your list replaces the whole "
+        "default. Default: low, as a move takes minutes to show its effect.",
     )
     victims_per_node: int = Field(
         default=1,
         ge=1,
         strict=True,
-        description="Victims of one node in one cycle. Default 1: the next one is chosen on samples without the first.",
+        description="Victims per node and cycle. Default 1, so that the next is chosen on fresh samples.",
     )
     min_ready_replicas: Count = Field(
         default=2,
-        description="Ready replicas a workload must keep after the eviction. 0 lets single replicas go. Default 2: one "
-        "may fail while another moves.",
+        description="Ready replicas that a workload must keep; 0 allows evicting single replicas. Default 2: one may "
+        "fail while another moves.",
     )
     min_pod_age: Seconds = Field(
         default=300.0,
-        description="How long a pod must have been Ready before it may be evicted, and a node before it is a "
-        "destination. Default 5m: start-up load is not contention, a pod just moved is left alone, and the first "
-        "samples of a node do not show the load that is starting there.",
+        description="How long a pod must be Ready before it is evicted, and a node before it is a destination. "
+        "Default 5m: early samples are not representative.",
     )
     ready_for: Seconds = Field(
         default=30.0,
-        description="How long a replacement must have been Ready before the next pod of its workload may go. Default "
-        "30s: longer than most pods that die at once take to die.",
+        description="How long a replacement must be Ready before its workload loses another pod. Default 30s, which "
+        "catches most start-up crashes.",
     )
     consecutive: int = Field(
         default=3,
         ge=1,
         strict=True,
-        description="Evaluations in a row, `signals.step` apart, that must all find the soft limit broken. Default "
-        "3: one value far off does not evict by itself.",
+        description="Consecutive evaluations, `signals.step` apart, that must breach an SLO. Default 3, so that one "
+        "outlier evicts nothing.",
     )
     cool_down: CoolDown = Field(
         default_factory=CoolDown,
-        description="How long a workload is not evicted again from the node it was evicted from.",
+        description="The cool-down after an eviction.",
     )
     only_if_node_below: ThresholdOrOff = Field(
         default=0.3,
-        description="A broken soft limit counts only where the node's headroom is below this; on a roomier node the "
-        "cause is elsewhere (a release, a backend) and no other node helps. `off`: everywhere, as in the paper. "
-        "Default 0.3: well before saturation, where queueing begins to be felt.",
+        description="An SLO breach counts only on nodes with less headroom than this; elsewhere a move would not "
+        "help. `off`: on all nodes, as in the paper. Default 0.3, about where queueing begins.",
     )
     max_breached_share: Share = Field(
         default=0.5,
-        description="When more than this share of a workload's measured replicas (of at least three) break the soft "
-        "limit at once, none is evicted: it is not a placement problem. 100%: never a reason. Default 50%.",
+        description="If more than this share of a workload's measured replicas (three or more) breach an SLO at once, "
+        "placement is not the cause and none is evicted. 100% disables the check. Default 50%.",
     )
     fall_back: Literal["next", "none"] = Field(
         default="next",
-        description="What is tried when the pod that takes most is protected or has no destination: the next one, or "
-        "nothing, as in the paper. Default: next, so that one protected pod does not keep a node under water.",
+        description="What to try if the heaviest pod is protected or has no destination: the next pod, or nothing, as "
+        "in the paper. Default `next`, so that one protected pod cannot keep a node overloaded.",
     )
     destination: Literal["required", "off"] = Field(
         default="required",
-        description="Whether a node must be known that can take the replacement. Default: required; a pod evicted "
-        "without one stays Pending or returns. `off`: the paper's rule.",
+        description="Whether a node must be able to take the replacement. `off` is the paper's rule. Default "
+        "`required`; otherwise the pod may stay Pending or come back.",
     )
     net_gain: Literal["required", "off"] = Field(
         default="required",
-        description="Whether the larger of the two nodes' scores must be smaller after the move. Default: required; "
-        "otherwise the trouble only moves. `off`: the paper's rule.",
+        description="Whether a move must lower the higher of the two nodes' scores. `off` is the paper's rule. "
+        "Default `required`; otherwise the problem only moves.",
     )
     min_relief: Share = Field(
         default=0.5,
-        description="How much of the gap between an oversubscribed node's headroom and `buoyancy.descheduleBelow` a "
-        "move must close, alone or with other pods that may go within an hour. Applies only under `netGain: required`. "
-        "A pod that takes a quarter of its node always counts as enough. 0%: no minimum. Default 50%: a small pod "
-        "beside a protected large one stays.",
+        description="The share of a node's excess load (beyond `buoyancy.descheduleBelow`) that a move must remove, "
+        "alone or with other pods evictable within an hour. A pod using a quarter of its node always qualifies. Needs "
+        "`netGain: required`; 0% disables it. Default 50%: a small pod beside a protected large one stays.",
     )
     placeholder_room: Flag = Field(
         default=True,
         description="Whether room held by placeholders (idle, unprotected pods of negative priority) counts as free "
-        "for evictions, plans and kept room. Default: true, as kube-scheduler preempts them.",
+        "for evictions, plans and kept room. Default true, as kube-scheduler preempts them.",
     )
     max_unusable_nodes: Share = Field(
         default=0.35,
-        description="Nothing is evicted while more than this share of the nodes is cordoned, not Ready or about to be "
-        "removed; it goes on by itself afterwards. 100%: never a reason. Default 35%: one node of three is an ordinary "
-        "drain, four of ten are an upgrade or an outage.",
+        description="Evictions stop while more than this share of nodes is cordoned, not Ready or being removed. 100% "
+        "disables the check. Default 35%: one node in three is an ordinary drain.",
     )
     max_failed_workloads: Count = Field(
         default=1,
-        description="Nothing is evicted once replacements have failed to start in more workloads than this, until new "
-        "pods start again. Default 1: one failure is that workload's own, two suggest a registry or a webhook.",
+        description="If replacements fail to start in more workloads than this, evictions stop until new pods start "
+        "again. Default 1: two failures suggest a shared cause.",
     )
     evict_pods_with_claims: Flag = Field(
         default=True,
-        description="Whether pods with PersistentVolumeClaims that can follow them may be evicted; volumes bound to a "
-        "node always protect. Default: true, as the volume's zone and attach limits are part of the destination check.",
+        description="Whether pods with PersistentVolumeClaims may be evicted; node-bound volumes always protect. "
+        "Default true, as destinations are checked for zones and attach limits.",
     )
     discard_empty_dirs: EmptyDirs = Field(
         default_factory=EmptyDirs,
-        description="Which emptyDir volumes do not protect their pod from evictions and plans. Default: none.",
+        description="Which emptyDir volumes do not protect their pod from evictions and plans. Default none.",
     )
     surge: Surging = Field(
         default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."
     )
     scalable_owners: tuple[ScalableOwner, ...] = Field(
         default=(),
-        description="Further kinds of owner whose pods may be evicted, singly and by plans. Their replicas are read "
-        "through the `scale` subresource, for which the descheduler needs `get` on `<resource>/scale`. Default: none, "
-        "since such a pod may be a database's primary.",
+        description="Further owner kinds whose pods may be evicted, also by plans. The descheduler needs `get` on "
+        "`<resource>/scale`. Default none: such a pod may be a database's primary.",
     )
     protected_namespaces: tuple[Namespace, ...] = Field(
         default=("kube-system", "bayplan-system", "monitoring"),
-        description="Pods of these namespaces are never evicted, whatever `scope` says. Default: the cluster's own "
-        "components, Bayplan and its metrics; evicting these would blind or stop the ones who decide.",
+        description="Pods in these namespaces are never evicted, regardless of `scope`. Default: what Bayplan itself "
+        "depends on.",
     )
     retry_for: Seconds = Field(
         default=30.0,
-        description="How long one run tries an eviction again that a PodDisruptionBudget or a busy API server refused "
-        "for now, with growing pauses and all checks anew; afterwards it is given up. Other victims go meanwhile. "
-        "Default 30s: a loop decides again soon anyway, so it never tries longer than until its next cycle is due, or "
-        "30 s; a CronJob that runs rarely may wait for minutes.",
+        description="How long to retry an eviction that a PodDisruptionBudget or busy API server refused, with "
+        "back-off and fresh checks; other victims proceed meanwhile. A loop stops at its next cycle or after 30 s, "
+        "whichever is later. Default 30s; an infrequent CronJob may want minutes.",
     )
     landing_timeout: Seconds = Field(
         default=600.0,
         gt=0,
-        description="How long after an eviction a Ready replacement is waited for before the outcome is TimedOut. "
-        "Default 10m: image pulls and volumes take minutes, and a limit must exist.",
+        description="How long to wait for a Ready replacement before the outcome is TimedOut. Default 10m: image "
+        "pulls and volumes take minutes.",
     )
     max_records: int = Field(
         default=5000,
         ge=1,
         strict=True,
-        description="EvictionRecords kept; over it nothing is evicted, and none is forgotten before its windows and "
-        "cool-downs end. Default 5000: about 10 MB in etcd, three times what the default limits allow in a day. "
-        "Plans that use up their own limits all day long reach it and stop.",
+        description="Evictions stop at this many EvictionRecords; none is deleted while a limit or cool-down needs "
+        "it. Plans that exhaust their limits all day can reach it. Default 5000: about 10 MB in etcd, or three days "
+        "at the default limits.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse a limit given twice."""
+        """Reject duplicate limits."""
         yield from duplicate_limits(self.limits)
 
     def warnings(self) -> Iterator[Remark]:
         """Warn about safeguards that are disabled or that block all evictions."""
         if self.paused:
-            yield Remark(at=("paused",), message="seen true: nothing is evicted until it is false")
+            yield Remark(at=("paused",), message="nothing is evicted while this is true")
         yield from limit_warnings(self.limits)
         if self.min_ready_replicas == 0:
-            yield Remark(at=("minReadyReplicas",), message="seen 0: a workload's only replica may be evicted")
+            yield Remark(at=("minReadyReplicas",), message="with 0, a workload's only replica may be evicted")
         yield from self._too_many_records()
 
     def _too_many_records(self) -> Iterator[Remark]:
@@ -332,23 +316,21 @@ class Eviction(Section):
         if possible and min(possible) > self.max_records:
             yield Remark(
                 at=("maxRecords",),
-                message=f"seen {self.max_records}, but the limits allow {min(possible):.0f} evictions in the "
-                f"{duration_text(kept)} that records are kept: evictions may stop for want of records",
+                message=f"the limits allow {min(possible):.0f} evictions in the {duration_text(kept)} that records "
+                f"are kept, more than {self.max_records}: evictions may stop when the ledger is full",
             )
 
 
 class Steering(Section):
-    """Keeping a replacement off the node its predecessor was taken from."""
+    """Keeping a replacement off the node that its predecessor was evicted from."""
 
     avoid_source: Seconds = Field(
         default=600.0,
-        description="How long the extender keeps pods of a workload off the node that one of them was evicted from, "
-        "while another node is left. 0s: not at all. Default 10m: longer than a replacement takes to bind, shorter "
-        "than the load of a node stays what it was.",
+        description="How long the extender keeps a workload's pods off that node, if another is available; 0s "
+        "disables it. Default 10m: longer than binding takes, shorter than a node's load lasts.",
     )
     require_extender: Flag = Field(
         default=True,
-        description="Whether evictions for load wait for a live extender replica that serves the pod's scheduler. "
-        "Plans always need a live replica. Default: true; kube-scheduler alone does not see load, and may put the "
-        "replacement on a node that is as busy.",
+        description="Whether evictions for load need a live extender replica serving the pod's scheduler; plans "
+        "always need a live one. Default true: kube-scheduler alone ignores load.",
     )

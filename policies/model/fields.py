@@ -1,6 +1,6 @@
 """The policy's field types (durations, shares, names, URLs) and `Section`, the base class of its models.
 
-Every validation error says what was seen and what is allowed. Sections are frozen, use camelCase in YAML and reject
+Every validation error says what was expected and what was found. Sections are frozen, use camelCase in YAML and reject
 unknown keys. Each checks only its own fields; checks that span sections belong to their parent.
 """
 
@@ -29,7 +29,7 @@ from pydantic_core import InitErrorDetails, PydanticCustomError
 
 from policies.values.resources import whole as whole_quantity
 
-# A password may hold anything, so all up to the last `@` counts. `user:password@host` may stand without a scheme.
+# A password may contain anything, so match up to the last `@`. `user:password@host` may appear without a scheme.
 _LOGIN: Final = re.compile(r"(?:(?<=://)|^(?=[^\s:@/]+:(?!//))).*@", re.DOTALL)
 
 
@@ -41,8 +41,8 @@ def without_login(text: str, *, instead: str = "***@") -> str:
 FROM_TEXT: Final = {"from text": True}  # validation context of a policy file: numbers without a unit are refused there
 _UNITS: Final = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0, "d": 86400.0}
 _DURATION: Final = re.compile(r"(\d+(?:\.\d+)?)(ms|[smhd])")
-_ALLOWED_DURATION: Final = "allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-_MAX_DURATION: Final = 36_500 * 86400.0  # a hundred years; timers of the operating system overflow at three hundred
+_ALLOWED_DURATION: Final = "expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+_MAX_DURATION: Final = 36_500 * 86400.0  # 100 years; operating system timers overflow at 300
 _LONGEST_SHOWN: Final = 60
 
 
@@ -55,14 +55,14 @@ def shown(value: object) -> str:
 
 
 def seconds(value: object) -> float:
-    """Read a duration such as `250ms`, `15s`, `1h30m`; a bare number is refused, as its unit would be a guess."""
+    """Parse a duration such as `250ms`, `15s` or `1h30m`. A bare number is rejected because its unit is unknown."""
     text = str(value)
     parts = _DURATION.findall(text)
     if not parts or "".join(number + unit for number, unit in parts) != text:
-        raise ValueError(f"{shown(value)} is not a duration; {_ALLOWED_DURATION}")
+        raise ValueError(f"invalid duration {shown(value)}: {_ALLOWED_DURATION}")
     found = sum(float(number) * _UNITS[unit] for number, unit in parts)
     if found > _MAX_DURATION:
-        raise ValueError(f"seen {shown(value)}; allowed is at most {duration_text(_MAX_DURATION)}")
+        raise ValueError(f"expected at most {duration_text(_MAX_DURATION)}, got {shown(value)}")
     return found
 
 
@@ -89,14 +89,14 @@ def share(value: object) -> float:
     except ValueError:
         number = -1.0
     if not 0 <= number <= 1 or isinstance(value, bool):
-        raise ValueError(f"{shown(value)} is not a share; allowed is 0% to 100%, or a number from 0.0 to 1.0")
+        raise ValueError(f"invalid share {shown(value)}: expected 0% to 100%, or a number from 0.0 to 1.0")
     return number
 
 
 def _share(value: object, info: ValidationInfo) -> float:
-    # A whole 1 reads as "one node" or "one percent" to some and would mean all of them.
+    # The integer 1 could be meant as "one node" or "one percent", but would mean 100%.
     if info.context and value == 1 and isinstance(value, int):
-        raise ValueError("1 could mean one, one percent or all; allowed is 100% or 1.0 for all, 1% for one percent")
+        raise ValueError("1 is ambiguous: write 100% or 1.0 for all, or 1% for one percent")
     return share(value)
 
 
@@ -108,7 +108,7 @@ def objective(value: object) -> float:
         return seconds(value)
     except ValueError:
         raise ValueError(
-            f"{shown(value)} is no objective; allowed is a number in the unit of the indicator, or a duration such as "
+            f"invalid objective {shown(value)}: expected a number in the indicator's unit, or a duration such as "
             "250ms, which is compared in seconds"
         ) from None
 
@@ -118,7 +118,7 @@ def threshold_or_off(value: object) -> object:
     is_number = isinstance(value, int | float) and not isinstance(value, bool)
     if value == "off" or (is_number and value <= 1):  # type: ignore[operator]  # it is a number
         return value
-    raise ValueError(f"{shown(value)} is no threshold of headroom; allowed is a number up to 1, or off")
+    raise ValueError(f"invalid headroom threshold {shown(value)}: expected a number up to 1, or off")
 
 
 def count_or_any(value: object) -> object:
@@ -126,7 +126,7 @@ def count_or_any(value: object) -> object:
     is_count = isinstance(value, int) and not isinstance(value, bool) and value >= 0
     if value == "any" or is_count:
         return value
-    raise ValueError(f"seen {shown(value)}; allowed is a whole number of 0 or more, or any")
+    raise ValueError(f"expected a non-negative integer or 'any', got {shown(value)}")
 
 
 def size_or_off(value: object) -> str:
@@ -136,7 +136,7 @@ def size_or_off(value: object) -> str:
         re.fullmatch(r"[0-9]{1,19}(\.[0-9]{1,9})?([KMGT]i|[kMGT])", text) and whole_quantity(text) > 0
     ):
         return text
-    raise ValueError(f"{shown(value)} is no size; allowed is a number above 0 with a unit, such as 500Mi or 2G, or off")
+    raise ValueError(f"invalid size {shown(value)}: expected a number above 0 with a unit, such as 500Mi or 2G, or off")
 
 
 def quantity(value: object) -> str:
@@ -144,11 +144,13 @@ def quantity(value: object) -> str:
     text = str(value)
     if re.fullmatch(r"[0-9]{1,19}(\.[0-9]{1,9})?([KMGT]i|[mkMGT])?", text) and 0 < whole_quantity(text) <= 2**50:
         return text
-    raise ValueError(f"seen {shown(value)}; allowed is a quantity above 0 and up to 1024Ti, such as 8, 500m or 64Gi")
+    raise ValueError(
+        f"invalid quantity {shown(value)}: expected a value above 0 and up to 1024Ti, such as 8, 500m or 64Gi"
+    )
 
 
 def url(value: str) -> str:
-    """Read an http or https address; `host:port` without a scheme means http. A slash at the end is taken off."""
+    """Parse an HTTP or HTTPS URL and strip a trailing slash. `host:port` without a scheme means HTTP."""
     whole = value if "://" in value else f"http://{value}"
     try:
         parts = urlsplit(whole)
@@ -157,7 +159,7 @@ def url(value: str) -> str:
         usable = False
     if not usable or re.search(r"[\s?#@]", whole):
         raise ValueError(
-            f"{shown(value)} is no address; allowed is http://host:port/path, https://host:port/path or host:port, "
+            f"invalid URL {shown(value)}: expected http://host:port/path, https://host:port/path or host:port, "
             "without user, password, query or fragment"
         )
     return whole.rstrip("/")
@@ -175,8 +177,8 @@ def matchers(value: str) -> str:
         found = _MATCHER.match(value, at)
         if found is None:
             raise ValueError(
-                f"no label matcher begins at {shown(value[at:].strip())}; allowed is what stands between the braces of "
-                'a query, values in quotes: cluster="prod-eu", or several joined by commas'
+                f"invalid label matcher at {shown(value[at:].strip())}: expected comma-separated matchers "
+                'with quoted values and no braces, such as cluster="prod-eu"'
             )
         at = found.end()
     return value.strip().rstrip(",")
@@ -187,7 +189,7 @@ def _matching(pattern: str, kind: str, allowed: str, *, longest: int = 10_000) -
 
     def check(value: str) -> str:
         if not shape.fullmatch(value) or len(value) > longest:
-            raise ValueError(f"{shown(value)} is no {kind}; allowed is {allowed}")
+            raise ValueError(f"invalid {kind} {shown(value)}: expected {allowed}")
         return value
 
     return check
@@ -195,7 +197,7 @@ def _matching(pattern: str, kind: str, allowed: str, *, longest: int = 10_000) -
 
 _DNS_LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 _QUALIFIED: Final = r"[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?"
-_DNS_WORDS: Final = "up to 63 small letters, digits and -, beginning and ending with a letter or digit"
+_DNS_WORDS: Final = "up to 63 lowercase letters, digits and -, beginning and ending with a letter or digit"
 _LABEL_WORDS: Final = "up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
 
 Number = Annotated[float, Strict()]
@@ -248,7 +250,7 @@ ApiVersion = Annotated[
 ]
 KindName = Annotated[str, AfterValidator(_matching(r"[A-Z][A-Za-z0-9]*", "kind", "a name such as CloneSet"))]
 SeriesLabel = Annotated[
-    str, AfterValidator(_matching(r"[A-Za-z_][A-Za-z0-9_]*", "label of a series", "letters, digits and _"))
+    str, AfterValidator(_matching(r"[A-Za-z_][A-Za-z0-9_]*", "series label", "letters, digits and _"))
 ]
 LabelKey = Annotated[
     str,
@@ -279,7 +281,7 @@ ResourceGroup = Annotated[
     ),
 ]
 LabelValue = Annotated[
-    str, AfterValidator(_matching(rf"({_QUALIFIED})?", "label value", f"nothing, or {_LABEL_WORDS}"))
+    str, AfterValidator(_matching(rf"({_QUALIFIED})?", "label value", f"an empty string, or {_LABEL_WORDS}"))
 ]
 HeaderName = Annotated[
     str, AfterValidator(_matching(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+", "header name", "letters, digits and -"))
@@ -343,7 +345,7 @@ def _as_error(conflict: Remark) -> InitErrorDetails:
 
 
 def all_warnings(section: Section) -> Iterator[Remark]:
-    """Return the warnings of a section and of everything below it, each with its whole location."""
+    """Return the warnings of a section and its subsections, each with its full location."""
     yield from section.warnings()
     for name, field in type(section).model_fields.items():
         yield from _warnings_within(getattr(section, name), (field.alias or name,))

@@ -29,6 +29,7 @@ from policies.model.document import (
 )
 from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warnings, shown
 from policies.model.policy import Policy
+from policies.values.formatting import format_count
 
 _EXPECTED_TYPES: Final[Mapping[str, str]] = {
     "bool_type": "true or false",
@@ -38,7 +39,7 @@ _EXPECTED_TYPES: Final[Mapping[str, str]] = {
     "int_type": "a whole number",
     "int_from_float": "a whole number",
     "model_type": "a mapping",
-    "string_type": "text (quote it where it looks like something else)",
+    "string_type": "a string (quote it if it looks like another type)",
     "tuple_type": "a list",
 }
 _BOUNDS: Final[Mapping[str, tuple[str, str]]] = {
@@ -46,7 +47,7 @@ _BOUNDS: Final[Mapping[str, tuple[str, str]]] = {
     "greater_than_equal": ("ge", "at least"),
     "less_than_equal": ("le", "at most"),
 }
-_TYPE_NAMES: Final[Mapping[type, str]] = {bool: "a switch", int: "a number", float: "a number", str: "text"}
+_TYPE_NAMES: Final[Mapping[type, str]] = {bool: "a boolean", int: "a number", float: "a number", str: "a string"}
 
 _Root = TypeVar("_Root", bound=Section)
 
@@ -95,7 +96,7 @@ def _inner(kind: Any, part: str | int) -> Any:  # noqa: ANN401  # types as typin
 
 
 def _bare(kind: Any) -> Any:  # noqa: ANN401  # types as typing gives them
-    """Take `Annotated` and `| None` off a type."""
+    """Strip `Annotated` and `| None` from a type."""
     if get_origin(kind) is Annotated:
         return _bare(get_args(kind)[0])
     members = [member for member in get_args(kind) if member is not NoneType]
@@ -111,12 +112,12 @@ def describe_validation_error(error: ErrorDetails, *, written: object, root: typ
         case "extra_forbidden":
             return _unknown_key(tuple(error["loc"]), root)
         case "missing":
-            return "missing; it must be given"
+            return "required field is missing"
         case "conflict":
             return str(context["text"])
         case "value_error":
             return str(context["error"])
-    return f"seen {_seen(written)}; allowed is {_allowed(error)}"
+    return f"expected {_allowed(error)}, got {_seen(written)}"
 
 
 def _allowed(error: ErrorDetails) -> str:
@@ -127,13 +128,16 @@ def _allowed(error: ErrorDetails) -> str:
     if kind == "literal_error":
         return str(context["expected"])
     if kind in {"too_short", "string_too_short"}:
-        return f"{context['min_length']} or more"
-    return _EXPECTED_TYPES.get(kind, f"something else: {error['msg']}")
+        return f"at least {format_count(context['min_length'], 'item' if kind == 'too_short' else 'character')}"
+    return _EXPECTED_TYPES.get(kind, f"a valid value ({error['msg']})")
 
 
 def _seen(value: object) -> str:
     if isinstance(value, dict | list | tuple):
-        return f"a {'mapping' if isinstance(value, dict) else 'list'} of {len(value)}"
+        is_mapping = isinstance(value, dict)
+        return (
+            f"a {'mapping' if is_mapping else 'list'} with {format_count(len(value), 'key' if is_mapping else 'item')}"
+        )
     word = _TYPE_NAMES.get(type(value))
     return f"{shown(value)} ({word})" if word else shown(value)
 
@@ -143,7 +147,7 @@ def _unknown_key(at: Location, root: type[Section]) -> str:
     known = list(fields_by_yaml_key(section)) if section is not None else []
     near = _nearest(str(at[-1]), known)
     hint = f"did you mean {near}? " if near else ""
-    return f"unknown key; {hint}allowed here: {', '.join(known)}"
+    return f"unknown key; {hint}valid keys: {', '.join(known)}"
 
 
 def _nearest(key: str, known: list[str]) -> str | None:
@@ -170,7 +174,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     """Read a policy; `file` is the name that errors show.
 
     Raises:
-        PolicyErrors: the text is no YAML or no valid policy; all errors are in it.
+        PolicyErrors: the text is not valid YAML or not a valid policy; lists all errors.
     """
     document = parse_yaml_document(text, file=file)
     policy = validate_document(document, Policy)
@@ -218,7 +222,7 @@ def _problem(error: ErrorDetails, document: YamlDocument, root: type[Section]) -
 
 
 def _is_secondary_error(error: ErrorDetails) -> bool:
-    """Return whether an error only results from another: an uncomputed default, a list left short by invalid items."""
+    """Return whether an error merely follows from another, such as a list left too short by invalid items."""
     if error["type"] == "too_short":
         return len(error["input"]) >= int(error["ctx"]["min_length"])
     return error["type"] == "default_factory_not_called"
@@ -245,7 +249,7 @@ def _around(at: Location) -> Location:
 
 
 class _RepairedCopy:
-    """A copy of the data in which whatever was wrong is replaced by a default or an example."""
+    """A copy of the data in which invalid values are replaced by a default or an example."""
 
     def __init__(self, data: dict[str, Any], root: type[Section]) -> None:
         self.data, self._root = data, root
@@ -302,7 +306,7 @@ def dump(policy: Policy) -> str:
 
 
 def content_hash(policy: Policy) -> str:
-    """Return a short hash of what the policy says; comments, order and spelled-out defaults do not change it."""
+    """Return a short hash of the policy's content; comments, order and explicit defaults do not change it."""
     settings = policy_to_dict(policy)
     # A setting that earlier releases lack is left out at its default, so that an upgrade keeps the hash.
     for section, name in _LATER_SETTINGS:

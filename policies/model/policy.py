@@ -19,15 +19,15 @@ from policies.model.scope import Scheduler, Scope
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, window_text
 from policies.model.slos import Slo, samples_wanted
 
-# Prometheus refuses a range query of more points a series (promql resolution limit, web/api/v1).
+# Prometheus rejects range queries with more points per series (see its web/api/v1).
 MOST_STEPS: Final = 11_000
 _FOUR_SLOW_SCRAPES: Final = 240.0  # one a minute, as some charts have it
 DEFAULT_SCHEDULER: Final = "default-scheduler"
 _NEEDS_LOOP: Final = (
-    "metrics-server keeps no history, so the descheduler must run as a Deployment: under --once nobody is evicted"
+    "metrics-server keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
 )
 _MOST_NAMED: Final = 3
-_JITTER: Final = 3.0  # factor by which the times between samples may differ; cAdvisor dates its samples unevenly
+_JITTER: Final = 3.0  # how much the gaps between samples may vary; cAdvisor's timestamps are uneven
 _HYSTERESIS_LOOKBACK: Final = 600.0  # so that the hysteresis sees how a breach began
 
 _MINUTE: Final = 60.0
@@ -37,24 +37,23 @@ _OF_NODES: Final = ("node", "pressure")
 
 
 class Policy(Section):
-    """Everything an operator tunes; both services read the same one."""
+    """The top level of a policy."""
 
     api_version: Literal["bayplan.dev/v1alpha1"] = Field(
         description="The version of this format.", examples=["bayplan.dev/v1alpha1"]
     )
     kind: Literal["Policy"] = Field(description="The kind of document.", examples=["Policy"])
     scope: Scope = Field(default_factory=Scope, description="Which pods Bayplan places and evicts.")
-    scheduler: Scheduler = Field(default_factory=Scheduler, description="What kube-scheduler is configured to ignore.")
+    scheduler: Scheduler = Field(default_factory=Scheduler, description="How kube-scheduler is configured.")
     signals: Signals = Field(default_factory=Signals, description="Where values come from and what they mean.")
     slos: tuple[Slo, ...] = Field(
         default=(),
-        description="Objectives whose lasting breach makes a pod a candidate. Default: none, as only you know yours; "
-        "buoyancy works without.",
+        description="Objectives whose sustained breach makes a pod a candidate. Default none; buoyancy needs no SLO.",
     )
     buoyancy: Buoyancy = Field(default_factory=Buoyancy, description="Thresholds for placing and descheduling.")
     eviction: Eviction = Field(default_factory=Eviction, description="What every eviction must respect.")
     steering: Steering = Field(default_factory=Steering, description="Where replacements must not go.")
-    plan: Plan = Field(default_factory=Plan, description="Joint decisions over many nodes, and what they may cost.")
+    plan: Plan = Field(default_factory=Plan, description="Moving several pods together.")
 
     @property
     def history_span(self) -> float:
@@ -76,29 +75,28 @@ class Policy(Section):
         return self.eviction.mode == self.plan.mode == "enforce"
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse names given twice, SLOs that nothing measures, and ranges that Prometheus does not answer."""
+        """Reject duplicate SLO names, SLOs that cannot be measured, and ranges too long for Prometheus."""
         seen: dict[str, int] = {}
         for index, slo in enumerate(self.slos):
             first = seen.setdefault(slo.name, index)
             if first != index:
                 yield Remark(
                     at=("slos", index, "name"),
-                    message=f"{slo.name!r} is the name of slos[{first}] already; allowed is a name of its own",
+                    message=f"duplicate name {slo.name!r}, already used by slos[{first}]",
                     about=(("slos", first, "name"), ("slos", index, "name")),
                 )
         if self.signals.source == "metrics-server" and self.slos:
             yield Remark(
                 at=("slos",),
-                message=f"seen {len(self.slos)} with signals.source metrics-server, which measures no indicator; "
-                "allowed is none, or source: prometheus",
+                message="metrics-server cannot measure SLOs: remove them, or set signals.source: prometheus",
                 about=(("signals", "source"),),
             )
         if self.history_span / self.signals.step > MOST_STEPS:
             yield Remark(
                 at=("signals", "step"),
-                message=f"seen {duration_text(self.signals.step)}, so that the history of "
+                message=f"{duration_text(self.signals.step)} is too short: the history of "
                 f"{duration_text(self.history_span)} (2 x longest window + longest debounce + 10m) has "
-                f"{self.history_span / self.signals.step:.0f} steps; allowed are {MOST_STEPS}",
+                f"{self.history_span / self.signals.step:.0f} steps, expected at most {MOST_STEPS}",
                 about=(("signals", "step"), ("buoyancy", "descheduleAfter"), ("eviction", "consecutive"), ("slos",)),
             )
 
@@ -119,11 +117,11 @@ class Policy(Section):
             for name in placeholders_in(query):
                 if name not in PLACEHOLDERS:
                     known = ", ".join(f"${known}" for known in PLACEHOLDERS)
-                    yield Remark(at=at, message=f"seen ${name}, which stands for nothing; known is {known}")
+                    yield Remark(at=at, message=f"unknown placeholder ${name}: expected one of {known}")
             short = next((one for one in fixed_ranges(query) if seconds(one) < _FOUR_SLOW_SCRAPES), None)
             if short is not None:
                 often = duration_text(seconds(short) / 4)
-                message = f"seen [{short}], four samples if they come every {often}; [$rateWindow] follows the scrapes"
+                message = f"[{short}] needs a sample every {often}; [$rateWindow] adapts to the scrape interval"
                 yield Remark(at=at, message=message)
             if selector and selector not in self.signals.asked(query):
                 unreached.append(path_text(at))
@@ -131,8 +129,8 @@ class Policy(Section):
             more = f" and {len(unreached) - _MOST_NAMED} more" if len(unreached) > _MOST_NAMED else ""
             yield Remark(
                 at=("signals", "prometheus", "selector"),
-                message=f"does not reach {', '.join(unreached[:_MOST_NAMED])}{more}: without $selector between its "
-                "braces a query counts the series of every cluster",
+                message=f"$selector is missing from {', '.join(unreached[:_MOST_NAMED])}{more}: "
+                "without it, a query counts the series of every cluster",
             )
 
     def broken(self) -> Iterator[Remark]:
@@ -143,7 +141,7 @@ class Policy(Section):
                     yield Remark(at=at, message=words)
 
     def _queries(self) -> Iterator[tuple[Location, str]]:
-        """Yield every query as it is written, with its place."""
+        """Yield every unexpanded query with its location."""
         for name, resource in self.signals.resources.items():
             for field, query in resource.queries().items():
                 yield ("signals", "resources", name, to_camel(field)), query
@@ -158,14 +156,14 @@ class Policy(Section):
             if samples_wanted(slo.window, step) == 1:
                 yield Remark(
                     at=("slos", index, "window"),
-                    message=f"seen {duration_text(slo.window)} with step {duration_text(step)}: one sample, a hard "
-                    "limit",
+                    message=f"{duration_text(slo.window)} holds only one sample at step {duration_text(step)}, so the "
+                    "limit is hard",
                 )
         if self.signals.resources and self.buoyancy.deschedule_after < step:
             yield Remark(
                 at=("buoyancy", "descheduleAfter"),
-                message=f"seen {duration_text(self.buoyancy.deschedule_after)}, less than step "
-                f"({duration_text(step)}): one evaluation decides, a hard limit",
+                message=f"{duration_text(self.buoyancy.deschedule_after)} is less than step ({duration_text(step)}), "
+                "so one evaluation decides",
             )
 
     def _no_history(self) -> Iterator[Remark]:
@@ -173,24 +171,25 @@ class Policy(Section):
             return
         consecutive, lasting = self.eviction.consecutive, self.buoyancy.deschedule_after
         if consecutive > 1:
-            yield Remark(at=("eviction", "consecutive"), message=f"seen {consecutive}; {_NEEDS_LOOP}")
+            yield Remark(at=("eviction", "consecutive"), message=f"set to {consecutive}, but {_NEEDS_LOOP}")
         if lasting > 0:
-            yield Remark(at=("buoyancy", "descheduleAfter"), message=f"seen {duration_text(lasting)}; {_NEEDS_LOOP}")
+            yield Remark(
+                at=("buoyancy", "descheduleAfter"), message=f"set to {duration_text(lasting)}, but {_NEEDS_LOOP}"
+            )
 
     def _without_effect(self) -> Iterator[Remark]:
         if self.buoyancy.include_slack == "filter" and not self.slos:
-            yield Remark(
-                at=("buoyancy", "includeSlack"), message="seen filter without any SLO: there is no slack to include"
-            )
+            yield Remark(at=("buoyancy", "includeSlack"), message="'filter' has no effect without any SLO")
         if self.slos and not self.signals.resources and self.eviction.only_if_node_below != "off":
             yield Remark(
                 at=("eviction", "onlyIfNodeBelow"),
-                message="without any resource no node's headroom is known, so that no SLO ever evicts; allowed is off",
+                message="headroom is unknown without signals.resources, so no SLO can evict; add a resource, or set "
+                "this to off",
             )
         for index, slo in enumerate(self.slos):
             for name in slo.namespaces:
                 if not self.scope.namespaces.cover(name):
-                    message = f"{name!r} is not in scope: nobody is evicted there"
+                    message = f"{name!r} is not in scope: no pod is evicted there"
                     yield Remark(at=("slos", index, "namespaces"), message=message)
 
     def _plans_undone(self) -> Iterator[Remark]:
@@ -199,18 +198,18 @@ class Policy(Section):
         end = "may take what a plan has reserved, which ends the plan"
         if DEFAULT_SCHEDULER not in self.scope.scheduler_names:
             named = ", ".join(self.scope.scheduler_names)
-            message = f"scope.schedulerNames holds {named} alone: pods of {DEFAULT_SCHEDULER}, if there are any, {end}"
+            message = f"scope.schedulerNames lists only {named}: any pods of {DEFAULT_SCHEDULER} {end}"
             yield Remark(at=at, message=message)
         if self.scope.namespaces.include:
-            message = f"scope.namespaces.include names {len(self.scope.namespaces.include)}: pods of other ones {end}"
+            message = f"scope.namespaces.include is set: pods in other namespaces {end}"
             yield Remark(at=at, message=message)
         if self.scope.pod_selector.compiled().requirements:
             yield Remark(at=at, message=f"scope.podSelector is not empty: pods that it does not match {end}")
         if self.plan.mode == "enforce" and self.eviction.mode == "observe":
-            yield Remark(at=("plan", "mode"), message="seen enforce with eviction.mode observe: plans are only shown")
+            yield Remark(at=("plan", "mode"), message="plans are only shown while eviction.mode is observe")
         if self.plan.relief and not self.signals.resources:
             yield Remark(
-                at=("plan", "relief"), message="seen true without any resource: no node is ever known to be congested"
+                at=("plan", "relief"), message="has no effect without signals.resources: congestion is not measured"
             )
 
 
@@ -264,10 +263,10 @@ def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
     }
     changed: dict[str, Any] = {"resources": resources}
     if signals.stale_after == _default(Signals, "stale_after") and "staleAfter" not in signals.pinned:
-        changed["stale_after"] = longest  # as many samples may be lost as with the default
+        changed["stale_after"] = longest  # tolerate as many lost samples as the default does
     slowest = max((one.rate_window for one in resources.values()), default=DEFAULT_RATE_WINDOW)
     if buoyancy.deschedule_after == _default(Buoyancy, "deschedule_after") and "descheduleAfter" not in signals.pinned:
-        # A burst stays visible in the rates for as much longer as the window has grown.
+        # A longer window keeps a burst visible in the rates for correspondingly longer.
         after = buoyancy.deschedule_after + max(0.0, slowest - DEFAULT_RATE_WINDOW)
         buoyancy = buoyancy.model_copy(update={"deschedule_after": after})
     slos = tuple(

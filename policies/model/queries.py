@@ -12,10 +12,10 @@ from typing import Final
 from policies.model.fields import seconds
 
 PLACEHOLDERS: Final[Mapping[str, str]] = {
-    "selector": "the label matchers of `signals.prometheus.selector`, between the braces of each metric: "
-    '`up{job="node",$selector}`. Where there are none, it and the comma beside it go away.',
-    "rateWindow": "how far a rate looks back: `rate(up{$selector}[$rateWindow])`. The resource's `rateWindow`; where "
-    "that has its default, as many minutes as four samples of the query's own metrics take.",
+    "selector": "the matchers of `signals.prometheus.selector`; put it in each metric's braces: "
+    '`up{job="node",$selector}`. If empty, it is removed with its comma.',
+    "rateWindow": "the range of a rate: `rate(up{$selector}[$rateWindow])`. It is the resource's `rateWindow`; by "
+    "default, enough whole minutes for four samples of the query's metrics.",
 }
 _PLACEHOLDER_TOKENS: Final = re.compile(
     r"""
@@ -61,7 +61,7 @@ def expand(query: str, texts: Mapping[str, str]) -> str:
 def fixed_ranges(query: str) -> Iterator[str]:
     """Yield a query's literal ranges, such as `1m`. Subquery ranges do not depend on scrapes and are skipped."""
     for found in _RANGES.finditer(query):
-        with suppress(ValueError):  # no range, or one beyond any duration of a policy: Prometheus judges it
+        with suppress(ValueError):  # not a valid policy duration: leave it to Prometheus
             seconds(found["range"])
             yield found["range"]
 
@@ -81,13 +81,13 @@ def find_syntax_error(query: str) -> str | None:
     for found in _SYNTAX_TOKENS.finditer(query):
         odd = found["odd"]
         if odd and odd in _QUOTES:
-            return f"seen the typographic quote {odd}, which Prometheus does not read; allowed is \" or '"
+            return f"expected \" or ', got the typographic quote {odd}"
         if odd and not odd.isalnum():  # letters are names in some dialects
-            return f"seen the character {odd!a} outside of quotes, which Prometheus does not read; allowed is ASCII"
+            return f"expected only ASCII outside quotes, got {odd!a}"
         if found["quote"]:
-            return f"seen a {found['quote']} that is never closed"
+            return f"unclosed quote {found['quote']}"
         if found["open"]:
             awaited.append(_PAIRS[found["open"]])
         elif found["close"] and (not awaited or awaited.pop() != found["close"]):
-            return f"seen a {found['close']} that closes nothing"
-    return f"seen no {awaited[-1]} for a bracket that is open" if awaited else None
+            return f"unmatched {found['close']}"
+    return f"missing closing {awaited[-1]}" if awaited else None

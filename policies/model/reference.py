@@ -1,6 +1,7 @@
 """Generate the policy's JSON schema and its Markdown reference page from the models."""
 
 import json
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, Final
@@ -47,17 +48,15 @@ _HEAD: Final = """\
 
 <!-- Generated from policies/model by `python -m bayplan.reference`; change the descriptions there, not here. -->
 
-The policy is the only thing an operator tunes; both services read the same one. `bayplan policy check FILE` checks it,
-`bayplan policy preset NAME` prints one to begin with, `bayplan policy schema` prints the JSON schema for editors.
+The policy holds all settings of both services. `bayplan policy check FILE` validates one, `bayplan policy preset NAME`
+prints a starting point, and `bayplan policy schema` prints the JSON schema for editors.
 
-* **duration**: a number with `ms`, `s`, `m`, `h` or `d`, also joined (`1h30m`), `36500d` at most. Without a unit
-  only 0 is allowed.
+* **duration**: a number with `ms`, `s`, `m`, `h` or `d`, or several (`1h30m`), up to `36500d`. Only 0 needs no unit.
 * **share**: `80%`, or a number from 0.0 to 1.0.
-* **query**: PromQL, with placeholders that stand for what the policy says elsewhere:
+* **query**: PromQL, with these placeholders:
 {placeholders}
-* Unknown and duplicate keys, YAML aliases and tags are refused. YAML 1.2 is read: `off` is a word, `80e9` a number.
-* A valid change takes effect without a restart. An invalid one keeps the old policy, is logged and counted, and shows
-  in the detail of `/readyz`.
+* Unknown and duplicate keys, aliases and tags are rejected. The syntax is YAML 1.2: `off` is a string, `80e9` a number.
+* Valid changes apply without a restart. An invalid one is logged, counted and shown in `/readyz`; the old policy stays.
 """
 _WORDS: Final = {"string": "text", "integer": "whole number", "number": "number", "boolean": "true or false"}
 
@@ -68,7 +67,7 @@ def render() -> str:
     parts = list(_parts("", schema, schema["$defs"]))
     placeholders = "\n".join(f"  * `${name}`: {text}" for name, text in PLACEHOLDERS.items())
     head = _HEAD.format(placeholders=placeholders)
-    return "\n".join([head, *_defaults(parts), *(line for part in parts for line in _prose(part))])
+    return "\n".join([head, *(line for part in parts for line in _prose(part, parts))])
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,29 +122,26 @@ def _kind(field: dict[str, Any]) -> str:
 
 
 def _default(part: _Part, key: str) -> str:
+    """Return what a field's entry must add about its default; nothing if the description already gives the value."""
     field = part.fields[key]
     if key in part.schema.get("required", ()):
-        return "required"
-    if "x-default" in field:
-        return str(field["x-default"])
+        return ", required"
     value = field.get("default")
-    if value is None:
-        return "none"
-    return f"`{default_text(value)}`"
+    if value in (None, "", [], {}) or _kind(field) == "section":
+        return ""
+    text = default_text(value)
+    stated = re.search(rf"Default:? `?{re.escape(text)}`?(?![\w%]|\.\d)", field["description"])
+    return "" if stated else f", default `{text}`"
 
 
-def _defaults(parts: list[_Part]) -> Iterator[str]:
-    yield "## All settings and defaults\n\n| setting | kind | default |\n|---|---|---|"
-    for part in parts:
-        for key, field in part.fields.items():
-            if "section" not in _kind(field) or "default" in field:
-                yield f"| `{part.place(key)}` | {_kind(field)} | {_default(part, key)} |"
-    yield ""
-
-
-def _prose(part: _Part) -> Iterator[str]:
+def _prose(part: _Part, parts: list[_Part]) -> Iterator[str]:
+    """Yield a section's entry. A section that occurs at several paths is described once, at the first."""
+    first, *others = (each for each in parts if each.schema is part.schema)
+    if first is not part:
+        return
     title = f"`{part.path}`" if part.path else "The document"
-    yield f"## {title}\n\n{part.schema['description']}\n"
+    also = f" Also used at {', '.join(f'`{each.path}`' for each in others)}." if others else ""
+    yield f"## {title}\n\n{part.schema['description']}{also}\n"
     for key, field in part.fields.items():
-        yield f"* **`{key}`** ({_kind(field)}). {field['description']}"
+        yield f"* **`{key}`** ({_kind(field)}{_default(part, key)}). {field['description']}"
     yield ""

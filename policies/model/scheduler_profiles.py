@@ -25,15 +25,15 @@ class DefaultConstraint(Section):
     min_domains: Annotated[int, Strict()] = Field(
         default=1,
         ge=1,
-        description="With fewer domains, the emptiest counts as 0. Default: 1, as in kube-scheduler.",
+        description="With fewer domains, the global minimum is 0. Default 1.",
     )
     node_affinity_policy: Literal["Honor", "Ignore"] = Field(
         default="Honor",
-        description="Whether only nodes that meet the pod's node affinity count. Default: as in kube-scheduler.",
+        description="Whether only nodes that meet the pod's node affinity count. Default `Honor`.",
     )
     node_taints_policy: Literal["Honor", "Ignore"] = Field(
         default="Ignore",
-        description="Whether only nodes whose taints the pod tolerates count. Default: as in kube-scheduler.",
+        description="Whether only nodes whose taints the pod tolerates count. Default `Ignore`.",
     )
 
     def compiled(self, selector: LabelSelector) -> SpreadConstraint:
@@ -55,12 +55,10 @@ class NodeRequirement(Section):
     operator: Literal["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"] = Field(
         description="How it is compared, as in a node affinity.", examples=["Exists"]
     )
-    values: tuple[str, ...] = Field(
-        default=(), description="What it is compared with. Default: empty, as Exists and DoesNotExist take none."
-    )
+    values: tuple[str, ...] = Field(default=(), description="The values to compare with. Default none.")
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse values that do not suit the operator."""
+        """Reject values that do not suit the operator."""
         match self.operator:
             case "In" | "NotIn":
                 expected, valid = "one value or more", bool(self.values)
@@ -108,16 +106,16 @@ class AddedAffinity(Section):
 
 
 class SchedulerProfile(Section):
-    """What one profile demands of every pod that it places. `bayplan doctor` prints the lines for yours."""
+    """What one profile requires of every pod. `bayplan doctor` prints the settings for your cluster."""
 
     scheduler_name: SchedulerName = Field(description="The profile's name.", examples=["default-scheduler"])
     default_constraints: tuple[DefaultConstraint, ...] = Field(
         default=(),
-        description="Spread constraints for pods that have none of their own, over the pods of the same controller. "
-        "Default: none, as kube-scheduler's own rule out no node.",
+        description="Spread constraints for pods without their own, across the pods of one controller. Default none: "
+        "kube-scheduler's built-in ones exclude no node.",
     )
     added_affinity: AddedAffinity = Field(
-        default_factory=AddedAffinity, description="A node affinity that holds beside each pod's own."
+        default_factory=AddedAffinity, description="A node affinity added to each pod's own."
     )
 
     @property

@@ -27,23 +27,21 @@ class Namespaces(Section):
 
     include: tuple[Namespace, ...] = Field(
         default=(),
-        description="Only pods of these namespaces are in scope. Default: empty, which means every namespace that is "
-        "not excluded, so that a new namespace needs no change here.",
+        description="Only these namespaces are in scope. Default empty: all that are not excluded.",
     )
     exclude: tuple[Namespace, ...] = Field(
         default=("kube-system", "bayplan-system", "monitoring"),
-        description="Pods of these namespaces are never in scope. Default: the cluster's own components, Bayplan and "
-        "the usual home of its metrics, because a scheduler that holds back what it depends on cannot recover.",
+        description="These namespaces are never in scope. Default: what Bayplan itself depends on, so that it can "
+        "always recover.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse a namespace that is both in and out."""
+        """Reject a namespace that is both included and excluded."""
         for index, name in enumerate(self.include):
             if name in self.exclude:
                 yield Remark(
                     at=("include", index),
-                    message=f"{name!r} is also in exclude (which holds {', '.join(self.exclude)}); allowed is one of "
-                    "them",
+                    message=f"{name!r} is also in exclude ({', '.join(self.exclude)}); remove it from one of the lists",
                     about=(("include",), ("exclude",)),
                 )
 
@@ -55,24 +53,23 @@ class Namespaces(Section):
 class SelectorRequirement(Section):
     """A `matchExpressions` entry."""
 
-    key: LabelKey = Field(description="The label that is looked at.", examples=["app"])
+    key: LabelKey = Field(description="The label's key.", examples=["app"])
     operator: Literal["In", "NotIn", "Exists", "DoesNotExist"] = Field(
-        description="How it is compared, with Kubernetes' meaning: a missing label meets NotIn and DoesNotExist.",
+        description="As in Kubernetes: a missing label matches NotIn and DoesNotExist.",
         examples=["Exists"],
     )
     values: tuple[LabelValue, ...] = Field(
         default=(),
-        description="What it is compared with: at least one value for In and NotIn, none for Exists and DoesNotExist. "
-        "Default: empty, as half of the operators take none.",
+        description="At least one value for In and NotIn, otherwise none. Default none.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse values where there may be none, and their absence where there must be some."""
-        seen = f"operator {self.operator} with {len(self.values)} values"
+        """Reject values that do not suit the operator."""
+        got = f"for operator {self.operator}, got {len(self.values)}"
         if self.operator in _WITH_VALUES and not self.values:
-            yield Remark(at=("values",), message=f"{seen}; allowed is one value or more", about=_BOTH)
+            yield Remark(at=("values",), message=f"expected at least one value {got}", about=_BOTH)
         if self.operator not in _WITH_VALUES and self.values:
-            yield Remark(at=("values",), message=f"{seen}; allowed is none", about=_BOTH)
+            yield Remark(at=("values",), message=f"expected no values {got}", about=_BOTH)
 
 
 class Selector(Section):
@@ -80,11 +77,11 @@ class Selector(Section):
 
     match_labels: dict[LabelKey, LabelValue] = Field(
         default_factory=dict,
-        description="Labels that must be present with exactly these values. Default: none, which asks for nothing.",
+        description="Labels that must have exactly these values. Default none.",
     )
     match_expressions: tuple[SelectorRequirement, ...] = Field(
         default=(),
-        description="Further requirements, all of which must hold. Default: none, which asks for nothing.",
+        description="Further requirements, all of which must hold. Default none.",
     )
 
     def warnings(self) -> Iterator[Remark]:
@@ -121,28 +118,27 @@ def _words(requirement: Requirement) -> str:
 
 
 class Scheduler(Section):
-    """Settings of kube-scheduler that decide where a pod fits and that the API does not show."""
+    """kube-scheduler settings that affect where a pod fits but are not visible through the API."""
 
     ignored_resources: tuple[ExtendedResource, ...] = Field(
         default=(),
-        description="Extended resources that kube-scheduler does not check: an extender's `managedResources` with "
-        "`ignoredByScheduler`, and `ignoredResources` of NodeResourcesFit. Destinations and plans leave them out, "
-        "unless a node advertises them or DRA serves them. Default: none, because the extender that manages them may "
-        "refuse a node that Bayplan chose.",
+        description="Extended resources that kube-scheduler does not check: `managedResources` with "
+        "`ignoredByScheduler`, and NodeResourcesFit's `ignoredResources`. Destinations and plans ignore them too, "
+        "unless a node advertises them or DRA serves them. Default none: their extender may refuse a node that "
+        "Bayplan chose.",
     )
     ignored_resource_groups: tuple[ResourceGroup, ...] = Field(
         default=(),
-        description="The same for all resources of a domain, as `ignoredResourceGroups` of NodeResourcesFit. Default: "
-        "none, as in kube-scheduler.",
+        description="The same for whole domains, like NodeResourcesFit's `ignoredResourceGroups`. Default none.",
     )
     profiles: tuple[SchedulerProfile, ...] = Field(
         default=(),
-        description="The hard rules in the `pluginConfig` of kube-scheduler's profiles. Destinations and plans keep "
-        "to them. Default: none, as in kube-scheduler.",
+        description="The hard rules in the `pluginConfig` of kube-scheduler's profiles, which destinations and plans "
+        "follow. Default none.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
-        """Refuse two profiles of one name."""
+        """Reject two profiles with the same name."""
         names = [profile.scheduler_name for profile in self.profiles]
         for index, name in enumerate(names):
             if name in names[:index]:
@@ -156,18 +152,18 @@ class Scheduler(Section):
 
 
 class Scope(Section):
-    """The pods in scope: by namespace, label and scheduler name, all three at once. And the nodes that are not."""
+    """A pod is in scope if its namespace, labels and scheduler name all match."""
 
     namespaces: Namespaces = Field(default_factory=Namespaces, description="Which namespaces are in scope.")
     pod_selector: Selector = Field(
         default_factory=Selector,
-        description="Which pods of these namespaces are in scope, by label. Default: empty, which means all of them.",
+        description="Which pods are in scope, by label. Default: all.",
     )
     scheduler_names: tuple[SchedulerName, ...] = Field(
         default=("bayplan-scheduler",),
-        description="Pods whose `spec.schedulerName` is one of these are in scope. Default: the scheduler of the "
-        "shipped base layout; name `default-scheduler` where Bayplan extends the cluster's own one. Observing also "
-        "judges other schedulers' pods, and marks them `only if placed by` one of these.",
+        description="The values of `spec.schedulerName` that are in scope; list `default-scheduler` if Bayplan "
+        "extends it. Observing also evaluates other schedulers' pods, marked `only if placed by`. Default: the base "
+        "layout's scheduler.",
         min_length=1,
     )
     enrolment: bool = Field(
@@ -178,9 +174,9 @@ class Scope(Section):
     )
     exclude_nodes: tuple[Selector, ...] = Field(
         default=(),
-        description="Nodes that match any of these label selectors are left out: no pod is evicted from them or moved "
-        "to them, the extender does not score them, and they count in no share of nodes. Default: none. Fargate, "
-        "virtual-kubelet and Windows nodes are left out anyway while they lack the series of a resource.",
+        description="Nodes that match any of these label selectors are not sources or destinations, and are not "
+        "scored or counted in shares. Fargate, virtual-kubelet and Windows nodes are also excluded while they lack a "
+        "resource's series. Default none.",
         examples=[[{"matchLabels": {"pool": "appliances"}}]],
     )
 

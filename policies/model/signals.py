@@ -32,60 +32,58 @@ _QUERIES: Final = ("node", "pressure", "pod", "workload", "age", "pod_age")
 
 
 class BasicAuth(Section):
-    """User name and a file with the password."""
+    """HTTP basic authentication."""
 
     username: str = Field(description="The user name.", examples=["bayplan"], min_length=1)
     password_file: FilePath = Field(
-        description="A file that holds nothing but the password; it is read again when it changes. The password itself "
-        "never stands in the policy, as policies are shown and logged.",
+        description="A file containing only the password, reloaded on change. Policies are logged, so they never "
+        "contain secrets.",
         examples=["/etc/bayplan/password"],
     )
 
 
 class Prometheus(Section):
-    """The Prometheus HTTP API: its address, and how to prove who asks."""
+    """The address and credentials of the Prometheus HTTP API."""
 
     url: Url = Field(
         default="http://prometheus:9090",
-        description="Where the Prometheus HTTP API answers: http or https, or host:port, which means http. Default: a "
-        "Service called `prometheus` in Bayplan's own namespace, the name most installations use.",
+        description="An http or https URL; `host:port` means http. Default: the Service `prometheus` in Bayplan's "
+        "namespace.",
     )
     selector: Matchers | None = Field(
         default=None,
-        description="Label matchers that only this cluster's series meet, for a Prometheus (Thanos, Mimir …) that "
-        "holds several clusters. Every query gets them where it says `$selector`; without them pods and nodes of the "
-        "same name in other clusters count too. Default: none, as most clusters have a Prometheus of their own.",
+        description="Label matchers for this cluster's series, if Prometheus (or Thanos, Mimir) holds several "
+        "clusters. They replace `$selector` in queries; without them, same-named pods and nodes of other clusters "
+        "count too. Default none.",
         examples=['cluster="prod-eu"'],
     )
     timeout: Seconds = Field(
         default=5.0,
         gt=0,
-        description="How long one query may take in all, from connecting to the last byte; no retry extends it. "
-        "Default 5s: a third of the default `step`, so that a slow answer ends before the next poll begins.",
+        description="The total time for one query, including connecting and retries. Default 5s, so that it ends "
+        "before the next poll.",
     )
     bearer_token_file: FilePath | None = Field(
         default=None,
-        description="A file with a bearer token, read again when it changes. Default: no token, as an in-cluster "
-        "Prometheus usually asks for none.",
+        description="A file with a bearer token, reloaded on change. Default none.",
     )
     ca_file: FilePath | None = Field(
         default=None,
-        description="A file with the certificates (PEM) that may have signed Prometheus' own; no others are trusted "
-        "then. Default: none, and those of the system are trusted (in a container: of its image).",
+        description="A PEM file with the only CA certificates to trust. Default: those of the system or container "
+        "image.",
     )
     insecure_skip_verify: Flag = Field(
         default=False,
-        description="Whether any certificate is accepted. Default: false; whoever can pose as Prometheus can have pods "
-        "evicted.",
+        description="Whether to accept any certificate. Default false: anyone who can impersonate Prometheus can "
+        "cause evictions.",
     )
     basic_auth: BasicAuth | None = Field(
         default=None,
-        description="User name and password. Default: none, as an in-cluster Prometheus usually asks for none.",
+        description="User name and password. Default none.",
     )
     headers: dict[HeaderName, HeaderValue] = Field(
         default_factory=dict,
-        description="Headers sent with every query, such as X-Scope-OrgID for a tenant. Not for secrets. Default: "
-        "none.",
+        description="Headers sent with every query, such as X-Scope-OrgID. Not for secrets. Default none.",
     )
 
     @property
@@ -103,14 +101,14 @@ class Prometheus(Section):
         if self.bearer_token_file is not None and self.basic_auth is not None:
             yield Remark(
                 at=("basicAuth",),
-                message="seen together with bearerTokenFile; allowed is one of the two",
+                message="cannot be combined with bearerTokenFile",
                 about=(("basicAuth",), ("bearerTokenFile",)),
             )
         for name in self.headers:
             if name.lower() in {"authorization", "cookie"}:
                 yield Remark(
                     at=("headers", name),
-                    message="a secret would stand in the policy; allowed is bearerTokenFile or basicAuth",
+                    message="secrets do not belong in the policy; use bearerTokenFile or basicAuth",
                 )
 
     def warnings(self) -> Iterator[Remark]:
@@ -118,12 +116,12 @@ class Prometheus(Section):
         if self.insecure_skip_verify:
             yield Remark(
                 at=("insecureSkipVerify",),
-                message="certificates are not checked: whoever can pose as Prometheus can have pods evicted",
+                message="certificates are not checked: anyone who can impersonate Prometheus can cause evictions",
             )
         if self.url.startswith("http://"):
             for key, given in (("caFile", self.ca_file), ("insecureSkipVerify", self.insecure_skip_verify)):
                 if given:
-                    yield Remark(at=(key,), message=f"without effect: {self.url} is plain http")
+                    yield Remark(at=(key,), message=f"has no effect: {self.url} is plain http")
 
 
 class ResourceSignal(Section):
@@ -134,69 +132,67 @@ class ResourceSignal(Section):
 
     node: Query | None = Field(
         default=None,
-        description="The node's raw value, one series a node (for CPU: the share in use). Must be given with source "
-        "prometheus. Default: none, as metrics-server knows no queries: it measures use as a share of allocatable.",
+        description="The node's raw value, one series per node (for CPU, the share in use). Required with Prometheus. "
+        "Default none: metrics-server needs no queries and reports usage as a share of allocatable.",
         examples=['1 - avg by (node, instance) (rate(node_cpu_seconds_total{mode="idle"}[$rateWindow]))'],
     )
     pressure: Query | None = Field(
         default=None,
-        description="The node's pressure (PSI some, 0 to 1), added to the score where the node's score reaches `gate`. "
-        "Default: none, as only CPU separates use from pressure: memory and IO pressure are scores by themselves.",
+        description="The node's pressure (PSI `some`, 0 to 1), added to its score once that reaches `gate`. Meant for "
+        "CPU; memory and IO pressure are scores by themselves. Default none.",
     )
     gate: Number = Field(
         default=0.7,
         ge=0,
-        description="The score from which `pressure` counts. Default 0.7: pressure on an emptier node comes from the "
-        "pods' own limits, not from their neighbours.",
+        description="The score from which `pressure` counts. Default 0.7: on emptier nodes, pressure comes from the "
+        "pods' own limits.",
     )
     pod: Query | None = Field(
         default=None,
-        description="What each pod takes, one series a pod; the pods of an oversubscribed node are ordered by it. "
-        "Default: none, and then no pod is ever chosen for this resource.",
+        description="Each pod's usage, one series per pod; it ranks the pods of an oversubscribed node. Default none: "
+        "no pod is evicted for this resource.",
     )
     pod_per: Literal["allocatable", "one"] = Field(
         default="one",
-        description="What a pod's value is divided by to become its score. `allocatable`: the node's allocatable "
-        "amount of this resource (the query gives cores or bytes). `one`: nothing, the value is normalised by `zero` "
-        "and `full` as the node's is. Default: one, as only CPU, memory and storage have an allocatable amount.",
+        description="How a pod's value becomes its score. `allocatable` divides cores or bytes by the node's "
+        "allocatable CPU, memory or storage; `one` only applies `zero` and `full`. Default `one`.",
     )
     workload: Query | None = Field(
         default=None,
-        description="Use by namespace and workload in the unit of the pods' requests; its ratio to the requests is the "
-        "load assumed of pods that no sample shows yet. Additive resources only. Default: none, which assumes that a "
-        "pod uses what it requests.",
+        description="Usage by namespace and workload, in the unit of requests. Its ratio to requests estimates the "
+        "load of pods not yet sampled. Additive resources only. Default none: pods are assumed to use what they "
+        "request.",
     )
     age: Query | None = Field(
         default=None,
-        description="Seconds since the newest raw sample, one series a node; covers `node` and `pressure`. Default: "
-        "none, and then the values may score, but neither refuse a node nor evict a pod, as nothing shows when they "
-        "are old.",
+        description="Seconds since the newest raw sample of `node` and `pressure`, one series per node. Default none: "
+        "the values can score nodes, but never refuse one or evict a pod.",
     )
     pod_age: Query | None = Field(
         default=None,
-        description="Seconds since the newest raw sample, one series a pod; covers `pod`. Default: none, and then no "
-        "pod is evicted for this resource, as nothing shows when its values are old.",
+        description="Seconds since the newest raw sample of `pod`, one series per pod. Default none: no pod is "
+        "evicted for this resource.",
     )
     zero: Number = Field(
         default=0.0,
-        description="The raw value at which there is no contention, in the query's unit. Default 0: an idle resource.",
+        description="The raw value without any contention. Default 0.",
     )
     full: Number = Field(
         default=1.0,
-        description="The raw value at which the resource is saturated, in the query's unit. Default 1: right for "
-        "shares and PSI; a bandwidth takes its measured peak here.",
+        description="The raw value at saturation; for a bandwidth, its measured peak. Default 1, which suits shares "
+        "and PSI.",
     )
     rate_window: Seconds = Field(
         default=DEFAULT_RATE_WINDOW,
-        description="The look-back of the rates in `node`, and what `$rateWindow` stands for: a pod bound less than "
-        "this before the newest sample is only partly in it. 0s for gauges. Default 1m: four samples of a kubelet that "
-        "collects every 15 s; with `$rateWindow` as many minutes as four samples take.",
+        description="The range of the rates in `node`, and the value of `$rateWindow`; pods bound more recently are "
+        "only partly measured. Use 0s for gauges. Default 1m (four samples at 15 s); `$rateWindow` extends it for "
+        "slower scrapes.",
     )
     additive: Flag = Field(
         default=False,
-        description="Whether the values of pods add up to the node's (use of something shared out: cores, bandwidth). "
-        "Only then is there arithmetic about moves and assumed load. Default: false, as pressures and ratios do not "
-        "add up and a wrong true promises room that is not there.",
+        description="Whether pods' values add up to the node's, as with cores or bandwidth. Only then are moves and "
+        "assumed load calculated. Default false: pressures and ratios do not add up, and a wrong `true` overestimates "
+        "room.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -204,16 +200,16 @@ class ResourceSignal(Section):
         if self.full == self.zero:
             yield Remark(
                 at=("full",),
-                message=f"seen {self.full:g}, the same as zero; allowed is any other number",
+                message=f"expected 'full' and 'zero' to differ, got {self.full:g} for both",
                 about=(("full",), ("zero",)),
             )
 
     def warnings(self) -> Iterator[Remark]:
         """Warn about fields that have no effect."""
         if self.workload is not None and not self.additive:
-            yield Remark(at=("workload",), message="without effect: the resource is not additive")
+            yield Remark(at=("workload",), message="has no effect: the resource is not additive")
         if self.pressure is None and "gate" in self.model_fields_set and self.gate != _field_default("gate"):
-            yield Remark(at=("gate",), message="without effect: there is no pressure query")
+            yield Remark(at=("gate",), message="has no effect: there is no pressure query")
 
     def queries(self) -> dict[str, str]:
         """Return the queries that are given, by field name."""
@@ -221,7 +217,7 @@ class ResourceSignal(Section):
 
 
 def window_text(window: float) -> str:
-    """Write seconds as the range of a selector, which has no fractions."""
+    """Format seconds as a PromQL range, which cannot have fractions."""
     return duration_text(window) if window % 1 == 0 else f"{max(1, round(window * 1000))}ms"
 
 
@@ -230,64 +226,61 @@ def _field_default(name: str) -> object:
 
 
 class Signals(Section):
-    """The source of all values, their pace, and the contended resources by name."""
+    """Where metrics come from, how often they are read, and the contended resources."""
 
     source: Literal["prometheus", "metrics-server"] = Field(
         default="prometheus",
-        description="Where values come from. `metrics-server` measures plain CPU and memory use, keeps no history and "
-        "knows no SLO. Default: prometheus, the only one that shows contention.",
+        description="`metrics-server` measures only CPU and memory usage, without history or SLOs. Default "
+        "`prometheus`, the only source that shows contention.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     step: Seconds = Field(
         default=15.0,
         gt=0,
-        description="Time between two evaluations: the extender polls at this pace, averages and debounce count in it. "
-        "Scrapes may be rarer. Default 15s: the kubelet collects container figures every 10 to 15 s.",
+        description="The time between evaluations and extender polls; averages and debounce count in steps. Scrapes "
+        "may be less frequent. Default 15s, about the kubelet's collection interval.",
     )
     stale_after: Seconds = Field(
         default=60.0,
         gt=0,
-        description="Age of the newest raw sample beyond which a value is stale: no refusal and no eviction rests on "
-        "it. At least `step`. Default 1m: four steps, so that three lost scrapes are forgiven; where a query says "
-        "`$rateWindow` and its samples are rarer than every 15 s, as long as that window, unless `pinned`.",
+        description="A value with an older newest sample is stale and causes no refusal or eviction. At least `step`. "
+        "Default 1m, which tolerates three lost scrapes; it grows with `$rateWindow` unless `pinned`.",
     )
     pinned: tuple[Literal["staleAfter", "rateWindow", "descheduleAfter"], ...] = Field(
         default=(),
-        description="Settings that keep their default value when scrapes are rarer than every 15 s. Otherwise the "
-        "default value, written out or not, grows with `$rateWindow`; any other value always stays. Default: none, as "
-        "the defaults are too short for such scrapes.",
+        description="Settings that keep their default when scrapes are over 15 s apart. Otherwise a default value, "
+        "even if written out, grows with `$rateWindow`; other values never change. Default none.",
     )
     min_coverage: Share = Field(
         default=0.8,
-        description="Share of the nodes in scope whose signals must be fresh; below it nobody is evicted for "
-        "contention, as the picture is too thin to compare nodes. Default 80%: a few nodes may come and go.",
+        description="The share of nodes in scope that need fresh signals before any pod is evicted for contention. "
+        "Default 80%.",
     )
     node_label: tuple[SeriesLabel, ...] = Field(
         default=("node", "instance", "kubernetes_node"),
         min_length=1,
-        description="Labels that may name a series' node, tried in turn; the value may be a node name, an address of "
-        "the node, or either with a port. Default: what the kubelet's and node_exporter's series usually carry.",
+        description="Labels that may identify a series' node, tried in order; the value is a node name or address, "
+        "with or without a port. Default: the kubelet's and node_exporter's.",
     )
     pod_label: tuple[SeriesLabel, ...] = Field(
         default=("pod",),
         min_length=1,
-        description="Labels that may name a series' pod, tried in turn. Default: the kubelet's.",
+        description="The same for a series' pod. Default: the kubelet's.",
     )
     namespace_label: tuple[SeriesLabel, ...] = Field(
         default=("namespace",),
         min_length=1,
-        description="Labels that may name the namespace of a pod or workload, tried in turn. Default: the kubelet's.",
+        description="The same for its namespace. Default: the kubelet's.",
     )
     workload_label: tuple[SeriesLabel, ...] = Field(
         default=("workload", "deployment", "statefulset"),
         min_length=1,
-        description="Labels that may name a series' workload, tried in turn. Default: the label that the presets' "
-        "queries make, then those of kube-state-metrics.",
+        description="The same for its workload. Default: the presets', then kube-state-metrics'.",
     )
     resources: dict[Name, ResourceSignal] = Field(
         default_factory=dict,
-        description="The contended resources, by a name of your choice (cpu, memory and ephemeral-storage mean the "
-        "Kubernetes resources). Default: none; take them from a preset, as the right queries depend on the exporters.",
+        description="The contended resources, under any names; cpu, memory and ephemeral-storage mean the Kubernetes "
+        "resources. Default none: copy them from the preset for your exporters.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -295,8 +288,8 @@ class Signals(Section):
         if self.stale_after < self.step:
             yield Remark(
                 at=("staleAfter",),
-                message=f"seen {duration_text(self.stale_after)}, less than step ({duration_text(self.step)}), so that "
-                "every value would be stale before the next; allowed is step or longer",
+                message=f"expected at least step ({duration_text(self.step)}), got {duration_text(self.stale_after)}: "
+                "every value would be stale before the next arrives",
                 about=(("staleAfter",), ("step",)),
             )
         for name, resource in self.resources.items():
@@ -312,13 +305,13 @@ class Signals(Section):
         if not self.resources:
             yield Remark(at=("resources",), message="empty: nothing is measured, so every node's buoyancy is unknown")
         if self.stale_after < 2 * self.step:
-            seen = f"seen {duration_text(self.stale_after)}, less than two steps ({duration_text(self.step)} each)"
-            yield Remark(at=("staleAfter",), message=f"{seen}: one late sample makes a value stale")
+            problem = f"{duration_text(self.stale_after)} is less than two steps ({duration_text(self.step)} each)"
+            yield Remark(at=("staleAfter",), message=f"{problem}: one late sample makes a value stale")
         if self.source == "metrics-server":
             return
         if self.prometheus.timeout > self.step:
-            seen = f"{duration_text(self.prometheus.timeout)}, longer than step ({duration_text(self.step)})"
-            yield Remark(at=("prometheus", "timeout"), message=f"{seen}: a slow answer delays the next poll")
+            problem = f"{duration_text(self.prometheus.timeout)} is longer than step ({duration_text(self.step)})"
+            yield Remark(at=("prometheus", "timeout"), message=f"{problem}: a slow answer delays the next poll")
         for name, resource in self.resources.items():
             yield from (remark.within(("resources", name)) for remark in _missing_ages(resource))
 
@@ -345,30 +338,29 @@ class Signals(Section):
 
 def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
     if resource.node is None:
-        yield Remark(at=("node",), message="missing; allowed is a PromQL query that gives one series a node")
+        yield Remark(at=("node",), message="missing: expected a PromQL query with one series per node")
     if resource.pod_per == "allocatable" and name not in _ALLOCATABLE:
         yield Remark(
             at=("podPer",),
-            message=f"nodes have no allocatable {name!r}; allowed is one, or allocatable for {', '.join(_ALLOCATABLE)}",
+            message=f"nodes have no allocatable {name!r}: use 'one'; 'allocatable' works only for "
+            f"{', '.join(_ALLOCATABLE)}",
         )
 
 
 def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
     if name not in _METRICS_SERVER:
-        yield Remark(
-            at=(), message=f"metrics-server does not measure {name!r}; allowed is {' and '.join(_METRICS_SERVER)}"
-        )
+        yield Remark(at=(), message=f"metrics-server does not measure {name!r}, only {' and '.join(_METRICS_SERVER)}")
     for query in resource.queries():
         yield Remark(
             at=(ResourceSignal.model_fields[query].alias or query,),
-            message="metrics-server answers no query; allowed is none, or source: prometheus",
+            message="metrics-server does not support queries: remove this one, or set source: prometheus",
         )
 
 
 def _missing_ages(resource: ResourceSignal) -> Iterator[Remark]:
     if resource.age is None:
-        yield Remark(at=(), message="has no age query: it can score nodes, but never refuse one nor evict a pod")
+        yield Remark(at=(), message="has no age query: it can score nodes, but never refuse one or evict a pod")
     if resource.pod is None:
-        yield Remark(at=(), message="has no pod query: an oversubscribed node finds no victim for it")
+        yield Remark(at=(), message="has no pod query: no pod is ever evicted for it")
     elif resource.pod_age is None:
         yield Remark(at=(), message="has no podAge query: no pod is ever evicted for it")

@@ -43,7 +43,7 @@ def test_valid_policy_is_summed_up_with_its_warnings(file: Path) -> None:
     assert f"{file} is valid, hash " in result.output
     assert all(text in result.output for text in ("observe", "prometheus, every 15s", "web", "10 in all in 10m"))
     assert "eviction.onlyIfNodeBelow" in result.output
-    assert "so that no SLO ever evicts" in result.output
+    assert "so no SLO can evict" in result.output
 
 
 def test_a_query_that_nobody_can_read_makes_a_check_fail_and_no_service(file: Path) -> None:
@@ -52,7 +52,7 @@ def test_a_query_that_nobody_can_read_makes_a_check_fail_and_no_service(file: Pa
     result = run("check", str(file))
 
     assert result.exit_code == 3
-    assert result.stderr.startswith(f"{file}:3: slos[0].indicator: seen the typographic quote “")
+    assert result.stderr.startswith(f"{file}:3: slos[0].indicator: expected \" or ', got the typographic quote “")
     assert [error["path"] for error in as_json(run("check", str(file), "--output", "json"))["errors"]] == [
         "slos[0].indicator"
     ]
@@ -79,8 +79,8 @@ def test_invalid_policy_prints_every_error_and_ends_with_3(file: Path) -> None:
 
     assert (result.exit_code, result.stdout) == (3, "")
     first, second = result.stderr.splitlines()
-    assert first.startswith(f"{file}:3: buoyancy.maxHold: 5 is not a duration; allowed is")
-    assert second == f"{file}:4: zzz: unknown key; allowed here: {KEYS}"
+    assert first.startswith(f"{file}:3: buoyancy.maxHold: invalid duration 5: expected")
+    assert second == f"{file}:4: zzz: unknown key; valid keys: {KEYS}"
 
 
 @pytest.mark.parametrize("text", ['{url: "%s"}', '{"%s": a}', '"%s"'], ids=["in its place", "as a key", "as a section"])
@@ -117,7 +117,7 @@ def test_programs_read_errors_and_the_same_exit_code(file: Path) -> None:
             "file": str(file),
             "line": 3,
             "path": "zzz",
-            "message": f"unknown key; allowed here: {KEYS}",
+            "message": f"unknown key; valid keys: {KEYS}",
         }
     ]
 
@@ -164,7 +164,7 @@ def test_printed_preset_is_a_policy_file(file: Path) -> None:
 def test_an_address_in_brackets_is_no_markup(file: Path) -> None:
     file.write_text(HEAD + 'signals: {prometheus: {url: "http://[fe80::1]:9090", caFile: /ca.pem}}\n')
 
-    assert "without effect: http://[fe80::1]:9090 is plain http" in run("check", str(file)).stdout
+    assert "has no effect: http://[fe80::1]:9090 is plain http" in run("check", str(file)).stdout
 
 
 def test_a_word_between_colons_is_no_emoji(tmp_path: Path) -> None:

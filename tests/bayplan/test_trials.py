@@ -96,7 +96,7 @@ def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
     ("line", "code", "message"),
     [
         ("simulate hotnode", Exit.USAGE, "the shipped scenarios are fragmentation, hot-node"),
-        ("simulate new.yaml", Exit.BAD_POLICY, "kind: seen 'Policy' (text); allowed is 'Scenario'"),
+        ("simulate new.yaml", Exit.BAD_POLICY, "kind: expected 'Scenario', got 'Policy' (a string)"),
         ("replay new.yaml --policy new.yaml", Exit.BAD_SNAPSHOT, "does not begin with the header of a recording"),
         ("record r.jsonl --watch 25h", Exit.USAGE, "1d at most"),
         ("simulate hot-node --policy cautious", Exit.USAGE, "bayplan policy preset cautious > cautious.yaml"),

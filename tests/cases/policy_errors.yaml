@@ -10,89 +10,88 @@
 
 - name: an empty file
   policy: ""
-  errors: ["p.yaml:1: the file is empty; allowed is one Policy"]
+  errors: ["p.yaml:1: expected one Policy, got an empty file"]
 
 - name: only comments
   policy: "# later\n"
-  errors: ["p.yaml:1: the file is empty; allowed is one Policy"]
+  errors: ["p.yaml:1: expected one Policy, got an empty file"]
 
 - name: a list
   policy: "- 1\n"
-  errors: ["p.yaml:1: seen a list; allowed is one Policy, a mapping"]
+  errors: ["p.yaml:1: expected one Policy (a mapping), got a list"]
 
 - name: a word
   policy: "policy\n"
-  errors: ["p.yaml:1: seen the text 'policy'; allowed is one Policy, a mapping"]
+  errors: ["p.yaml:1: expected one Policy (a mapping), got the string 'policy'"]
 
 - name: a syntax error names its line
   policy: "apiVersion: x\nscope: [a\n"
-  errors: ["p.yaml:3: not YAML: while parsing a flow sequence, expected ',' or ']', but got '<stream end>'"]
+  errors: ["p.yaml:3: invalid YAML: while parsing a flow sequence, expected ',' or ']', but got '<stream end>'"]
 
 - name: a tab as indentation
   policy: "scope:\n\tnamespaces: {}\n"
-  errors: ["p.yaml:2: not YAML: while scanning for the next token, found character '\\t' that cannot start any token"]
+  errors: ["p.yaml:2: invalid YAML: while scanning for the next token, found character '\\t' that cannot start any token"]
 
 - name: a control character
   policy: "kind: Policy\nx: \a\n"
-  errors: ["p.yaml:2: not YAML: character '\\x07' is not allowed"]
+  errors: ["p.yaml:2: invalid YAML: character '\\x07' is not allowed"]
 
 - name: half a surrogate pair
   body: "slos: [{name: a, selector: {}, indicator: \"\\ud800\", atMost: 1}]\n"
-  errors: ["p.yaml:3: slos[0].indicator: half a surrogate pair; allowed is Unicode text"]
+  errors: ["p.yaml:3: slos[0].indicator: invalid Unicode: unpaired surrogate"]
 
 - name: two documents
   policy: "kind: Policy\n---\nkind: Policy\n"
-  errors: ["p.yaml:2: not YAML: expected a single document in the stream, but found another document"]
+  errors: ["p.yaml:2: invalid YAML: expected a single document in the stream, but found another document"]
 
 - name: an alias hides which value counts
   policy: "a: &x {}\nb: *x\n"
-  errors: ["p.yaml:2: not YAML: aliases are not allowed; write the value out"]
+  errors: ["p.yaml:2: invalid YAML: aliases are not allowed; write the value out"]
 
 - name: a tag asks for another type
   policy: "a: !!python/name:os.system x\n"
-  errors: ["p.yaml:1: not YAML: seen the tag 'tag:yaml.org,2002:python/name:os.system'; allowed are values without tags"]
+  errors: ["p.yaml:1: invalid YAML: tags are not allowed, got 'tag:yaml.org,2002:python/name:os.system'"]
 
 - name: a key that is no word
   body: "? [a]\n: 1\n"
-  errors: ["p.yaml:1: line 3 has a key that is no word"]
+  errors: ["p.yaml:1: line 3 has a key that is not a string"]
 
 - name: duplicate keys are errors, and the first is checked
   body: |
     steering: {avoidSource: 5}
     steering: {avoidSource: 6m}
   errors:
-  - "p.yaml:3: steering.avoidSource: 5 is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:4: steering: seen again (first in line 3); allowed is each key once"
+  - "p.yaml:3: steering.avoidSource: invalid duration 5: expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:4: steering: duplicate key (first defined on line 3)"
 
 - name: version and kind must be given
   policy: "steering: {}\n"
   errors:
-  - "p.yaml:1: apiVersion: missing; it must be given"
-  - "p.yaml:1: kind: missing; it must be given"
+  - "p.yaml:1: apiVersion: required field is missing"
+  - "p.yaml:1: kind: required field is missing"
 
 - name: another version
   policy: "apiVersion: bayplan.dev/v1\nkind: Policies\n"
   errors:
-  - "p.yaml:1: apiVersion: seen 'bayplan.dev/v1' (text); allowed is 'bayplan.dev/v1alpha1'"
-  - "p.yaml:2: kind: seen 'Policies' (text); allowed is 'Policy'"
+  - "p.yaml:1: apiVersion: expected 'bayplan.dev/v1alpha1', got 'bayplan.dev/v1' (a string)"
+  - "p.yaml:2: kind: expected 'Policy', got 'Policies' (a string)"
 
 - name: an unknown key names the nearest known one
   body: |
     buoyancy: {filterBellow: 0.2}
   errors:
-  - "p.yaml:3: buoyancy.filterBellow: unknown key; did you mean filterBelow? allowed here: filterBelow, descheduleBelow,
-    descheduleAfter, clearAbove, includeSlack, maxRefusedNodes, maxHold"
+  - "p.yaml:3: buoyancy.filterBellow: unknown key; did you mean filterBelow? valid keys: filterBelow, descheduleBelow, descheduleAfter, clearAbove, includeSlack, maxRefusedNodes, maxHold"
 
 - name: keys are written in camelCase only
   body: |
     steering: {avoid_source: 1m}
-  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? allowed here: avoidSource"]
+  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: avoidSource, requireExtender"]
 
 - name: an unknown key that resembles nothing
   body: |
     zzz: 1
   errors:
-  - "p.yaml:3: zzz: unknown key; allowed here: apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan"
+  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan"
 
 - name: another kind of value than a section, a list, a mapping
   body: |
@@ -101,10 +100,10 @@
     scope: {podSelector: {matchLabels: [a]}}
     buoyancy:
   errors:
-  - "p.yaml:3: steering: seen '5m' (text); allowed is a mapping"
-  - "p.yaml:4: slos: seen a mapping of 0; allowed is a list"
-  - "p.yaml:5: scope.podSelector.matchLabels: seen a list of 1; allowed is a mapping"
-  - "p.yaml:6: buoyancy: seen nothing; allowed is a mapping"
+  - "p.yaml:3: steering: expected a mapping, got '5m' (a string)"
+  - "p.yaml:4: slos: expected a list, got a mapping with 0 keys"
+  - "p.yaml:5: scope.podSelector.matchLabels: expected a mapping, got a list with 1 item"
+  - "p.yaml:6: buoyancy: expected a mapping, got nothing"
 
 # --- kinds of value ---
 
@@ -113,49 +112,49 @@
     buoyancy: {filterBelow: "0.1", descheduleBelow: true}
     eviction: {paused: yes, consecutive: 0, victimsPerNode: 1.5, minReadyReplicas: -1, maxRecords: many}
   errors:
-  - "p.yaml:3: buoyancy.filterBelow: seen '0.1' (text); allowed is a number"
-  - "p.yaml:3: buoyancy.descheduleBelow: seen True (a switch); allowed is a number"
-  - "p.yaml:4: eviction.paused: seen 'yes' (text); allowed is true or false"
-  - "p.yaml:4: eviction.victimsPerNode: seen 1.5 (a number); allowed is a whole number"
-  - "p.yaml:4: eviction.minReadyReplicas: seen -1 (a number); allowed is at least 0"
-  - "p.yaml:4: eviction.consecutive: seen 0 (a number); allowed is at least 1"
-  - "p.yaml:4: eviction.maxRecords: seen 'many' (text); allowed is a whole number"
+  - "p.yaml:3: buoyancy.filterBelow: expected a number, got '0.1' (a string)"
+  - "p.yaml:3: buoyancy.descheduleBelow: expected a number, got True (a boolean)"
+  - "p.yaml:4: eviction.paused: expected true or false, got 'yes' (a string)"
+  - "p.yaml:4: eviction.victimsPerNode: expected a whole number, got 1.5 (a number)"
+  - "p.yaml:4: eviction.minReadyReplicas: expected at least 0, got -1 (a number)"
+  - "p.yaml:4: eviction.consecutive: expected at least 1, got 0 (a number)"
+  - "p.yaml:4: eviction.maxRecords: expected a whole number, got 'many' (a string)"
 
 - name: thresholds beyond what headroom can be
   body: |
     buoyancy: {filterBelow: 1.5}
     eviction: {onlyIfNodeBelow: 2}
   errors:
-  - "p.yaml:3: buoyancy.filterBelow: seen 1.5 (a number); allowed is at most 1"
-  - "p.yaml:4: eviction.onlyIfNodeBelow: 2 is no threshold of headroom; allowed is a number up to 1, or off"
+  - "p.yaml:3: buoyancy.filterBelow: expected at most 1, got 1.5 (a number)"
+  - "p.yaml:4: eviction.onlyIfNodeBelow: invalid headroom threshold 2: expected a number up to 1, or off"
 
 - name: a threshold that is a word
   body: |
     eviction: {onlyIfNodeBelow: never}
-  errors: ["p.yaml:3: eviction.onlyIfNodeBelow: 'never' is no threshold of headroom; allowed is a number up to 1, or off"]
+  errors: ["p.yaml:3: eviction.onlyIfNodeBelow: invalid headroom threshold 'never': expected a number up to 1, or off"]
 
 - name: infinity and NaN are no numbers
   body: |
     buoyancy: {filterBelow: .inf, descheduleBelow: .nan}
   errors:
-  - "p.yaml:3: buoyancy.filterBelow: seen '.inf' (text); allowed is a number"
-  - "p.yaml:3: buoyancy.descheduleBelow: seen '.nan' (text); allowed is a number"
+  - "p.yaml:3: buoyancy.filterBelow: expected a number, got '.inf' (a string)"
+  - "p.yaml:3: buoyancy.descheduleBelow: expected a number, got '.nan' (a string)"
 
 - name: a number too large for a number
   body: |
     signals: {resources: {cpu: {node: a, age: b, pod: c, podAge: d, full: 1e999}}}
-  errors: ["p.yaml:3: signals.resources.cpu.full: seen inf (a number); allowed is a finite number"]
+  errors: ["p.yaml:3: signals.resources.cpu.full: expected a finite number, got inf (a number)"]
 
 - name: durations need units and are not negative
   body: |
     buoyancy: {descheduleAfter: 180, maxHold: -5m}
     eviction: {minPodAge: soon, readyFor: true, landingTimeout: 0s}
   errors:
-  - "p.yaml:3: buoyancy.descheduleAfter: 180 is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:3: buoyancy.maxHold: '-5m' is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:4: eviction.minPodAge: 'soon' is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:4: eviction.readyFor: True is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:4: eviction.landingTimeout: seen '0s' (text); allowed is more than 0"
+  - "p.yaml:3: buoyancy.descheduleAfter: invalid duration 180: expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:3: buoyancy.maxHold: invalid duration '-5m': expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:4: eviction.minPodAge: invalid duration 'soon': expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:4: eviction.readyFor: invalid duration True: expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:4: eviction.landingTimeout: expected more than 0, got '0s' (a string)"
 
 - name: shares
   body: |
@@ -163,17 +162,16 @@
     buoyancy: {maxRefusedNodes: 1}
     eviction: {maxBreachedShare: half, maxUnusableNodes: 35}
   errors:
-  - "p.yaml:3: signals.minCoverage: '120%' is not a share; allowed is 0% to 100%, or a number from 0.0 to 1.0"
-  - "p.yaml:4: buoyancy.maxRefusedNodes: 1 could mean one, one percent or all; allowed is 100% or 1.0 for all, 1% for one percent"
-  - "p.yaml:5: eviction.maxBreachedShare: 'half' is not a share; allowed is 0% to 100%, or a number from 0.0 to 1.0"
-  - "p.yaml:5: eviction.maxUnusableNodes: 35 is not a share; allowed is 0% to 100%, or a number from 0.0 to 1.0"
+  - "p.yaml:3: signals.minCoverage: invalid share '120%': expected 0% to 100%, or a number from 0.0 to 1.0"
+  - "p.yaml:4: buoyancy.maxRefusedNodes: 1 is ambiguous: write 100% or 1.0 for all, or 1% for one percent"
+  - "p.yaml:5: eviction.maxBreachedShare: invalid share 'half': expected 0% to 100%, or a number from 0.0 to 1.0"
+  - "p.yaml:5: eviction.maxUnusableNodes: invalid share 35: expected 0% to 100%, or a number from 0.0 to 1.0"
 
 - name: a long value is cut
   body: |
     signals: {source: prometheus-prometheus-prometheus-prometheus-prometheus-prometheus}
   errors:
-  - "p.yaml:3: signals.source: seen 'prometheus-prometheus-prometheus-prometheus-prometheus-prom… (text); allowed is
-    'prometheus' or 'metrics-server'"
+  - "p.yaml:3: signals.source: expected 'prometheus' or 'metrics-server', got 'prometheus-prometheus-prometheus-prometheus-prometheus-prom… (a string)"
 
 # --- scope ---
 
@@ -183,16 +181,15 @@
       namespaces: {include: [shop, kube-system], exclude: [Shop_1, 7, kube-system]}
       schedulerNames: []
   errors:
-  - "p.yaml:4: scope.namespaces.exclude[0]: 'Shop_1' is no namespace; allowed is up to 63 small letters, digits and -, beginning and ending with a letter or digit"
-  - "p.yaml:4: scope.namespaces.exclude[1]: seen 7 (a number); allowed is text (quote it where it looks like something else)"
-  - "p.yaml:5: scope.schedulerNames: seen a list of 0; allowed is 1 or more"
+  - "p.yaml:4: scope.namespaces.exclude[0]: invalid namespace 'Shop_1': expected up to 63 lowercase letters, digits and -, beginning and ending with a letter or digit"
+  - "p.yaml:4: scope.namespaces.exclude[1]: expected a string (quote it if it looks like another type), got 7 (a number)"
+  - "p.yaml:5: scope.schedulerNames: expected at least 1 item, got a list with 0 items"
 
 - name: a namespace in and out at once, even by the default
   body: |
     scope: {namespaces: {include: [monitoring]}}
   errors:
-  - "p.yaml:3: scope.namespaces.include[0]: 'monitoring' is also in exclude (which holds kube-system, bayplan-system,
-    monitoring); allowed is one of them"
+  - "p.yaml:3: scope.namespaces.include[0]: 'monitoring' is also in exclude (kube-system, bayplan-system, monitoring); remove it from one of the lists"
 
 - name: operators of selectors
   body: |
@@ -205,13 +202,13 @@
         - {key: role, operator: Exists, values: [a]}
         - {operator: Exists}
   errors:
-  - "p.yaml:5: scope.podSelector.matchLabels.version: seen 1.1 (a number); allowed is text (quote it where it looks like something else)"
-  - "p.yaml:5: scope.podSelector.matchLabels[\"bad key\"]: 'bad key' is no label key; allowed is [domain/]name, the name up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
-  - "p.yaml:5: scope.podSelector.matchLabels.app: '-' is no label value; allowed is nothing, or up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
-  - "p.yaml:7: scope.podSelector.matchExpressions[0].operator: seen 'in' (text); allowed is 'In', 'NotIn', 'Exists' or 'DoesNotExist'"
-  - "p.yaml:8: scope.podSelector.matchExpressions[1].values: operator NotIn with 0 values; allowed is one value or more"
-  - "p.yaml:9: scope.podSelector.matchExpressions[2].values: operator Exists with 1 values; allowed is none"
-  - "p.yaml:10: scope.podSelector.matchExpressions[3].key: missing; it must be given"
+  - "p.yaml:5: scope.podSelector.matchLabels.version: expected a string (quote it if it looks like another type), got 1.1 (a number)"
+  - "p.yaml:5: scope.podSelector.matchLabels[\"bad key\"]: invalid label key 'bad key': expected [domain/]name, the name up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
+  - "p.yaml:5: scope.podSelector.matchLabels.app: invalid label value '-': expected an empty string, or up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
+  - "p.yaml:7: scope.podSelector.matchExpressions[0].operator: expected 'In', 'NotIn', 'Exists' or 'DoesNotExist', got 'in' (a string)"
+  - "p.yaml:8: scope.podSelector.matchExpressions[1].values: expected at least one value for operator NotIn, got 0"
+  - "p.yaml:9: scope.podSelector.matchExpressions[2].values: expected no values for operator Exists, got 1"
+  - "p.yaml:10: scope.podSelector.matchExpressions[3].key: required field is missing"
 
 - name: a selector that matches no pod
   body: |
@@ -248,13 +245,13 @@
         basicAuth: {username: ""}
         headers: {"X Tenant": a, X-Scope-OrgID: "a\nb"}
   errors:
-  - "p.yaml:5: signals.prometheus.url: 'ftp://prometheus' is no address; allowed is http://host:port/path, https://host:port/path or host:port, without user, password, query or fragment"
-  - "p.yaml:6: signals.prometheus.timeout: seen '0s' (text); allowed is more than 0"
-  - "p.yaml:7: signals.prometheus.bearerTokenFile: 'token' is no file; allowed is an absolute path, such as /etc/bayplan/token"
-  - "p.yaml:8: signals.prometheus.basicAuth.username: seen '' (text); allowed is 1 or more"
-  - "p.yaml:8: signals.prometheus.basicAuth.passwordFile: missing; it must be given"
-  - "p.yaml:9: signals.prometheus.headers[\"X Tenant\"]: 'X Tenant' is no header name; allowed is letters, digits and -"
-  - "p.yaml:9: signals.prometheus.headers.X-Scope-OrgID: 'a\\nb' is no header value; allowed is printable ASCII in one line"
+  - "p.yaml:5: signals.prometheus.url: invalid URL 'ftp://prometheus': expected http://host:port/path, https://host:port/path or host:port, without user, password, query or fragment"
+  - "p.yaml:6: signals.prometheus.timeout: expected more than 0, got '0s' (a string)"
+  - "p.yaml:7: signals.prometheus.bearerTokenFile: invalid file 'token': expected an absolute path, such as /etc/bayplan/token"
+  - "p.yaml:8: signals.prometheus.basicAuth.username: expected at least 1 character, got '' (a string)"
+  - "p.yaml:8: signals.prometheus.basicAuth.passwordFile: required field is missing"
+  - "p.yaml:9: signals.prometheus.headers[\"X Tenant\"]: invalid header name 'X Tenant': expected letters, digits and -"
+  - "p.yaml:9: signals.prometheus.headers.X-Scope-OrgID: invalid header value 'a\\nb': expected printable ASCII in one line"
 
 - name: two ways to prove who asks, and a secret in a header
   body: |
@@ -264,8 +261,8 @@
         basicAuth: {username: a, passwordFile: /etc/password}
         headers: {Authorization: Bearer abc}
   errors:
-  - "p.yaml:6: signals.prometheus.basicAuth: seen together with bearerTokenFile; allowed is one of the two"
-  - "p.yaml:7: signals.prometheus.headers.Authorization: a secret would stand in the policy; allowed is bearerTokenFile or basicAuth"
+  - "p.yaml:6: signals.prometheus.basicAuth: cannot be combined with bearerTokenFile"
+  - "p.yaml:7: signals.prometheus.headers.Authorization: secrets do not belong in the policy; use bearerTokenFile or basicAuth"
 
 - name: certificates that are not checked
   body: |
@@ -273,7 +270,7 @@
       prometheus: {url: "https://prometheus:9090", insecureSkipVerify: true}
       resources: {cpu: {node: a, age: b, pod: c, podAge: d}}
   warnings:
-  - "p.yaml:4: signals.prometheus.insecureSkipVerify: certificates are not checked: whoever can pose as Prometheus can have pods evicted"
+  - "p.yaml:4: signals.prometheus.insecureSkipVerify: certificates are not checked: anyone who can impersonate Prometheus can cause evictions"
 
 - name: certificates for plain http, and a patient timeout
   body: |
@@ -284,8 +281,8 @@
         timeout: 20s
       resources: {cpu: {node: a, age: b, pod: c, podAge: d}}
   warnings:
-  - "p.yaml:6: signals.prometheus.caFile: without effect: http://prometheus:9090 is plain http"
-  - "p.yaml:7: signals.prometheus.timeout: 20s, longer than step (15s): a slow answer delays the next poll"
+  - "p.yaml:6: signals.prometheus.caFile: has no effect: http://prometheus:9090 is plain http"
+  - "p.yaml:7: signals.prometheus.timeout: 20s is longer than step (15s): a slow answer delays the next poll"
 
 - name: a selector whose value has no quotes
   body: |
@@ -293,7 +290,7 @@
       prometheus: {selector: 'region="eu", cluster=prod-eu'}
     slos: []
   errors:
-  - "p.yaml:4: signals.prometheus.selector: no label matcher begins at 'cluster=prod-eu'; allowed is what stands between the braces of a query, values in quotes: cluster=\"prod-eu\", or several joined by commas"
+  - "p.yaml:4: signals.prometheus.selector: invalid label matcher at 'cluster=prod-eu': expected comma-separated matchers with quoted values and no braces, such as cluster=\"prod-eu\""
 
 - name: a selector that some queries do not ask for, and a placeholder that nobody knows
   body: |
@@ -304,14 +301,14 @@
         cpu: {node: "a{$selector}", age: 'b{$selector}', pod: "c{x='1',$selector}", podAge: d}
     slos: [{name: a, selector: {}, indicator: "e{$selctor}", age: "f{$selector}", atMost: 1}]
   warnings:
-  - "p.yaml:5: signals.prometheus.selector: does not reach signals.resources.cpu.podAge, slos[0].indicator: without $selector between its braces a query counts the series of every cluster"
-  - "p.yaml:8: slos[0].indicator: seen $selctor, which stands for nothing; known is $selector, $rateWindow"
+  - "p.yaml:5: signals.prometheus.selector: $selector is missing from signals.resources.cpu.podAge, slos[0].indicator: without it, a query counts the series of every cluster"
+  - "p.yaml:8: slos[0].indicator: unknown placeholder $selctor: expected one of $selector, $rateWindow"
 
 - name: values that would be stale before the next
   body: |
     signals: {step: 2m, staleAfter: 60s}
   errors:
-  - "p.yaml:3: signals.staleAfter: seen 1m, less than step (2m), so that every value would be stale before the next; allowed is step or longer"
+  - "p.yaml:3: signals.staleAfter: expected at least step (2m), got 1m: every value would be stale before the next arrives"
 
 - name: values that one late sample makes stale
   body: |
@@ -320,14 +317,14 @@
       staleAfter: 90s
       resources: {cpu: {node: a, age: b, pod: c, podAge: d}}
   warnings:
-  - "p.yaml:5: signals.staleAfter: seen 90s, less than two steps (1m each): one late sample makes a value stale"
+  - "p.yaml:5: signals.staleAfter: 90s is less than two steps (1m each): one late sample makes a value stale"
 
 - name: labels of series
   body: |
     signals: {nodeLabel: [], podLabel: [pod-name]}
   errors:
-  - "p.yaml:3: signals.nodeLabel: seen a list of 0; allowed is 1 or more"
-  - "p.yaml:3: signals.podLabel[0]: 'pod-name' is no label of a series; allowed is letters, digits and _"
+  - "p.yaml:3: signals.nodeLabel: expected at least 1 item, got a list with 0 items"
+  - "p.yaml:3: signals.podLabel[0]: invalid series label 'pod-name': expected letters, digits and _"
 
 - name: resources
   body: |
@@ -338,12 +335,12 @@
         llc: {pod: b, podPer: allocatable}
         Memory: {node: c}
   errors:
-  - "p.yaml:5: signals.resources.cpu.node: ' ' is no query; allowed is a PromQL expression"
-  - "p.yaml:5: signals.resources.cpu.gate: seen -1 (a number); allowed is at least 0"
-  - "p.yaml:6: signals.resources.io.full: seen 2, the same as zero; allowed is any other number"
-  - "p.yaml:7: signals.resources.llc.node: missing; allowed is a PromQL query that gives one series a node"
-  - "p.yaml:7: signals.resources.llc.podPer: nodes have no allocatable 'llc'; allowed is one, or allocatable for cpu, memory, ephemeral-storage"
-  - "p.yaml:8: signals.resources.Memory: 'Memory' is no name; allowed is up to 63 small letters, digits and -, beginning and ending with a letter or digit"
+  - "p.yaml:5: signals.resources.cpu.node: invalid query ' ': expected a PromQL expression"
+  - "p.yaml:5: signals.resources.cpu.gate: expected at least 0, got -1 (a number)"
+  - "p.yaml:6: signals.resources.io.full: expected 'full' and 'zero' to differ, got 2 for both"
+  - "p.yaml:7: signals.resources.llc.node: missing: expected a PromQL query with one series per node"
+  - "p.yaml:7: signals.resources.llc.podPer: nodes have no allocatable 'llc': use 'one'; 'allocatable' works only for cpu, memory, ephemeral-storage"
+  - "p.yaml:8: signals.resources.Memory: invalid name 'Memory': expected up to 63 lowercase letters, digits and -, beginning and ending with a letter or digit"
 
 - name: resources that can only score, and fields without effect
   body: |
@@ -352,11 +349,11 @@
         cpu: {node: a, pod: b, gate: 0.5, workload: c}
         io: {node: a, age: b}
   warnings:
-  - "p.yaml:5: signals.resources.cpu: has no age query: it can score nodes, but never refuse one nor evict a pod"
+  - "p.yaml:5: signals.resources.cpu: has no age query: it can score nodes, but never refuse one or evict a pod"
   - "p.yaml:5: signals.resources.cpu: has no podAge query: no pod is ever evicted for it"
-  - "p.yaml:5: signals.resources.cpu.workload: without effect: the resource is not additive"
-  - "p.yaml:5: signals.resources.cpu.gate: without effect: there is no pressure query"
-  - "p.yaml:6: signals.resources.io: has no pod query: an oversubscribed node finds no victim for it"
+  - "p.yaml:5: signals.resources.cpu.workload: has no effect: the resource is not additive"
+  - "p.yaml:5: signals.resources.cpu.gate: has no effect: there is no pressure query"
+  - "p.yaml:6: signals.resources.io: has no pod query: no pod is ever evicted for it"
 
 - name: metrics-server measures no query, no SLO and nothing else than CPU and memory
   body: |
@@ -368,10 +365,10 @@
     slos:
     - {name: a, selector: {}, indicator: q, age: b, atMost: 1}
   errors:
-  - "p.yaml:6: signals.resources.cpu.node: metrics-server answers no query; allowed is none, or source: prometheus"
-  - "p.yaml:6: signals.resources.cpu.podAge: metrics-server answers no query; allowed is none, or source: prometheus"
-  - "p.yaml:7: signals.resources.io: metrics-server does not measure 'io'; allowed is cpu and memory"
-  - "p.yaml:8: slos: seen 1 with signals.source metrics-server, which measures no indicator; allowed is none, or source: prometheus"
+  - "p.yaml:6: signals.resources.cpu.node: metrics-server does not support queries: remove this one, or set source: prometheus"
+  - "p.yaml:6: signals.resources.cpu.podAge: metrics-server does not support queries: remove this one, or set source: prometheus"
+  - "p.yaml:7: signals.resources.io: metrics-server does not measure 'io', only cpu and memory"
+  - "p.yaml:8: slos: metrics-server cannot measure SLOs: remove them, or set signals.source: prometheus"
 
 - name: metrics-server keeps no history
   body: |
@@ -379,8 +376,8 @@
       source: metrics-server
       resources: {cpu: {full: 0.85, podPer: allocatable, additive: true}}
   warnings:
-  - "p.yaml:1: eviction.consecutive: seen 3; metrics-server keeps no history, so the descheduler must run as a Deployment: under --once nobody is evicted"
-  - "p.yaml:1: buoyancy.descheduleAfter: seen 3m; metrics-server keeps no history, so the descheduler must run as a Deployment: under --once nobody is evicted"
+  - "p.yaml:1: eviction.consecutive: set to 3, but metrics-server keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
+  - "p.yaml:1: buoyancy.descheduleAfter: set to 3m, but metrics-server keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
 
 - name: metrics-server where one sample decides needs no history
   body: |
@@ -390,14 +387,14 @@
     eviction: {consecutive: 1}
     buoyancy: {descheduleAfter: 0s}
   warnings:
-  - "p.yaml:7: buoyancy.descheduleAfter: seen 0s, less than step (15s): one evaluation decides, a hard limit"
+  - "p.yaml:7: buoyancy.descheduleAfter: 0s is less than step (15s), so one evaluation decides"
 
 - name: a history longer than Prometheus answers
   body: |
     signals: {step: 1s}
     buoyancy: {descheduleAfter: 4h}
   errors:
-  - "p.yaml:3: signals.step: seen 1s, so that the history of 250m (2 x longest window + longest debounce + 10m) has 15000 steps; allowed are 11000"
+  - "p.yaml:3: signals.step: 1s is too short: the history of 250m (2 x longest window + longest debounce + 10m) has 15000 steps, expected at most 11000"
 
 # --- objectives ---
 
@@ -412,11 +409,11 @@
     - {name: words, selector: {}, indicator: q, atLeast: fast}
     - {name: switch, selector: {}, indicator: q, atLeast: true}
   errors:
-  - "p.yaml:4: slos[0]: seen neither atMost nor atLeast; allowed is exactly one of them"
-  - "p.yaml:7: slos[1]: seen both atMost and atLeast; allowed is exactly one of them"
-  - "p.yaml:8: slos[2].atMost: seen 0 (a number); allowed is more than 0"
-  - "p.yaml:9: slos[3].atLeast: 'fast' is no objective; allowed is a number in the unit of the indicator, or a duration such as 250ms, which is compared in seconds"
-  - "p.yaml:10: slos[4].atLeast: True is no objective; allowed is a number in the unit of the indicator, or a duration such as 250ms, which is compared in seconds"
+  - "p.yaml:4: slos[0]: expected exactly one of atMost and atLeast, got neither"
+  - "p.yaml:7: slos[1]: expected exactly one of atMost and atLeast, got both"
+  - "p.yaml:8: slos[2].atMost: expected more than 0, got 0 (a number)"
+  - "p.yaml:9: slos[3].atLeast: invalid objective 'fast': expected a number in the indicator's unit, or a duration such as 250ms, which is compared in seconds"
+  - "p.yaml:10: slos[4].atLeast: invalid objective True: expected a number in the indicator's unit, or a duration such as 250ms, which is compared in seconds"
 
 - name: names are given once
   body: |
@@ -425,8 +422,8 @@
     - {name: web, selector: {}, indicator: q, atMost: 2}
     - {name: Web, selector: {}, indicator: q, atMost: 2}
   errors:
-  - "p.yaml:5: slos[1].name: 'web' is the name of slos[0] already; allowed is a name of its own"
-  - "p.yaml:6: slos[2].name: 'Web' is no name; allowed is up to 63 small letters, digits and -, beginning and ending with a letter or digit"
+  - "p.yaml:5: slos[1].name: duplicate name 'web', already used by slos[0]"
+  - "p.yaml:6: slos[2].name: invalid name 'Web': expected up to 63 lowercase letters, digits and -, beginning and ending with a letter or digit"
 
 - name: trouble that ends before it begins
   body: |
@@ -434,9 +431,9 @@
     - {name: web, selector: {}, indicator: q, atMost: 1, evictBelow: -0.1, clearAbove: -0.2}
     buoyancy: {filterBelow: -0.2, descheduleBelow: -0.1, clearAbove: -0.15}
   errors:
-  - "p.yaml:4: slos[0].clearAbove: seen -0.2, below evictBelow (-0.1): the trouble would end before it begins; allowed is evictBelow or more"
-  - "p.yaml:5: buoyancy.filterBelow: seen -0.2, below descheduleBelow (-0.1): a node would take new pods while others are evicted from it; allowed is descheduleBelow or more"
-  - "p.yaml:5: buoyancy.clearAbove: seen -0.15, below descheduleBelow (-0.1): the trouble would end before it begins; allowed is descheduleBelow or more"
+  - "p.yaml:4: slos[0].clearAbove: expected at least evictBelow (-0.1), got -0.2: the breach would clear before it begins"
+  - "p.yaml:5: buoyancy.filterBelow: expected at least descheduleBelow (-0.1), got -0.2: a node would take new pods while others are evicted from it"
+  - "p.yaml:5: buoyancy.clearAbove: expected at least descheduleBelow (-0.1), got -0.15: the problem would clear before it begins"
 
 - name: an entry that is no objective at all
   body: |
@@ -444,10 +441,10 @@
     - 250ms
     - name: web
   errors:
-  - "p.yaml:4: slos[0]: seen '250ms' (text); allowed is a mapping"
-  - "p.yaml:5: slos[1].selector: missing; it must be given"
-  - "p.yaml:5: slos[1].indicator: missing; it must be given"
-  - "p.yaml:5: slos[1]: seen neither atMost nor atLeast; allowed is exactly one of them"
+  - "p.yaml:4: slos[0]: expected a mapping, got '250ms' (a string)"
+  - "p.yaml:5: slos[1].selector: required field is missing"
+  - "p.yaml:5: slos[1].indicator: required field is missing"
+  - "p.yaml:5: slos[1]: expected exactly one of atMost and atLeast, got neither"
 
 - name: a hard limit, no age, and namespaces out of scope
   body: |
@@ -461,10 +458,10 @@
       atMost: 250ms
       window: 20s
   warnings:
-  - "p.yaml:6: slos[0]: has no age query: nobody is ever evicted for this objective"
-  - "p.yaml:7: slos[0].namespaces: 'kube-system' is not in scope: nobody is evicted there"
-  - "p.yaml:7: slos[0].namespaces: 'billing' is not in scope: nobody is evicted there"
-  - "p.yaml:11: slos[0].window: seen 20s with step 15s: one sample, a hard limit"
+  - "p.yaml:6: slos[0]: has no age query: no pod is ever evicted for this objective"
+  - "p.yaml:7: slos[0].namespaces: 'kube-system' is not in scope: no pod is evicted there"
+  - "p.yaml:7: slos[0].namespaces: 'billing' is not in scope: no pod is evicted there"
+  - "p.yaml:11: slos[0].window: 20s holds only one sample at step 15s, so the limit is hard"
 
 - name: an objective on nodes whose headroom nobody knows
   body: |
@@ -472,7 +469,7 @@
     eviction: {maxRecords: 6000}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: eviction.onlyIfNodeBelow: without any resource no node's headroom is known, so that no SLO ever evicts; allowed is off"
+  - "p.yaml:4: eviction.onlyIfNodeBelow: headroom is unknown without signals.resources, so no SLO can evict; add a resource, or set this to off"
 
 # --- buoyancy and eviction ---
 
@@ -485,9 +482,9 @@
       maxRefusedNodes: 100%
       maxHold: 0s
   warnings:
-  - "p.yaml:5: buoyancy.clearAbove: seen 0.2, above filterBelow (0.1): a node takes new pods again while it still counts as in trouble"
-  - "p.yaml:6: buoyancy.includeSlack: seen filter without any SLO: there is no slack to include"
-  - "p.yaml:8: buoyancy.maxHold: seen 0s: with maxRefusedNodes 100% a pod that is refused everywhere never waits"
+  - "p.yaml:5: buoyancy.clearAbove: 0.2 is above filterBelow (0.1): a node takes new pods again while it still counts as oversubscribed"
+  - "p.yaml:6: buoyancy.includeSlack: 'filter' has no effect without any SLO"
+  - "p.yaml:8: buoyancy.maxHold: with 0s, a pod that is refused everywhere never waits, despite maxRefusedNodes 100%"
 
 - name: limits and cool-down
   body: |
@@ -498,12 +495,12 @@
       - {scope: cluster, max: 2, window: 600s}
       coolDown: {initial: 2d, factor: 0.5}
   errors:
-  - "p.yaml:6: eviction.limits[1].scope: seen 'pod' (text); allowed is 'workload', 'namespace', 'node' or 'cluster'"
-  - "p.yaml:6: eviction.limits[1].max: seen -1 (a number); allowed is at least 0"
-  - "p.yaml:6: eviction.limits[1].window: seen '0s' (text); allowed is more than 0"
-  - "p.yaml:7: eviction.limits[2]: scope cluster with window 10m stands in limits[0] already; allowed is one limit for the two together"
-  - "p.yaml:8: eviction.coolDown.factor: seen 0.5 (a number); allowed is at least 1"
-  - "p.yaml:8: eviction.coolDown.max: seen 1d, less than initial (2d); allowed is initial or longer"
+  - "p.yaml:6: eviction.limits[1].scope: expected 'workload', 'namespace', 'node' or 'cluster', got 'pod' (a string)"
+  - "p.yaml:6: eviction.limits[1].max: expected at least 0, got -1 (a number)"
+  - "p.yaml:6: eviction.limits[1].window: expected more than 0, got '0s' (a string)"
+  - "p.yaml:7: eviction.limits[2]: duplicate of limits[0] (scope cluster, window 10m): expected one limit per scope and window"
+  - "p.yaml:8: eviction.coolDown.factor: expected at least 1, got 0.5 (a number)"
+  - "p.yaml:8: eviction.coolDown.max: expected at least initial (2d), got 1d"
 
 - name: guards that are off or stop everything
   body: |
@@ -514,10 +511,10 @@
       limits:
       - {scope: workload, max: 0, window: 10m}
   warnings:
-  - "p.yaml:5: eviction.paused: seen true: nothing is evicted until it is false"
-  - "p.yaml:6: eviction.minReadyReplicas: seen 0: a workload's only replica may be evicted"
-  - "p.yaml:7: eviction.limits: none for scope cluster: nothing bounds the evictions of the whole cluster"
-  - "p.yaml:8: eviction.limits[0].max: seen 0: no workload allows any eviction"
+  - "p.yaml:5: eviction.paused: nothing is evicted while this is true"
+  - "p.yaml:6: eviction.minReadyReplicas: with 0, a workload's only replica may be evicted"
+  - "p.yaml:7: eviction.limits: no limit has scope cluster, so total evictions are unlimited"
+  - "p.yaml:8: eviction.limits[0].max: a workload limit of 0 blocks all evictions"
 
 - name: more evictions than records
   body: |
@@ -526,7 +523,7 @@
       maxRecords: 100
       limits: [{scope: cluster, max: 10, window: 10m}, {scope: cluster, max: 500, window: 1d}]
   warnings:
-  - "p.yaml:5: eviction.maxRecords: seen 100, but the limits allow 500 evictions in the 1d that records are kept: evictions may stop for want of records"
+  - "p.yaml:5: eviction.maxRecords: the limits allow 500 evictions in the 1d that records are kept, more than 100: evictions may stop when the ledger is full"
 
 - name: errors of all sections at once, those between fields too
   body: |
@@ -540,14 +537,14 @@
       coolDown: {initial: 2d}
       consecutive: none
   errors:
-  - "p.yaml:3: signals.staleAfter: seen 1m, less than step (2m), so that every value would be stale before the next; allowed is step or longer"
-  - "p.yaml:5: signals.minCoverage: '120%' is not a share; allowed is 0% to 100%, or a number from 0.0 to 1.0"
-  - "p.yaml:7: slos[0].window: 5 is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:7: slos[0]: seen both atMost and atLeast; allowed is exactly one of them"
-  - "p.yaml:8: slos[1].unknown: unknown key; allowed here: name, selector, namespaces, indicator, age, per, atMost, atLeast, window, evictBelow, clearAbove"
-  - "p.yaml:8: slos[1].name: 'a' is the name of slos[0] already; allowed is a name of its own"
-  - "p.yaml:10: eviction.coolDown.max: seen 1d, less than initial (2d); allowed is initial or longer"
-  - "p.yaml:11: eviction.consecutive: seen 'none' (text); allowed is a whole number"
+  - "p.yaml:3: signals.staleAfter: expected at least step (2m), got 1m: every value would be stale before the next arrives"
+  - "p.yaml:5: signals.minCoverage: invalid share '120%': expected 0% to 100%, or a number from 0.0 to 1.0"
+  - "p.yaml:7: slos[0].window: invalid duration 5: expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:7: slos[0]: expected exactly one of atMost and atLeast, got both"
+  - "p.yaml:8: slos[1].unknown: unknown key; valid keys: name, selector, namespaces, indicator, age, per, atMost, atLeast, window, evictBelow, clearAbove"
+  - "p.yaml:8: slos[1].name: duplicate name 'a', already used by slos[0]"
+  - "p.yaml:10: eviction.coolDown.max: expected at least initial (2d), got 1d"
+  - "p.yaml:11: eviction.consecutive: expected a whole number, got 'none' (a string)"
 
 # --- plans ---
 
@@ -556,23 +553,23 @@
     plan: {trigger: always, price: -1, maxDisruptions: 501, maxGrace: 60, hold: none, realiseWithin: 0s, interval: 0s,
       order: frozen-first, blocking: 1, maxHeld: -2, eviction: {minReadyReplicas: 1.5}}
   errors:
-  - "p.yaml:3: plan.trigger: seen 'always' (text); allowed is 'off', 'periodic', 'stable-queue' or 'scheduling-failure'"
-  - "p.yaml:3: plan.interval: seen '0s' (text); allowed is more than 0"
-  - "p.yaml:3: plan.price: seen -1; allowed is a whole number of 0 or more, or any"
-  - "p.yaml:3: plan.maxDisruptions: seen 501 (a number); allowed is at most 500"
-  - "p.yaml:3: plan.maxGrace: 60 is not a duration; allowed is a number with ms, s, m, h or d, such as 90s or 1h30m"
-  - "p.yaml:3: plan.hold: seen 'none' (text); allowed is 'reservations' or 'all'"
-  - "p.yaml:3: plan.realiseWithin: seen '0s' (text); allowed is more than 0"
-  - "p.yaml:4: plan.blocking: seen 1 (a number); allowed is true or false"
-  - "p.yaml:4: plan.order: seen 'frozen-first' (text); allowed is 'placement-first' or 'frozen'"
-  - "p.yaml:4: plan.maxHeld: seen -2 (a number); allowed is at least 0"
-  - "p.yaml:4: plan.eviction.minReadyReplicas: seen 1.5 (a number); allowed is a whole number"
+  - "p.yaml:3: plan.trigger: expected 'off', 'periodic', 'stable-queue' or 'scheduling-failure', got 'always' (a string)"
+  - "p.yaml:3: plan.interval: expected more than 0, got '0s' (a string)"
+  - "p.yaml:3: plan.price: expected a non-negative integer or 'any', got -1"
+  - "p.yaml:3: plan.maxDisruptions: expected at most 500, got 501 (a number)"
+  - "p.yaml:3: plan.maxGrace: invalid duration 60: expected a number with ms, s, m, h or d, such as 90s or 1h30m"
+  - "p.yaml:3: plan.hold: expected 'reservations' or 'all', got 'none' (a string)"
+  - "p.yaml:3: plan.realiseWithin: expected more than 0, got '0s' (a string)"
+  - "p.yaml:4: plan.blocking: expected true or false, got 1 (a number)"
+  - "p.yaml:4: plan.order: expected 'placement-first' or 'frozen', got 'frozen-first' (a string)"
+  - "p.yaml:4: plan.maxHeld: expected at least 0, got -2 (a number)"
+  - "p.yaml:4: plan.eviction.minReadyReplicas: expected a whole number, got 1.5 (a number)"
 
 - name: a price that is no number
   body: |
     plan: {price: true}
   errors:
-  - "p.yaml:3: plan.price: seen True; allowed is a whole number of 0 or more, or any"
+  - "p.yaml:3: plan.price: expected a non-negative integer or 'any', got True"
 
 - name: any price
   body: |
@@ -584,13 +581,13 @@
   body: |
     plan: {solver: command}
   errors:
-  - "p.yaml:3: plan.command: seen nothing with plan.solver command; allowed is a program and its arguments"
+  - "p.yaml:3: plan.command: expected a program and its arguments, as plan.solver is 'command'"
 
 - name: a command that nobody is to run
   body: |
     plan: {command: [/usr/local/bin/my-solver]}
   errors:
-  - "p.yaml:3: plan.solver: seen bayplan with a plan.command; allowed is command, or no plan.command"
+  - "p.yaml:3: plan.solver: expected 'command', as plan.command is set, got bayplan"
 
 - name: a command that is to run
   body: |
@@ -606,7 +603,7 @@
         - {scope: node, max: 1, window: 10m}
         - {scope: node, max: 2, window: 600s}
   errors:
-  - "p.yaml:7: plan.eviction.limits[1]: scope node with window 10m stands in limits[0] already; allowed is one limit for the two together"
+  - "p.yaml:7: plan.eviction.limits[1]: duplicate of limits[0] (scope node, window 10m): expected one limit per scope and window"
 
 - name: limits of plans that stop everything
   body: |
@@ -616,21 +613,21 @@
         minReadyReplicas: 0
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:5: plan.eviction.limits[0].max: seen 0: no cluster allows any eviction"
-  - "p.yaml:6: plan.eviction.minReadyReplicas: seen 0: a workload's only replica may be moved"
+  - "p.yaml:5: plan.eviction.limits[0].max: a cluster limit of 0 blocks all evictions"
+  - "p.yaml:6: plan.eviction.minReadyReplicas: with 0, a workload's only replica may be moved"
 
 - name: plans that may take nobody of a workload
   body: |
     plan: {eviction: {victimsPerWorkload: 0}}
   errors:
-  - "p.yaml:3: plan.eviction.victimsPerWorkload: seen 0; allowed is a whole number of 1 or more, or any (maxDisruptions: 0 moves nobody)"
+  - "p.yaml:3: plan.eviction.victimsPerWorkload: expected a positive integer or 'any', got 0 (to move no pods, set maxDisruptions: 0)"
 
 - name: plans that take more of a workload than their limits allow
   body: |
     plan: {eviction: {victimsPerWorkload: any}}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:3: plan.eviction.victimsPerWorkload: seen any, but plan.eviction.limits allow 1 a workload in 10m: no plan takes more"
+  - "p.yaml:3: plan.eviction.victimsPerWorkload: set to any, but plan.eviction.limits allow 1 per workload in 10m"
 
 - name: plans off, whatever the scope
   body: |
@@ -643,7 +640,7 @@
     plan: {trigger: periodic}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:3: plan.trigger: scope.schedulerNames holds bayplan-scheduler alone: pods of default-scheduler, if there are any, may take what a plan has reserved, which ends the plan"
+  - "p.yaml:3: plan.trigger: scope.schedulerNames lists only bayplan-scheduler: any pods of default-scheduler may take what a plan has reserved, which ends the plan"
 
 - name: plans for a part of the pods
   body: |
@@ -654,7 +651,7 @@
     plan: {trigger: stable-queue}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:7: plan.trigger: scope.namespaces.include names 2: pods of other ones may take what a plan has reserved, which ends the plan"
+  - "p.yaml:7: plan.trigger: scope.namespaces.include is set: pods in other namespaces may take what a plan has reserved, which ends the plan"
   - "p.yaml:7: plan.trigger: scope.podSelector is not empty: pods that it does not match may take what a plan has reserved, which ends the plan"
 
 - name: relief without anything that measures congestion
@@ -663,7 +660,7 @@
     plan: {relief: true}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.relief: seen true without any resource: no node is ever known to be congested"
+  - "p.yaml:4: plan.relief: has no effect without signals.resources: congestion is not measured"
 
 - name: plans with all pods in scope
   body: |
@@ -678,8 +675,8 @@
     plan: {blocking: true, beforePreemption: 30s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:3: plan.blocking: seen true with trigger off and no relief: nothing is computed"
-  - "p.yaml:3: plan.beforePreemption: seen 30s with trigger off: no plan comes, so nothing is waited for"
+  - "p.yaml:3: plan.blocking: has no effect with trigger off and no relief"
+  - "p.yaml:3: plan.beforePreemption: 30s has no effect with trigger off: no plan is computed"
 
 - name: preemption that does not wait long enough
   body: |
@@ -688,7 +685,7 @@
     plan: {mode: enforce, trigger: periodic, beforePreemption: 8s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:5: plan.beforePreemption: seen 8s, but trigger periodic begins a plan only after 8s: preemption goes first"
+  - "p.yaml:5: plan.beforePreemption: 8s has no effect: trigger periodic starts a plan only after 8s, so preemption comes first"
 
 - name: preemption that waits for plans that are only shown
   body: |
@@ -697,7 +694,7 @@
     plan: {trigger: scheduling-failure, beforePreemption: 5s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:5: plan.beforePreemption: seen 5s with mode observe: no plan is carried out, so nothing is waited for"
+  - "p.yaml:5: plan.beforePreemption: 5s has no effect with mode observe: no plan is carried out"
 
 - name: plans that are to be carried out where nothing is
   body: |
@@ -705,7 +702,7 @@
     plan: {mode: enforce, trigger: periodic}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.mode: seen enforce with eviction.mode observe: plans are only shown"
+  - "p.yaml:4: plan.mode: plans are only shown while eviction.mode is observe"
 
 - name: plans that may do nothing
   body: |
@@ -713,8 +710,8 @@
     plan: {trigger: periodic, maxDisruptions: 0, maxGrace: 29s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.maxDisruptions: seen 0: plans place only pods that fit without them"
-  - "p.yaml:4: plan.maxGrace: seen 29s: pods with Kubernetes' own default of 30s are not moved"
+  - "p.yaml:4: plan.maxDisruptions: with 0, plans place only pods that fit without them"
+  - "p.yaml:4: plan.maxGrace: with 29s, pods with the default grace period of 30s are not moved"
 
 - name: relief that may move nobody
   body: |
@@ -722,7 +719,7 @@
     signals: {resources: {cpu: {node: a, age: b, pod: c, podAge: d}}}
     plan: {relief: true, maxDisruptions: 0}
   warnings:
-  - "p.yaml:5: plan.maxDisruptions: seen 0: no node is relieved"
+  - "p.yaml:5: plan.maxDisruptions: with 0, no node is relieved"
 
 - name: plans that may pay nothing
   body: |
@@ -730,7 +727,7 @@
     plan: {trigger: periodic, price: 0}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.price: seen 0: no pod is moved so that another one fits"
+  - "p.yaml:4: plan.price: with 0, no pod is moved to make room for another"
 
 - name: plans larger than their limits
   body: |
@@ -738,7 +735,7 @@
     plan: {trigger: periodic, maxDisruptions: 41}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.maxDisruptions: seen 41, but plan.eviction.limits allow 40 evictions in 10m: no plan is larger"
+  - "p.yaml:4: plan.maxDisruptions: 41 cannot be reached: plan.eviction.limits allow 40 evictions in 10m"
 
 - name: plans that block for long
   body: |
@@ -746,17 +743,17 @@
     plan: {trigger: periodic, blocking: true, blockFor: 11s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.blockFor: seen 11s: for so long no pod in scope gets a node, at every plan"
+  - "p.yaml:4: plan.blockFor: every plan may keep all pods in scope waiting for 11s"
 
 - name: plans that block too briefly for any solve
   body: |
     plan: {blocking: true, blockFor: 500ms}
   errors:
-  - "p.yaml:3: plan.blockFor: seen '500ms' (text); allowed is more than 0.75"
+  - "p.yaml:3: plan.blockFor: expected more than 0.75, got '500ms' (a string)"
 
 - name: holding nobody
   body: |
     plan: {hold: all, maxHeld: 0}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:3: plan.maxHeld: seen 0: hold all holds nobody, as if it were reservations"
+  - "p.yaml:3: plan.maxHeld: with 0, 'hold: all' acts like 'hold: reservations'"

@@ -91,7 +91,7 @@ def other_owner(site):
     [
         (lambda site: scale(site, "web", 4, 3), "being scaled: 3 of 4"),
         (lambda site: scale(site, "web", 0, 3), "being scaled: 3 of 0"),
-        (lambda site: scale(site, "web", "many", 3), "is not known"),
+        (lambda site: scale(site, "web", "many", 3), "is unknown"),
         (
             lambda site: clone(site, "web", 1, "rest", labels={"app": "web", "controller-revision-hash": "b"}),
             "2 revisions",
@@ -173,10 +173,10 @@ def test_a_snapshot_carries_the_owners_and_masks_their_kind():
 @pytest.mark.parametrize(
     ("change", "words"),
     [
-        ({"kind": "StatefulSet"}, "has rules of its own"),
-        ({"kind": "cloneset"}, "is no kind"),
-        ({"apiVersion": "apps.kruise.io"}, "is no API version"),
-        ({"resource": "clonesets/scale"}, "is no name"),
+        ({"kind": "StatefulSet"}, "expected a custom kind"),
+        ({"kind": "cloneset"}, "invalid kind"),
+        ({"apiVersion": "apps.kruise.io"}, "invalid API version"),
+        ({"resource": "clonesets/scale"}, "invalid name"),
     ],
 )
 def test_a_policy_that_cannot_work_is_refused(change, words):

@@ -89,8 +89,8 @@ def test_process_does_not_start_on_an_invalid_file(path: Path) -> None:
         watched(path)
 
     assert [str(problem) for problem in raised.value.problems] == [
-        f"{path}:3: buoyancy.filterBelow: seen 'high' (text); allowed is a number",
-        f"{path}:4: mode: unknown key; allowed here: {KEYS}",
+        f"{path}:3: buoyancy.filterBelow: expected a number, got 'high' (a string)",
+        f"{path}:4: mode: unknown key; valid keys: {KEYS}",
     ]
 
 
@@ -136,11 +136,11 @@ def test_invalid_change_keeps_the_old_policy_and_says_so_once(path: Path, caplog
     assert (polls, file.current, file.rejected, hearer.hashes) == ([False] * 3, old, 1, [])
     assert file.trouble == (
         f"policy {old.hash} kept since 1970-01-01T00:16:40Z, the file is invalid: "
-        f"{path}:3: buoyancy.filterBelow: seen 'high' (text); allowed is a number and 1 more"
+        f"{path}:3: buoyancy.filterBelow: expected a number, got 'high' (a string) and 1 more"
     )
     assert [record.getMessage() for record in caplog.records] == [
-        f"policy rejected: {path}:3: buoyancy.filterBelow: seen 'high' (text); allowed is a number",
-        f"policy rejected: {path}:4: mode: unknown key; allowed here: {KEYS}",
+        f"policy rejected: {path}:3: buoyancy.filterBelow: expected a number, got 'high' (a string)",
+        f"policy rejected: {path}:4: mode: unknown key; valid keys: {KEYS}",
     ]
 
 

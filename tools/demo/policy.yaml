@@ -14,7 +14,7 @@ signals:  # where values come from
     timeout: 5s  # for one whole query; a third of step
   step: 2s  # Demo: not 15s. Two scrapes of the demo's Prometheus
   staleAfter: 60s  # three lost scrapes are forgiven; grows by itself where scrapes are rarer than every 15 s
-  minCoverage: 80%  # with fewer fresh nodes nobody is evicted for contention
+  minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
   resources:  # the contended resources
     cpu:  # use, plus pressure where use is high

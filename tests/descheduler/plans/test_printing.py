@@ -77,7 +77,7 @@ def test_the_tables_name_the_numbers_the_curve_and_who_is_left_out() -> None:
     assert "any   │ 2      │ 4           │ 3     │ 1" in text
     assert "not placed: too-large: default/huge: larger than each of the 1 eligible nodes even when empty" in text
     assert "1 bound pod stays; docs/reference/rails.md describes each rail and its settings:" in text
-    assert "  1 by bare: default/task has no controller, so nobody would create it again\n" in text
+    assert "  1 by bare: default/task has no controller, so it would not be recreated\n" in text
     assert "trouble: a plan was rejected" in text
     assert "0 placed, 0 moved, 0 evicted by solver bayplan in 1.50 s" in text
     assert text.endswith("improved, not proven optimal\n")

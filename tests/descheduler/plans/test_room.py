@@ -64,11 +64,11 @@ def moved(workload, *, ago, rule=KEEP_ROOM):
     ("entry", "message"),
     [
         ({"requests": {}}, "at least one resource"),
-        ({"requests": {"gpu": 8}}, "seen gpu; allowed is cpu"),
-        ({"requests": {"cpu": 0}}, "a quantity above 0"),
-        ({"requests": {"nvidia.com/gpu": 0.5}}, "seen 0.5; allowed is a whole number"),
+        ({"requests": {"gpu": 8}}, "such as nvidia.com/gpu, got gpu"),
+        ({"requests": {"cpu": 0}}, "a value above 0"),
+        ({"requests": {"nvidia.com/gpu": 0.5}}, "expected a whole number, got 0.5"),
         (WHOLE | {"tolerations": [{}]}, "a key, or operator Exists"),
-        (WHOLE | {"tolerations": [{"operator": "Exists", "value": "x"}]}, "seen x with operator Exists"),
+        (WHOLE | {"tolerations": [{"operator": "Exists", "value": "x"}]}, "with operator Exists, got x"),
     ],
 )
 def test_an_entry_that_no_pod_could_have_is_refused(entry, message):
@@ -76,16 +76,18 @@ def test_an_entry_that_no_pod_could_have_is_refused(entry, message):
         KeepRoom.model_validate(entry)
 
 
-@pytest.mark.parametrize(("keep", "message"), [([], "no room is kept"), ([WHOLE], "no plan for room is larger")])
+@pytest.mark.parametrize(
+    ("keep", "message"), [([], "has no effect without plan.keepRoom"), ([WHOLE], "13 cannot be reached")]
+)
 def test_limits_without_effect_are_warned_of(keep, message):
     (warning,) = context(keepRoom=keep, room={"maxMoves": 13}).policy.plan.warnings()
     assert message in warning.message
 
 
 def test_a_bad_request_is_not_also_reported_as_missing():
-    with pytest.raises(Exception, match="a quantity above 0") as raised:
+    with pytest.raises(Exception, match="a value above 0") as raised:
         context(keepRoom=[{"requests": {"cpu": "x"}}])
-    assert "seen nothing" not in str(raised.value)
+    assert "expected at least one resource" not in str(raised.value)
 
 
 def test_entries_do_not_share_places():

@@ -21,13 +21,13 @@ def test_durations_are_read_in_seconds(text: str, expected: float) -> None:
 
 @pytest.mark.parametrize("text", ["", "5", "s", "5 s", "5x", "-5s", "1e3s", "5s ", "½s", "5m-", None, True, [5]])
 def test_anything_else_is_no_duration(text: object) -> None:
-    with pytest.raises(ValueError, match=r"is not a duration; allowed is a number with ms, s, m, h or d"):
+    with pytest.raises(ValueError, match=r"invalid duration .*: expected a number with ms, s, m, h or d"):
         seconds(text)
 
 
 def test_a_duration_that_no_timer_can_wait_for_is_refused() -> None:
     assert seconds("36500d") == 36_500 * 86_400
-    with pytest.raises(ValueError, match=r"^seen '36500d1s'; allowed is at most 36500d$"):
+    with pytest.raises(ValueError, match=r"^expected at most 36500d, got '36500d1s'$"):
         seconds("36500d1s")
 
 
@@ -56,7 +56,7 @@ def test_percentages_and_numbers_are_the_same_shares(percent: float) -> None:
 
 @pytest.mark.parametrize("value", ["", "%", "-1%", "101%", 1.01, -0.1, "nan", "nan%", "inf", True, False, None, "50"])
 def test_anything_outside_0_to_1_is_no_share(value: object) -> None:
-    with pytest.raises(ValueError, match=r"is not a share; allowed is 0% to 100%, or a number from 0.0 to 1.0"):
+    with pytest.raises(ValueError, match=r"invalid share .*: expected 0% to 100%, or a number from 0.0 to 1.0"):
         share(value)
 
 
@@ -76,7 +76,7 @@ def test_thresholds_and_off(value: object) -> None:
 
 @pytest.mark.parametrize("value", [1.01, False, True, "on", "0.3", None, math.nan, math.inf])
 def test_anything_else_is_no_threshold(value: object) -> None:
-    with pytest.raises(ValueError, match="allowed is a number up to 1, or off"):
+    with pytest.raises(ValueError, match="expected a number up to 1, or off"):
         threshold_or_off(value)
 
 
@@ -112,7 +112,7 @@ def test_addresses_with_and_without_scheme(written: str, whole: str) -> None:
     ],
 )
 def test_anything_else_is_no_address(text: str) -> None:
-    with pytest.raises(ValueError, match=re.escape(f"{text!r} is no address; allowed is http://host:port/path")):
+    with pytest.raises(ValueError, match=re.escape(f"invalid URL {text!r}: expected http://host:port/path")):
         url(text)
 
 
@@ -127,7 +127,7 @@ def test_anything_else_is_no_address(text: str) -> None:
     ids=["whole", "without a scheme", "with marks in it", "long"],
 )
 def test_the_password_in_an_address_is_not_repeated(written: str, seen: str) -> None:
-    with pytest.raises(ValueError, match=re.escape(f"{seen!r} is no address")) as refused:
+    with pytest.raises(ValueError, match=re.escape(f"invalid URL {seen!r}")) as refused:
         url(written)
 
     assert "secret" not in str(refused.value)

@@ -114,7 +114,7 @@ def test_what_cannot_be_mended_still_ends() -> None:
 
     assert policy is None
     assert [str(problem) for problem in problems] == [
-        "p.yaml:1: [5]: seen 'no text has such a key' (text); allowed is something else: Keys should be strings"
+        "p.yaml:1: [5]: expected a valid value (Keys should be strings), got 'no text has such a key' (a string)"
     ]
 
 

@@ -35,14 +35,14 @@ def test_names_are_found_where_they_are_placeholders() -> None:
 @pytest.mark.parametrize(
     ("query", "words"),
     [
-        ("up{job=“node”}", "seen the typographic quote “"),
-        ("up{job=\u2018it's\u2019}", "seen the typographic quote \u2018"),
-        ("rate(up[1m])\u00a0* 2", r"seen the character '\xa0' outside of quotes"),
-        ("up \u2013 1", r"seen the character '\u2013' outside of quotes"),
-        ('up{job="node}', 'seen a " that is never closed'),
-        ("sum(rate(up[1m])", "seen no ) for a bracket that is open"),
-        ("sum(up}", "seen a } that closes nothing"),
-        ("up)", "seen a ) that closes nothing"),
+        ("up{job=“node”}", "expected \" or ', got the typographic quote “"),
+        ("up{job=\u2018it's\u2019}", "expected \" or ', got the typographic quote \u2018"),
+        ("rate(up[1m])\u00a0* 2", r"expected only ASCII outside quotes, got '\xa0'"),
+        ("up \u2013 1", r"expected only ASCII outside quotes, got '\u2013'"),
+        ('up{job="node}', 'unclosed quote "'),
+        ("sum(rate(up[1m])", "missing closing )"),
+        ("sum(up}", "unmatched }"),
+        ("up)", "unmatched )"),
     ],
 )
 def test_what_cannot_be_read_is_named(query: str, words: str) -> None:

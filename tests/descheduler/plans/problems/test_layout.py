@@ -109,9 +109,7 @@ def test_a_pod_with_a_disk_is_left_out_and_stays_while_attach_limits_are_unknown
     found = partition_pods(make_situation(cluster))
     read = partition_pods(make_situation(replace(cluster, unreadable={})))
 
-    assert str(found.fixed["uid-web-0"]) == (
-        "unreadable: csinodes could not be read, so they are unknown: 403 Forbidden"
-    )
+    assert str(found.fixed["uid-web-0"]) == ("unreadable: csinodes could not be read: 403 Forbidden")
     assert str(found.left_out["uid-api-0"]) == (
         "not-placed: default/api-0: csinodes could not be read, so attach limits are unknown: 403 Forbidden"
     )
@@ -199,7 +197,7 @@ def test_a_limit_that_the_ledger_used_up_holds_everybody_it_speaks_of() -> None:
 
     found = partition_pods(make_situation(cluster, make_policy(), records=records))
 
-    assert found.fixed["uid-web-0"].message.startswith("node limit of 5 per 600 s in plan.eviction.limits: 5 used")
+    assert found.fixed["uid-web-0"].message.startswith("node limit of 5 per 10 min in plan.eviction.limits: 5 used")
 
 
 NAMED = Group(kind="PodGroup", namespace="default", name="train")

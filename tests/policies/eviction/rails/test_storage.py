@@ -86,5 +86,5 @@ def test_a_volume_protects_where_a_snapshot_does_not_tell_its_kind():
 
 @pytest.mark.parametrize("size", ["500", "500m", "1GB", "0Gi", "-1Gi", "true"])
 def test_a_size_needs_a_unit_of_bytes(size):
-    with pytest.raises(PolicyErrors, match="is no size; allowed is"):
+    with pytest.raises(PolicyErrors, match=r"invalid size .*: expected"):
         discarding(f"maxSizeLimit: {size}")
