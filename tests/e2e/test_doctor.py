@@ -76,8 +76,8 @@ class DoctorCluster:
             Layout(self.plane, layout).apply()
             self.api.patch(f"{CONFIG_MAPS}/bayplan-policy", {"data": {"policy.yaml": policy}})
         pods = isolated.start_pods(self.plane, f"{COMPONENT}={component}", replicas)
-        Services(self.plane).once(policy, kubeconfig=self.account("bayplan-descheduler"))
         with isolated.extenders(self.plane, pods, policy) as self.extenders:
+            Services(self.plane).once(policy, kubeconfig=self.account("bayplan-descheduler"))
             call = {"Pod": self.api.items(WEB)[0], "NodeNames": ["node-1"]}
             fetch("POST", f"{self.extenders[0].url}/prioritize", json=call).raise_for_status()
             yield self
