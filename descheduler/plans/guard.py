@@ -226,7 +226,7 @@ class GuardedEvictor:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
         refusal = deps.controls.check(candidate, deps.policy().policy)
         if refusal is not None:
-            self.stop_reason = StopReason(
+            self.stop_reason = self.guard.check_cached() or StopReason(
                 word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT_RAILS
             )
         return refusal
