@@ -64,6 +64,7 @@ COMMANDS: Final = {
     ),
     "pause": LazyCommand("bayplan.pause", "pause", "Stop all evictions, those of plans included."),
     "resume": LazyCommand("bayplan.pause", "resume", "Let evictions go on after a pause."),
+    "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop and restart the enrolment of namespaces."),
     "explain": LazyCommand("bayplan.explain.command", "explain", "Say why a pod stays, goes or is Pending."),
     "page": LazyCommand("bayplan.page", "page", "Open the live page of nodes, workloads, decisions and plans."),
     "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),

@@ -3,13 +3,18 @@
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
+from policies.enrolment import relies_on_enrolment
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.order import first_halt
+from policies.eviction.rails.pod import SCOPE
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls
+from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Candidate, Refusal
-from sources.kube.api import KubeApi
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.enrolment import admission_enrols, scheduler_is_live
 from sources.kube.leases import read_controls
 from sources.runtime import Clock
 
@@ -32,5 +37,18 @@ class ControlsReader:
 
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
-        context = EvictionContext(cluster=Cluster(now=0.0), policy=policy, observing=False, controls=self.read(policy))
-        return first_halt(candidate, context)
+        pod = candidate.pod
+        enrolled = frozenset({pod.namespace} if relies_on_enrolment(pod, policy) else ())
+        cluster = Cluster(now=0.0, enrolled=enrolled)
+        context = EvictionContext(cluster=cluster, policy=policy, observing=False, controls=self.read(policy))
+        return first_halt(candidate, context) or (self._check_enrolment(pod.namespace) if enrolled else None)
+
+    def _check_enrolment(self, namespace: str) -> Refusal | None:
+        try:
+            if not scheduler_is_live(self.api, self.namespace, now=self.clock.now()):
+                return Refusal(SCOPE, f"{SECOND_SCHEDULER} does not renew its Lease")
+            if not admission_enrols(self.api, namespace):
+                return Refusal(SCOPE, f"admission no longer enrols the pods of {namespace}")
+        except ApiError as error:
+            return Refusal(READABLE, f"enrolment could not be checked: {error}")
+        return None

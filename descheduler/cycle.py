@@ -16,6 +16,7 @@ from descheduler import decisions, evicting, evictor, ledger, metrics, observing
 from descheduler.controls import ControlsReader
 from descheduler.cycle_signals import CycleSignals
 from descheduler.decisions import CycleResult
+from descheduler.enrolment import EnrolmentKeeper
 from descheduler.events import EventWriter
 from descheduler.evicting import EvictionAttempt, EvictionDependencies, EvictionGate, EvictionOptions
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
@@ -37,6 +38,7 @@ from policies.values.pods import Pod
 from policies.values.status import State, Status
 from sources.kube import api
 from sources.kube.api import KubeApi
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import COLLECTOR, Clock
 from sources.signals.reader import Inventory, SignalReader
@@ -124,6 +126,9 @@ class Recheck:
             return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
         scales = ScaleReader(self.deps.api, self.deps.clock)
         fresh = scales.add_to(fresh, self.state.policy, only=controller_refs(victim.candidate.pod), fresh=True)
+        fresh = EnrolmentReader(self.deps.api, self.deps.own_namespace, self.deps.clock).add_to(
+            fresh, self.state.policy
+        )
         cluster, ledger = observing.on_one_clock(fresh, ledger)
         # Take the larger age: the server's clock may have been set back.
         age = max(cluster.now - self.state.cluster.now, self.deps.clock.monotonic() - self.at)
@@ -157,6 +162,13 @@ class Cycle:
     def __init__(self, deps: CycleDependencies) -> None:
         self._deps = deps
         self._scales = ScaleReader(deps.api, deps.clock)
+        self.enrolment = EnrolmentKeeper(
+            api=deps.api,
+            namespace=deps.own_namespace,
+            clock=deps.clock,
+            leads=lambda: deps.leads() and not deps.stopping(),
+            wait=deps.pause,
+        )
         self._right = EvictionRight(deps.api, deps.clock)
         self._decision_log = decisions.DecisionLogger()
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
@@ -201,7 +213,7 @@ class Cycle:
             ledger = self.settle()
         with self._timed("snapshot"):
             cluster, known = observing.on_one_clock(deps.clusters.snapshot(), ledger)
-            cluster = self._scales.add_to(cluster, loaded.policy)
+            cluster = self._scales.add_to(self.enrolment.add_to(cluster, loaded.policy), loaded.policy)
             controls = deps.controls.read(loaded.policy)
         return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
 

@@ -1,6 +1,7 @@
 """The client of the Eviction API, and the only place in Bayplan that evicts.
 
 It reads the pod, posts to pods/eviction with the pod's UID as a precondition, and returns every response as a value.
+Enrolment alone deletes pods, and only those that have no node.
 """
 
 import re
@@ -277,6 +278,22 @@ def _changed(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
         return EvictionAnswer(AnswerKind.GONE, f"{pod} has ended ({phase})")
     veto = veto_since_decision(pod.annotations, metadata.get("annotations") or {})
     return None if veto is None else EvictionAnswer(AnswerKind.VETOED, f"{pod} {veto}")
+
+
+def delete_unbound(api: KubeApi, pod: Pod) -> EvictionAnswer:
+    """Delete a pod only if it has no node. Binding changes its resource version, which is a precondition too."""
+    try:
+        seen = api.request("GET", pod_path(pod), timeout=READ_SECONDS).body
+        if seen["metadata"]["uid"] != pod.uid:
+            return EvictionAnswer(AnswerKind.REPLACED)
+        if node := seen["spec"].get("nodeName"):
+            return EvictionAnswer(AnswerKind.NOT_CALLED, f"it has been bound to {node}")
+        preconditions = {"uid": pod.uid, "resourceVersion": seen["metadata"]["resourceVersion"]}
+        body = {"apiVersion": "v1", "kind": "DeleteOptions", "preconditions": preconditions}
+        api.request("DELETE", pod_path(pod), body=body, timeout=CALL_SECONDS)
+    except ApiError as error:
+        return classify(error)
+    return EvictionAnswer(AnswerKind.ACCEPTED)
 
 
 def still_runs(api: KubeApi, pod: Pod) -> bool | None:

@@ -12,6 +12,7 @@ from policies.values.cluster import Cluster
 from policies.values.signals import NodeStanding
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.workloads import ScaleReader
 from sources.runtime import Clock
 from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
@@ -30,6 +31,7 @@ def take_live_snapshot(
     """
     cluster, ledger = observing.on_one_clock(listing.list_cluster(api), _ledger(api, namespace, clock))
     cluster = ScaleReader(api, clock).add_to(cluster, policy)
+    cluster = EnrolmentReader(api, namespace, clock).add_to(cluster, policy)
     inventory = inventory_of(cluster)
     reader = open_signals(policy, lambda: inventory)
     try:

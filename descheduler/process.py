@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 from descheduler import reporting
 from descheduler.cycle import ClusterSource, Cycle, CycleDependencies
 from descheduler.decisions import CycleResult
+from descheduler.enrolment import EnrolmentKeeper
 from descheduler.events import EventWriter, MutedEventWriter
 from descheduler.evicting import EvictionGate
 from descheduler.leader_election import Elector, LeaseSettings
@@ -33,6 +34,7 @@ from policies.values import cluster
 from policies.values.status import State, Status
 from sources.kube import custom_resources
 from sources.kube.api import KubeApi
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
@@ -143,6 +145,9 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
     try:
         if elector.take(threading.Event().wait):
             Reporter(api, namespace=namespace).write_status(Status({State.POLICY_REJECTED: cause}))
+            # The Lease is not renewed here, but nothing that failing open does needs a single writer.
+            clock, wait = SystemClock(), threading.Event().wait
+            EnrolmentKeeper(api=api, namespace=namespace, clock=clock, leads=lambda: True, wait=wait).fail_open()
     finally:
         elector.release()
 
@@ -420,7 +425,10 @@ class Process:
             policy=lambda: setting.policy.current,
             leads=self.elector.leads,
             reader=cluster_view.ScalableOwnersReader(
-                reader, ScaleReader(setting.api, setting.clock), lambda: setting.policy.current.policy
+                reader,
+                ScaleReader(setting.api, setting.clock),
+                lambda: setting.policy.current.policy,
+                EnrolmentReader(setting.api, setting.namespace, setting.clock),
             ),
             pods=dict if watch is None else partial(watch.values, cluster.PODS),
             registry=self.metrics.registry,
@@ -470,6 +478,8 @@ class Process:
         while not parts.watch.synced and not self.setting.stop.wait(0.1):
             if clock.monotonic() >= due and self.elector.leads() and (troubles := parts.watch.troubles()):
                 due = clock.monotonic() + _UNSYNCED_EVERY
+                if self.setting.policy.current.policy.scope.enrolment:
+                    parts.runner.cycle.enrolment.fail_open()
                 parts.runner.cycle.report_blind(
                     "; ".join(f"{kind} could not be read: {why}" for kind, why in troubles.items())
                 )

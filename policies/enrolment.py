@@ -1,11 +1,14 @@
 """Which namespaces and pods admission gives to the second scheduler, and when it must stop doing so."""
 
 from dataclasses import replace
+from typing import Final
 
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
+
+STOPPED: Final = "stopped by `bayplan enrolment stop`"
 
 
 def excluded_namespaces(policy: Policy, own_namespace: str) -> tuple[str, ...]:
@@ -25,7 +28,7 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
     if policy is None:
         return replace(current, enabled=False, working=False, message=gone) if gone else current
     if current.stopped:
-        why = "stopped by `bayplan enrolment stop`"
+        why = STOPPED
     elif not policy.scope.enrolment:
         why = "scope.enrolment is not set in the policy"
     elif SECOND_SCHEDULER not in policy.scope.scheduler_names:
@@ -81,6 +84,12 @@ def scheduler_by_enrolment(pod: Pod, cluster: Cluster) -> str | None:
 def next_scheduler(pod: Pod, cluster: Cluster) -> str:
     """Return the scheduler by which a pod is in scope or not: its own, unless enrolment changes its replacement's."""
     return scheduler_by_enrolment(pod, cluster) or pod.scheduler_name
+
+
+def relies_on_enrolment(pod: Pod, policy: Policy) -> bool:
+    """Return whether a running pod can be in scope only because admission would enrol its replacement."""
+    by_admission = pod.scheduler_name == DEFAULT_SCHEDULER or was_enrolled(pod)
+    return by_admission and policy.scope.enrolment and DEFAULT_SCHEDULER not in policy.scope.scheduler_names
 
 
 def is_stranded(pod: Pod) -> bool:

@@ -8,22 +8,26 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
+from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers, stop_kubelet
 from simulator.kube.faults import Fail
-from simulator.kube.objects import Raw, too_many_requests
+from simulator.kube.objects import Raw, timestamp, too_many_requests
 from simulator.kube.server import ApiServer
+from simulator.kube.writes import NAMESPACES
 from simulator.loads import DemandModel, Machine
 from simulator.prometheus import Scraper
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
-from simulator.services import SimulatedDescheduler, SimulatedExtender, SolvePace, policy_file
+from simulator.services import OWN, SimulatedDescheduler, SimulatedExtender, SolvePace, policy_file
 from sources.policy_file import PolicyFile
 
 _HOST: Final = "kubernetes.io/hostname"
 _TICK: Final = 0.25
 _EXTENDER_WEIGHT: Final = 4  # the extender's weight and timeout, as in deploy/base
 _EXTENDER_TIMEOUT: Final = 0.5
+_LEASE_SECONDS: Final = 15  # kube-scheduler's leader election
+_RENEW_SECONDS: Final = 2.0
 
 
 def node(name: str, *, cores: int = 16, gigabytes: int = 64) -> Raw:
@@ -103,9 +107,13 @@ class SimulatedCluster:
         self.webhooks: WsgiExtender | None = None
         self.extender: SimulatedExtender | None = None
         self.descheduler: SimulatedDescheduler | None = None
+        self._renewal_due = math.inf
 
     def install(self, policy: str) -> None:
-        """Start both services with the YAML text `policy`, and restart kube-scheduler with the extender."""
+        """Start both services with the YAML text `policy`, and restart kube-scheduler with the extender.
+
+        With `scope.enrolment` it also stands for the second scheduler.
+        """
         known = policy_file(policy)
         self.install_extender(known)
         self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
@@ -115,10 +123,25 @@ class SimulatedCluster:
         self._policy = policy
         self.extender = SimulatedExtender(self.server, self.scraper, policy)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
+        self.set_second_scheduler(running=policy.current.policy.scope.enrolment)
+
+    def set_second_scheduler(self, *, running: bool) -> None:
+        """Restart kube-scheduler with or without the name `bayplan-scheduler`; without it, that Lease expires."""
         self.server.leave(self.kube_scheduler)
         self.kube_scheduler = KubeScheduler(
-            self.server, extenders=(self.webhooks,), preemption=self.preemption, seed=self.seed
+            self.server,
+            extenders=(self._installed(),),
+            preemption=self.preemption,
+            seed=self.seed,
+            other_names=(SECOND_SCHEDULER,) if running else (),
         )
+        self._renewal_due = self.clock.monotonic() if running else math.inf
+
+    def enrol(self, namespace: str, label: str | None = "true") -> None:
+        """Label a namespace for enrolment; None removes the label."""
+        with self.server.writing() as writer:
+            writer.add_namespace(namespace)
+            writer.patch(NAMESPACES, ("", namespace), {"metadata": {"labels": {ENROLL: label}}})
 
     def run(self, seconds: float) -> None:
         """Run the cluster for `seconds` of virtual time."""
@@ -130,11 +153,19 @@ class SimulatedCluster:
 
     def step(self) -> None:
         """Run the work that is due in the extender, the scheduler and the descheduler."""
+        if self.clock.monotonic() >= self._renewal_due:
+            self._renew_scheduler_lease()
         if self.extender is not None:
             self.extender.step()
         self.kube_scheduler.step()
         if self.descheduler is not None:
             self.descheduler.step()
+
+    def _renew_scheduler_lease(self) -> None:
+        self._renewal_due = self.clock.monotonic() + _RENEW_SECONDS
+        spec = {"leaseDurationSeconds": _LEASE_SECONDS, "renewTime": timestamp(self.server.now())}
+        metadata = {"namespace": OWN, "name": SECOND_SCHEDULER}
+        self.server.put({"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": spec})
 
     def throttle(self, seconds: float, *, user: str = "*", path: str = "*") -> None:
         """Reject matching API calls with 429 for `seconds`. The services call as `descheduler` and `extender-0`."""

@@ -44,6 +44,9 @@ podAnnotations: {}
 fixedUser: true  # false leaves user and groups to the cluster (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
+enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
+  enabled: false  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler
+
 page:
   enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
 

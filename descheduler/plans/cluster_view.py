@@ -18,6 +18,7 @@ from policies.values.plans import Plan
 from policies.values.pods import Pod
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch, ObjectChange
 from sources.kube.workloads import PodController, ScaleReader, assemble_cluster, controller_refs
 from sources.runtime import Clock
@@ -272,7 +273,7 @@ class ListingClusterReader:
 
 @dataclass(slots=True)
 class ScalableOwnersReader:
-    """Wraps a `ClusterReader` and adds the owners in `eviction.scalableOwners`.
+    """Wraps a `ClusterReader` and adds the owners in `eviction.scalableOwners`, and the enrolled namespaces.
 
     The owners in a running plan are read even while they have no pods, and never from the cache before an eviction.
     """
@@ -280,11 +281,12 @@ class ScalableOwnersReader:
     reader: ClusterReader
     scales: ScaleReader
     policy: Callable[[], Policy]
+    enrolment: EnrolmentReader | None = None
     _planned: frozenset[WorkloadRef] | None = field(default=None, init=False)
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
         """Return the cluster as last seen."""
-        return self.scales.add_to(self.reader.snapshot(since=since), self.policy())
+        return self.scales.add_to(self._enrolled(self.reader.snapshot(since=since)), self.policy())
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:
@@ -295,7 +297,7 @@ class ScalableOwnersReader:
         def look() -> Cluster:
             nonlocal last
             seen = inner()
-            whole = self.scales.add_to(seen, self.policy(), only=planned)
+            whole = self.scales.add_to(self._enrolled(seen), self.policy(), only=planned)
             if last is None or last[0] is not seen or (last[1] is not whole and last[1] != whole):
                 last = seen, whole
             return last[1]
@@ -335,4 +337,7 @@ class ScalableOwnersReader:
         policy, planned = self.policy(), self._planned
         if planned is None:  # an observed plan is not followed, and any owner may be in it
             cluster = self.scales.add_to(cluster, policy)
-        return self.scales.add_to(cluster, policy, only={*owners, *(planned or ())}, fresh=True)
+        return self.scales.add_to(self._enrolled(cluster), policy, only={*owners, *(planned or ())}, fresh=True)
+
+    def _enrolled(self, cluster: Cluster) -> Cluster:
+        return cluster if self.enrolment is None else self.enrolment.add_to(cluster, self.policy())

@@ -208,6 +208,7 @@ evictionrecords EvictionRecord
 deschedulerreports DeschedulerReport
 placementplans PlacementPlan
 planslots PlanSlot
+enrolments Enrolment
 """
 
 KINDS: tuple[ServedKind, ...] = (

@@ -6,6 +6,7 @@ Defaults are filled in only for fields that Bayplan reads.
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
+from simulator.kube.enrolment import enrol
 from simulator.kube.objects import (
     KINDS,
     Failure,
@@ -137,7 +138,8 @@ class Writer:
         if kind.namespaced and self.store.get(NAMESPACES, ("", key[0])) is None:
             raise not_found("namespaces", key[0])
         content = {name: value for name, value in raw.items() if name != "status" or not kind.status}
-        wanted = self._with_gated_condition(kind, admit(kind, content | {"metadata": meta}, self.store))
+        admitted = enrol(kind, admit(kind, content | {"metadata": meta}, self.store), self.store)
+        wanted = self._with_gated_condition(kind, admitted)
         if kind is PODS:
             check_quotas(wanted, self.store)
         return wanted if dry_run else self.store.add(kind, wanted)

@@ -3,7 +3,7 @@
 import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
@@ -12,6 +12,7 @@ from policies.model.loading import dump
 from policies.model.policy import DEFAULT_SCHEDULER, Policy
 from policies.model.scope import Selector
 from policies.model.slos import Slo
+from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import Pod
 from policies.values.resources import milli
 from simulator import cluster, loads
@@ -92,6 +93,8 @@ class ScenarioTrial:
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
         if installed:
+            for workload in scenario.workloads if self.policy.scope.enrolment else ():
+                self.cluster.enrol(workload.namespace)
             self.cluster.install(dump(self.policy))
 
     def steps(self) -> Iterator[Sequence[str]]:
@@ -112,7 +115,10 @@ class ScenarioTrial:
         if left_out:
             yield f"not simulated, and left out of the policy: {', '.join(left_out)}"
         workloads = self._scenario.workloads
-        pods = [Pod(namespace=one.namespace, name=one.name, uid="", labels={"app": one.name}) for one in workloads]
+        template = Pod(namespace="", name="", uid="", scheduler_name=self.policy.scope.scheduler_names[0])
+        pods = [
+            replace(template, namespace=one.namespace, name=one.name, labels={"app": one.name}) for one in workloads
+        ]
         yield from selection_warnings(self.policy, pods)
 
     def _inject(self, event: ScenarioEvent) -> None:
@@ -241,6 +247,8 @@ def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
         )
     signals = with_queries(policy).signals
     resources = {name: one for name, one in signals.resources.items() if name in _SIMULATED}
-    scope = policy.scope.model_copy(update={"scheduler_names": (DEFAULT_SCHEDULER,)})
+    enrols = policy.scope.enrolment and SECOND_SCHEDULER in policy.scope.scheduler_names
+    names = (SECOND_SCHEDULER if enrols else DEFAULT_SCHEDULER,)
+    scope = policy.scope.model_copy(update={"scheduler_names": names, "enrolment": enrols})
     signals = signals.model_copy(update={"resources": resources})
     return policy.model_copy(update={"scope": scope, "signals": signals, "slos": slos})

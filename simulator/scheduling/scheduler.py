@@ -39,9 +39,10 @@ class KubeScheduler:
         extenders: Sequence[Extender] = (),
         preemption: bool = True,
         seed: int = 0,
+        other_names: Sequence[str] = (),
     ) -> None:
         self.name = name
-        self.scheduler_names = {name}  # a replay adds those of the recorded pods
+        self.scheduler_names = {name, *other_names}  # a replay adds those of the recorded pods
         self._server = server
         self._preemption = preemption
         self._random = random.Random(seed)  # noqa: S311  # it breaks ties

@@ -27,6 +27,8 @@ rules that write are printed as Roles there. Reading stays cluster-wide: every p
     {{- if $unused }}{{ continue }}{{ end -}}
     {{- if and $namespaces $evicts -}}
       {{- include "bayplan.grant" (dict "root" $.root "name" "bayplan-evictions" "rules" (list .) "namespaces" $namespaces) -}}
+    {{- else if and $namespaces (eq $.object.metadata.name "bayplan-enrolment") -}}
+      {{- include "bayplan.grant" (dict "root" $.root "name" "bayplan-enrolment" "rules" (list .) "namespaces" $namespaces) -}}
     {{- else if and $namespaces (has "events" .resources) -}}
       {{- /* Events about nodes go to default, those about plans to Bayplan's own namespace. */ -}}
       {{- $all := concat $namespaces (list "default" $.root.Release.Namespace) -}}

@@ -7,6 +7,7 @@
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
 {{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
+{{- if (.Values.enrolment).enabled }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
 {{- /* A budget for a single replica would block every drain. */ -}}
 {{- if lt (int .Values.extender.replicas) 2 }}{{ $omitted = append $omitted "PodDisruptionBudget" }}{{ end -}}
@@ -25,7 +26,7 @@
         {{- include "bayplan.networkPolicy" $context -}}
       {{- else if eq $object.kind "Service" -}}
         {{- $_ := set $object.spec "clusterIP" $.Values.extender.clusterIP -}}
-      {{- else if eq $object.kind "CustomResourceDefinition" -}}
+      {{- else if and (eq $object.kind "CustomResourceDefinition") (hasPrefix "files/common/" $path) -}}
         {{- /* Not in crds/, which Helm never upgrades. Kept at uninstall, since the records would go with them. */ -}}
         {{- $_ := merge $object.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
       {{- end -}}

@@ -1,0 +1,77 @@
+"""`bayplan enrolment stop` and `start`: switch enrolment by hand, before uninstalling. Neither reads the policy."""
+
+import threading
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option
+from bayplan.live import cluster_connection
+from descheduler.enrolment import recreate_stranded
+from descheduler.evictor import AnswerKind
+from policies.enrolment import STOPPED
+from sources.kube import enrolment as kube
+from sources.kube.api import AlreadyExists, Conflict, KubeApi, NotFound
+
+_ATTEMPTS: Final = 5
+_SETTLE_SECONDS: Final = 1.0  # for every API server to see the switch, and for controllers to replace a pod
+
+
+@click.group()
+def enrolment() -> None:
+    """Stop and restart the enrolment of labelled namespaces."""
+
+
+@enrolment.command()
+@kubeconfig_option
+@namespace_option
+def stop(*, kubeconfig: Path | None, namespace: str) -> None:
+    """Send new pods to the default scheduler again, and recreate enrolled pods that have no node.
+
+    Running pods are not touched. Run it before uninstalling with Kustomize, or afterwards; Helm does it by itself.
+    Exits with status 5 if an enrolled pod is left waiting.
+    """
+    wait = threading.Event().wait
+    with cluster_connection(kubeconfig) as api:
+        installed = _set_stopped(api, namespace, stopped=True)
+        click.echo("Enrolment is stopped" if installed else f"Enrolment is not installed in {namespace}")
+        for _ in range(_ATTEMPTS):
+            wait(_SETTLE_SECONDS)
+            answers = recreate_stranded(api, wait=wait)
+            if not answers:
+                click.echo("No enrolled pod waits for a node")
+                return
+            for pod, answer in answers:
+                click.echo(f"{pod}: {'deleted, to be recreated' if answer.kind is AnswerKind.ACCEPTED else answer}")
+        if left := sorted(map(str, kube.stranded_pods(api))):
+            raise ClusterUnreachable(f"enrolled pods still wait for a node: {', '.join(left)}")
+
+
+@enrolment.command()
+@kubeconfig_option
+@namespace_option
+def start(*, kubeconfig: Path | None, namespace: str) -> None:
+    """Undo `bayplan enrolment stop`. Admission resumes with the descheduler's next run."""
+    with cluster_connection(kubeconfig) as api:
+        if not _set_stopped(api, namespace, stopped=False):
+            raise click.UsageError(f"enrolment is not installed in {namespace}; give Bayplan's with --namespace")
+        click.echo("Enrolment may resume with the descheduler's next run")
+
+
+def _set_stopped(api: KubeApi, namespace: str, *, stopped: bool) -> bool:
+    """Return False if the CRD or the namespace does not exist."""
+    for _ in range(_ATTEMPTS):
+        stored = kube.read_enrolment(api, namespace)
+        value = replace(stored.value, stopped=stopped)
+        if stopped:
+            value = replace(value, enabled=False, working=False, message=STOPPED)
+        try:
+            with suppress(AlreadyExists, Conflict):  # the descheduler wrote meanwhile
+                kube.write_enrolment(api, namespace, stored, value)
+                return True
+        except NotFound:
+            return False
+    raise ClusterUnreachable("the Enrolment keeps changing; try again")

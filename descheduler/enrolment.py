@@ -1,0 +1,138 @@
+"""Keeps enrolment failing open: switches admission by the second scheduler's health, and frees pods that wait for it.
+
+This is no eviction, since no running pod ends. It therefore goes on while the descheduler observes or is paused.
+"""
+
+import logging
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from descheduler import evictor
+from descheduler.evictor import AnswerKind
+from policies.enrolment import is_stranded, labelled_namespaces, wanted_enrolment, with_enrolment
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster
+from policies.values.enrolment import ENROLL, SECOND_SCHEDULER, Enrolment
+from policies.values.pods import Pod
+from sources.kube import enrolment as kube
+from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
+from sources.runtime import Clock
+
+_LOG: Final = logging.getLogger("descheduler.enrolment")
+_PROBED_NAMESPACES: Final = 3  # one that is being deleted refuses the probe
+_SETTLE_STEPS: Final = 20  # the API server's cache of the switch usually follows within one step
+_STEP_SECONDS: Final = 0.25
+
+
+@dataclass(slots=True, kw_only=True)
+class EnrolmentKeeper:
+    """Runs once a cycle; only the leader writes. `wait` sleeps, and returns True if the process is ending."""
+
+    api: KubeApi
+    namespace: str
+    clock: Clock
+    leads: Callable[[], bool]
+    wait: Callable[[float], bool]
+    _logged: str = field(default="", init=False)
+
+    def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
+        """Bring the switch up to date, and return the cluster with the namespaces in which admission works.
+
+        Where nothing points to enrolment, no call is made.
+        """
+        labelled = labelled_namespaces(cluster)
+        waiting = (pod for pod in cluster.pods.values() if pod.node is None)
+        if not (policy.scope.enrolment or labelled or any(map(is_stranded, waiting))):
+            return cluster
+        return with_enrolment(cluster, self._keep(policy, labelled))
+
+    def fail_open(self) -> None:
+        """Switch admission off if the scheduler is gone, for a process that has no valid policy or no snapshot."""
+        self._keep(None, [])
+
+    def _keep(self, policy: Policy | None, labelled: list[str]) -> Enrolment | None:
+        try:
+            enrolment = self._update(policy, labelled)
+        except ApiError as error:
+            if policy is not None and policy.scope.enrolment:
+                absent = isinstance(error, Forbidden | NotFound)
+                self._log(f"enrolment is not in force{'; is its component installed?' if absent else ':'} {error}")
+            return None
+        if enrolment is not None:
+            self._log("enrolment works" if enrolment.working else f"enrolment is not in force: {enrolment.message}")
+        return enrolment
+
+    def _update(self, policy: Policy | None, labelled: list[str]) -> Enrolment | None:
+        stored = kube.read_enrolment(self.api, self.namespace)
+        if not stored.metadata and not (policy and policy.scope.enrolment):
+            return None
+        live = kube.scheduler_is_live(self.api, self.namespace, now=self.clock.now())
+        wanted = wanted_enrolment(stored.value, policy, own_namespace=self.namespace, live=live)
+        if not self.leads():
+            return replace(wanted, working=stored.value.working)
+        switched = replace(stored.value, working=wanted.working, message=wanted.message) != wanted
+        if switched:
+            stored = kube.write_enrolment(self.api, self.namespace, stored, wanted)
+        if wanted.admits and policy is not None:
+            trouble = self._probe([name for name in labelled if wanted.covers(name)], patient=switched)
+            wanted = replace(wanted, working=not trouble, message=trouble)
+        kube.write_enrolment(self.api, self.namespace, stored, wanted)
+        if not live:
+            self._recreate(just_switched=switched)
+        return wanted
+
+    def _probe(self, namespaces: list[str], *, patient: bool) -> str:
+        """Return why admission is not known to work, or nothing."""
+        trouble = f"no namespace that may be enrolled has the label {ENROLL}=true"
+        for namespace in namespaces[:_PROBED_NAMESPACES]:
+            try:
+                if patient:
+                    wait_for_admission(self.api, namespace, enrols=True, wait=self.wait)
+                if kube.admission_enrols(self.api, namespace):
+                    return ""
+            except ApiError as error:
+                trouble = f"admission cannot be probed in {namespace}: {error}"
+            else:
+                trouble, patient = f"the MutatingAdmissionPolicy has no effect in {namespace}", False
+        return trouble
+
+    def _recreate(self, *, just_switched: bool) -> None:
+        if just_switched:  # pods may be enrolled until every API server has seen the switch
+            self.wait(4 * _STEP_SECONDS)
+        answers = recreate_stranded(self.api, wait=self.wait, may_go_on=self.leads)
+        for pod, answer in answers:
+            what = "deleted, to be recreated" if answer.kind is AnswerKind.ACCEPTED else f"not recreated ({answer})"
+            _LOG.warning("%s waits for %s, which is gone: %s", pod, SECOND_SCHEDULER, what)
+
+    def _log(self, message: str) -> None:
+        if message != self._logged:
+            self._logged = message
+            _LOG.info("%s", message)
+
+
+def wait_for_admission(api: KubeApi, namespace: str, *, enrols: bool, wait: Callable[[float], bool]) -> None:
+    """Wait up to 5 s for admission to follow the switch.
+
+    Raises:
+        ApiError: the probe failed.
+    """
+    for _ in range(_SETTLE_STEPS):
+        if kube.admission_enrols(api, namespace) == enrols or wait(_STEP_SECONDS):
+            return
+
+
+def recreate_stranded(
+    api: KubeApi, *, wait: Callable[[float], bool], may_go_on: Callable[[], bool] = lambda: True
+) -> list[tuple[Pod, evictor.EvictionAnswer]]:
+    """Delete the enrolled pods that have no node, so that their controllers create them anew. Admission must be off.
+
+    Raises:
+        ApiError: pods cannot be listed.
+    """
+    pods = list(kube.stranded_pods(api))
+    if pods:
+        with suppress(ApiError):  # without the probe, a pod that is enrolled again is found next time
+            wait_for_admission(api, pods[0].namespace, enrols=False, wait=wait)
+    return [(pod, evictor.delete_unbound(api, pod)) for pod in pods if may_go_on()]

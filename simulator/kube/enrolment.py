@@ -1,0 +1,46 @@
+"""What the MutatingAdmissionPolicy in `deploy/components/enrolment` does; the Enrolment stands for the component."""
+
+from policies.scope import SYSTEM_PRIORITY
+from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER
+from policies.values.pods import DEFAULT_SCHEDULER
+from simulator.kube.objects import Raw, ServedKind, kind_named
+from simulator.kube.store import Store
+from sources.kube.decode_pods import controller_of
+from sources.kube.enrolment import NAME, PROBE, decode_enrolment
+
+_ENROLMENTS = kind_named("enrolments")
+_NAMESPACES = kind_named("namespaces")
+
+
+def enrol(kind: ServedKind, raw: Raw, store: Store) -> Raw:
+    """Return a new object after admission: a pod may get the second scheduler, and it or the probe the mark."""
+    metadata, is_pod = raw["metadata"], kind.plural == "pods"
+    if not is_pod and (kind.plural, metadata.get("name")) != ("events", PROBE):
+        return raw
+    labels = metadata.get("labels") or {}
+    if not _is_enrolled(metadata.get("namespace", ""), store) or labels.get(ENROLL) == "false":
+        return raw
+    if is_pod and not _is_eligible(raw):
+        return raw
+    marked = raw | {"metadata": metadata | {"labels": labels | {ENROLLED: "true"}}}
+    return marked | {"spec": raw["spec"] | {"schedulerName": SECOND_SCHEDULER}} if is_pod else marked
+
+
+def _is_enrolled(namespace: str, store: Store) -> bool:
+    switch = store.get(_ENROLMENTS, ("bayplan-system", NAME))
+    if switch is None:
+        return False
+    enrolment = decode_enrolment(switch)
+    labels = (store.get(_NAMESPACES, ("", namespace)) or {}).get("metadata", {}).get("labels") or {}
+    return enrolment.admits and enrolment.covers(namespace) and labels.get(ENROLL) == "true"
+
+
+def _is_eligible(pod: Raw) -> bool:
+    spec, owner = pod["spec"], controller_of(pod["metadata"])
+    return (
+        owner is not None
+        and owner.kind in ENROLLED_KINDS
+        and spec["schedulerName"] == DEFAULT_SCHEDULER
+        and not spec.get("nodeName")
+        and spec["priority"] < SYSTEM_PRIORITY
+    )

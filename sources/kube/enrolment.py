@@ -1,0 +1,159 @@
+"""Reads and writes what enrolment rests on: its switch, the second scheduler's Lease, and a probe of admission.
+
+The switch is a custom resource because kube-apiserver never restarts its cache of a built-in parameter kind: after a
+reinstallation, a ConfigMap or Lease would keep its old value.
+"""
+
+import math
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final
+
+from policies.enrolment import is_stranded, with_enrolment
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster
+from policies.values.enrolment import ENROLLED, SECOND_SCHEDULER, Enrolment
+from policies.values.pods import Pod
+from sources.kube import listing
+from sources.kube.api import ApiError, KubeApi, NotFound, Undecodable
+from sources.kube.custom_resources import API_VERSION, custom_path
+from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.leases import leases_path
+from sources.runtime import Clock
+
+NAME: Final = "enrolment"
+PROBE: Final = "bayplan-enrolment-probe"
+_CALL_SECONDS: Final = 2.0
+_TAKEOVER_SECONDS: Final = 5.0  # a standby scheduler tries for an expired Lease every 2 s
+_CACHE_SECONDS: Final = 5.0
+
+
+def enrolments_path(namespace: str, name: str | None = None) -> str:
+    """Return the path of all Enrolments (there is one, `NAME`), or of one."""
+    return custom_path(namespace, "enrolments", name)
+
+
+def decode_enrolment(raw: Mapping[str, Any]) -> Enrolment:
+    """Read an Enrolment; a missing field is off."""
+    spec, status = raw.get("spec") or {}, raw.get("status") or {}
+    return Enrolment(
+        enabled=spec.get("enabled") is True,
+        stopped=spec.get("stopped") is True,
+        include=tuple(spec.get("include") or ()),
+        exclude=tuple(spec.get("exclude") or ()),
+        working=status.get("working") is True,
+        message=status.get("message") or "",
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class StoredEnrolment:
+    """An Enrolment with its metadata, which is empty until the object exists."""
+
+    value: Enrolment = field(default_factory=Enrolment)
+    metadata: Mapping[str, Any] = field(default_factory=dict)
+
+
+def read_enrolment(api: KubeApi, namespace: str) -> StoredEnrolment:
+    """Return the Enrolment; one that is off if the object or its CRD does not exist.
+
+    Raises:
+        ApiError: it cannot be read.
+    """
+    try:
+        raw = api.request("GET", enrolments_path(namespace, NAME), timeout=_CALL_SECONDS).body
+    except NotFound:
+        return StoredEnrolment()
+    return StoredEnrolment(decode_enrolment(raw), raw["metadata"])
+
+
+def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value: Enrolment) -> StoredEnrolment:
+    """Replace the version that was read, or create the object; nothing is sent if it has this value already.
+
+    Raises:
+        ApiError: the write failed; `NotFound` without the CRD, `Conflict` after another write.
+    """
+    if stored.metadata and stored.value == value:
+        return stored
+    lists = {"include": list(value.include), "exclude": list(value.exclude)}
+    body = {
+        "apiVersion": API_VERSION,
+        "kind": "Enrolment",
+        "metadata": {"namespace": namespace, "name": NAME, **stored.metadata},
+        "spec": {"enabled": value.enabled, "stopped": value.stopped, **lists},
+        "status": {"working": value.working, "message": value.message},
+    }
+    method, name = ("PUT", NAME) if stored.metadata else ("POST", None)
+    raw = api.request(method, enrolments_path(namespace, name), body=body, timeout=_CALL_SECONDS).body
+    return StoredEnrolment(value, raw["metadata"])
+
+
+def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
+    """Return whether the second scheduler leads, or a standby may still take over. `now` stands in for a Date header.
+
+    Raises:
+        ApiError: its Lease cannot be read.
+    """
+    query = {"fieldSelector": f"metadata.name={SECOND_SCHEDULER}"}
+    response = api.request("GET", leases_path(namespace), query=query, timeout=_CALL_SECONDS)
+    now = now if response.date is None else response.date
+    try:
+        for lease in response.body["items"] or ():
+            spec = lease.get("spec") or {}
+            if (renewed := unix_seconds_or_none(spec.get("renewTime"))) is not None:
+                return bool(abs(now - renewed) <= (spec.get("leaseDurationSeconds") or 0) + _TAKEOVER_SECONDS)
+    except (KeyError, TypeError, ValueError, AttributeError) as error:
+        raise Undecodable(f"expected a list of Leases, got a malformed response ({error!r})") from error
+    return False
+
+
+def admission_enrols(api: KubeApi, namespace: str) -> bool:
+    """Return whether admission would now enrol a pod in this namespace.
+
+    The admission policy also marks an Event named `PROBE`, so a dry run of one tests API, policy, binding, switch and
+    label without the right to create pods.
+
+    Raises:
+        ApiError: the dry run failed.
+    """
+    body = {
+        "apiVersion": "v1",
+        "kind": "Event",
+        "metadata": {"namespace": namespace, "name": PROBE, "labels": {"app.kubernetes.io/name": "bayplan"}},
+        "involvedObject": {"kind": "Pod", "namespace": namespace, "name": PROBE},
+    }
+    path = f"/api/v1/namespaces/{namespace}/events"
+    answer = api.request("POST", path, query={"dryRun": "All"}, body=body, timeout=_CALL_SECONDS).body
+    return ENROLLED in ((answer.get("metadata") or {}).get("labels") or {})
+
+
+def stranded_pods(api: KubeApi) -> Iterator[Pod]:
+    """Yield the enrolled pods that have no node.
+
+    Raises:
+        ApiError: pods cannot be listed.
+    """
+    select = {"labelSelector": ENROLLED, "fieldSelector": "spec.nodeName="}
+    return filter(is_stranded, listing.list_kind(api, listing.LEAN_PODS, select=select).values.values())
+
+
+@dataclass(slots=True)
+class EnrolmentReader:
+    """Adds the enrolled namespaces to snapshots, by what the descheduler last wrote. It reads at most every 5 s."""
+
+    api: KubeApi
+    namespace: str
+    clock: Clock
+    _last: tuple[float, Enrolment | None] = field(default=(-math.inf, None), init=False)
+
+    def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
+        """Return the cluster with `enrolled`, which is empty if the Enrolment cannot be read."""
+        if not policy.scope.enrolment:
+            return cluster
+        now = self.clock.monotonic()
+        if now - self._last[0] >= _CACHE_SECONDS:
+            try:
+                self._last = now, read_enrolment(self.api, self.namespace).value
+            except ApiError:
+                self._last = now, None
+        return with_enrolment(cluster, self._last[1])
