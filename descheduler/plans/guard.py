@@ -325,10 +325,20 @@ class PlanEvictions:
             or gains.check_absent_pods(self._plan, cluster)
             or validation.validate_later_steps(self._plan, step, context)
         )
+        if refusal is not None and refusal.rail == NO_EXTENDER:
+            return self._lost_replica() or refusal
         pod = cluster.pods.get(victim.candidate.pod.uid)
         if refusal is not None or pod is None:
             return refusal or Refusal(_GONE, f"{victim.candidate.pod} is gone")
         return replace(victim, candidate=replace(victim.candidate, pod=pod))
+
+    def _lost_replica(self) -> Refusal | None:
+        """Ask the guard why no extender is alive: it knows which replica held the plan, and whether waiting helps."""
+        stop_reason = None if self._guarded is None else self._guarded.guard.check_all()
+        if self._guarded is None or stop_reason is None or stop_reason.passing:
+            return None
+        self._guarded.stop_reason = stop_reason
+        return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)
 
     def _context(self, cluster: Cluster, ledger: Ledger) -> EvictionContext:
         return EvictionContext(
