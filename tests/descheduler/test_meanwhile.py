@@ -120,7 +120,7 @@ CHANGES: Final[dict[str, tuple[Change, str]]] = {
     "the node is vetoed": (annotate("nodes", "n1", "karpenter.sh/do-not-disrupt"), "veto"),
     "a budget appears": (pdb("web", at_least=3), "pdb"),
     "two budgets appear": (two_pdbs, "pdb"),
-    "the workload is scaled down": (scale(2), "terminating"),
+    "the workload is scaled down": (scale(2), "ready-floor"),
     "the workload is scaled up": (scale(4), "starting"),
     "a rollout begins": (new_image, "rollout"),
     "the pod is orphaned": (orphaned, "bare"),

@@ -50,7 +50,7 @@ def test_what_kubernetes_itself_names_is_told_by_its_object() -> None:
         ({}, {}),
         ({f"{LWS}/name": "llama", f"{LWS}/group-index": "1"}, {f"{LWS}/size": "1"}),
         ({f"{KUEUE}/pod-group-name": "g"}, {f"{KUEUE}/pod-group-serving": "true"}),
-        ({}, {"scheduling.k8s.io/group-name": "podgroup-uid-rs"}),
+        ({}, {"scheduling.k8s.io/group-name": "podgroup-uid-web-rs"}),
     ],
     ids=["ordinary", "a leader without workers", "a StatefulSet in a queue of Kueue", "any pod that Volcano places"],
 )
