@@ -43,45 +43,47 @@ class LazyGroup(click.Group):
         if lazy is None:
             return None
         if lazy.module not in sys.modules:
-            with COLLECTOR.paused():  # imports make many objects that stay, and hardly any garbage
+            with COLLECTOR.paused():  # imports create many long-lived objects and little garbage
                 importlib.import_module(lazy.module)
                 gc.freeze()
         return cast("click.Command", getattr(sys.modules[lazy.module], lazy.attribute))
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002  # click's
-        """Write the help of all commands from the table alone."""
+        """List the commands and their help lines without importing them."""
         with formatter.section("Commands"):
             formatter.write_dl([(name, lazy.help) for name, lazy in self.table.items()])
 
 
 COMMANDS: Final = {
-    "demo": LazyCommand("bayplan.demo", "demo", "Watch a simulated cluster get well again."),
+    "demo": LazyCommand("bayplan.demo", "demo", "Run a demo on a simulated cluster."),
     "extender": LazyCommand(
-        "bayplan.extender", "extender", "Answer kube-scheduler's filter, prioritize and preempt calls."
+        "bayplan.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."
     ),
     "descheduler": LazyCommand(
-        "bayplan.descheduler", "descheduler", "Evict the pods that a better placement would help."
+        "bayplan.descheduler", "descheduler", "Evict pods that would run better on another node."
     ),
-    "pause": LazyCommand("bayplan.pause", "pause", "Stop all evictions, those of plans included."),
-    "resume": LazyCommand("bayplan.pause", "resume", "Let evictions go on after a pause."),
+    "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
+    "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
     "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop and restart the enrolment of namespaces."),
-    "explain": LazyCommand("bayplan.explain.command", "explain", "Say why a pod stays, goes or is Pending."),
+    "explain": LazyCommand("bayplan.explain.command", "explain", "Explain why a pod is kept, evicted or Pending."),
     "page": LazyCommand("bayplan.page", "page", "Open the live page of nodes, workloads, decisions and plans."),
     "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),
-    "snapshot": LazyCommand("bayplan.live", "snapshot", "Save a cluster, to look at what a plan would do."),
+    "snapshot": LazyCommand("bayplan.live", "snapshot", "Save the cluster's state for offline analysis."),
     "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
-    "record": LazyCommand("bayplan.trials.record", "record", "Record a cluster and its signals for a replay."),
-    "replay": LazyCommand("bayplan.trials.commands", "replay", "Show what a policy would have done with a recording."),
-    "policy": LazyCommand("bayplan.policy", "policy", "Check policies, show presets and the schema."),
-    "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Find what keeps Bayplan from working."),
-    "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and measure plans on them."),
+    "record": LazyCommand("bayplan.trials.record", "record", "Record a cluster and its signals for `bayplan replay`."),
+    "replay": LazyCommand(
+        "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
+    ),
+    "policy": LazyCommand("bayplan.policy", "policy", "Validate a policy, or print a preset or the schema."),
+    "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
+    "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and benchmark plans on them."),
 }
 
 
 @click.group(cls=LazyGroup, table=COMMANDS, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(package_name="bayplan", prog_name="bayplan")
 def main() -> None:
-    """Place and repair pods by contention and SLO slack, beside a stock kube-scheduler."""
+    """Place and move pods based on node contention and SLOs, alongside an unmodified kube-scheduler."""
 
 
 def run() -> None:
@@ -93,13 +95,9 @@ def run() -> None:
 
 
 PLAN_COMMANDS: Final[dict[str, LazyCommand]] = {
-    "solve": LazyCommand(
-        "bayplan.plan_solve", "solve", "Compute a plan from a saved or a live cluster, and change nothing."
-    ),
-    "replay": LazyCommand(
-        "bayplan.plan_solve", "replay", "Solve a problem again whose answer was refused, and judge it."
-    ),
-    "show": LazyCommand("bayplan.plan_show", "show", "Show the cluster's plans and how far they got."),
+    "solve": LazyCommand("bayplan.plan_solve", "solve", "Compute a plan for a snapshot or a live cluster (dry run)."),
+    "replay": LazyCommand("bayplan.plan_solve", "replay", "Re-solve a problem whose solution failed validation."),
+    "show": LazyCommand("bayplan.plan_show", "show", "Show the cluster's plans and their progress."),
     "abort": LazyCommand("bayplan.plan_abort", "abort", "Stop a plan before its next eviction."),
 }
 

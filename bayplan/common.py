@@ -71,12 +71,12 @@ class ProcessSettings:
 def _object_name(_ctx: click.Context, _param: click.Parameter, text: str | None) -> str | None:
     """Reject an invalid object name, with which every API request would fail with 404."""
     if text is not None and not _OBJECT_NAME.fullmatch(text):
-        raise click.BadParameter(f"{text!r} is no name of an object; allowed are small letters, digits, - and .")
+        raise click.BadParameter(f"invalid name {text!r}: expected lowercase letters, digits, '-' and '.'")
     return text
 
 
 def duration(_ctx: click.Context, _param: click.Parameter, text: str | None) -> float | None:
-    """Read a duration as in the policy: `15s`, `1m30s`."""
+    """Parse a duration in the policy's format: `15s`, `1m30s`."""
     if text is None:
         return None
     try:
@@ -84,7 +84,7 @@ def duration(_ctx: click.Context, _param: click.Parameter, text: str | None) -> 
     except ValueError as problem:
         raise click.BadParameter(str(problem)) from problem
     if wanted <= 0:
-        raise click.BadParameter(f"seen {text!r}; allowed is more than 0s")
+        raise click.BadParameter(f"expected a duration greater than 0s, got {text!r}")
     return wanted
 
 
@@ -136,22 +136,22 @@ def _kubeconfig_option(
         type=_Kubeconfig(only_with=only_with, unless=unless),
         envvar=["BAYPLAN_KUBECONFIG", "KUBECONFIG"],
         show_envvar=True,
-        help=f"How to reach the Kubernetes API. Default: {default}.",
+        help=f"Path to the kubeconfig file. Default: {default}.",
         **settings,
     )
 
 
 # For interactive commands only: a service must not pick up a user's credentials by default.
 kubeconfig_option = _kubeconfig_option(
-    "in a pod its ServiceAccount, elsewhere ~/.kube/config", callback=_kubeconfig_or_default
+    "~/.kube/config, or the ServiceAccount in a pod", callback=_kubeconfig_or_default
 )
 # For a command that needs a cluster only with an eager `--live`: without it, a stale KUBECONFIG is no error.
 live_kubeconfig_option = _kubeconfig_option(
-    "in a pod its ServiceAccount, elsewhere ~/.kube/config", only_with="live", callback=_kubeconfig_or_default
+    "~/.kube/config, or the ServiceAccount in a pod", only_with="live", callback=_kubeconfig_or_default
 )
 # The same for a command that needs a cluster unless it has an eager `--snapshot`.
 offline_kubeconfig_option = _kubeconfig_option(
-    "in a pod its ServiceAccount, elsewhere ~/.kube/config", unless="snapshot", callback=_kubeconfig_or_default
+    "~/.kube/config, or the ServiceAccount in a pod", unless="snapshot", callback=_kubeconfig_or_default
 )
 namespace_option = click.option(
     "--namespace",
@@ -161,10 +161,10 @@ namespace_option = click.option(
     callback=_object_name,
     show_envvar=True,
     show_default=True,
-    help="Where Bayplan's own objects live.",
+    help="Namespace where Bayplan is installed.",
 )
 _SERVICE_OPTIONS: Final = (
-    _kubeconfig_option("the ServiceAccount of the pod"),
+    _kubeconfig_option("the pod's ServiceAccount"),
     click.option(
         "--policy",
         type=_FILE,
@@ -172,7 +172,7 @@ _SERVICE_OPTIONS: Final = (
         default=DEFAULT_POLICY,
         show_envvar=True,
         show_default=True,
-        help="The policy file; a valid change takes effect without a restart.",
+        help="Policy file. Valid changes take effect without a restart.",
     ),
     click.option(
         "--log-level",
@@ -181,7 +181,7 @@ _SERVICE_OPTIONS: Final = (
         default=LogLevel.INFO.value,
         show_envvar=True,
         show_default=True,
-        help="The least important message that is logged.",
+        help="Minimum level of messages to log.",
     ),
     click.option(
         "--log-format",
@@ -190,7 +190,7 @@ _SERVICE_OPTIONS: Final = (
         default=LogFormat.TEXT.value,
         show_envvar=True,
         show_default=True,
-        help="Lines for people, or one JSON object a line.",
+        help="Log format: plain text, or one JSON object per line.",
     ),
     namespace_option,
     click.option(
@@ -198,14 +198,19 @@ _SERVICE_OPTIONS: Final = (
         envvar=["BAYPLAN_POD_NAME", "POD_NAME"],
         callback=_object_name,
         show_envvar=True,
-        help="This pod's name, for Leases and the wake annotation.",
+        help="Name of this pod, used to identify it in Leases and annotations.",
     ),
-    click.option("--node-name", envvar=["BAYPLAN_NODE_NAME", "NODE_NAME"], show_envvar=True, help="This pod's node."),
+    click.option(
+        "--node-name",
+        envvar=["BAYPLAN_NODE_NAME", "NODE_NAME"],
+        show_envvar=True,
+        help="Name of the node this pod runs on.",
+    ),
 )
 
 
 def common_options(command: Command) -> Callable[..., Any]:
-    """Give a command the options of every service; it gets them as one `process: ProcessSettings`."""
+    """Add the options that both services share. The command receives them as `process: ProcessSettings`."""
     names = ProcessSettings.__dataclass_fields__
 
     @functools.wraps(command)
@@ -237,7 +242,7 @@ def diagnostics_access_option(diagnostics: str) -> Callable[[Command], Command]:
         default="any",
         show_envvar=True,
         show_default=True,
-        help=f"Who may read {diagnostics}, which name pods. A forwarded port counts as loopback.",
+        help=f"Who may read {diagnostics}. These reveal pod names. Port forwarding counts as loopback.",
     )
 
 
@@ -247,7 +252,7 @@ output_option = click.option(
     type=click.Choice(["table", "json"], case_sensitive=False),
     default="table",
     show_default=True,
-    help="Tables for people, JSON for programs.",
+    help="Output format.",
 )
 
 policy_option = click.option(
@@ -255,12 +260,12 @@ policy_option = click.option(
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="The policy file. Default: a policy of nothing but default values.",
+    help="Policy file. Default: the built-in defaults.",
 )
 
 
 def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path | None) -> Path | None:
-    """Reject an output file that cannot be created, before the run whose result it is to hold."""
+    """Reject an output file that cannot be created, before any work is done."""
     if file is not None and not file.exists() and not (file.parent.is_dir() and os.access(file.parent, os.W_OK)):
         raise click.BadParameter(f"cannot create {file}: {file.parent} is not a writable folder")
     return file
@@ -269,14 +274,14 @@ def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path 
 def refuse_overwriting(file: Path | None, *, inputs: tuple[Path | None, ...]) -> None:
     """Reject an output file that is one of the command's inputs."""
     if file is not None and file.is_file() and any(one and one.is_file() and file.samefile(one) for one in inputs):
-        raise click.UsageError(f"{file} is an input of this command and would be overwritten; name another file")
+        raise click.UsageError(f"{file} is an input of this command and would be overwritten; choose another file")
 
 
 html_option = click.option(
     "--html",
     type=click.Path(dir_okay=False, writable=True, path_type=Path),
     callback=in_writable_folder,
-    help="Also write a self-contained page with a time slider into this file.",
+    help="Also write an interactive, self-contained HTML report to this file.",
 )
 
 
@@ -305,7 +310,7 @@ def _log_timestamp(record: logging.LogRecord) -> str:
 
 
 def _extras(record: logging.LogRecord) -> dict[str, Any]:
-    """Return what the caller gave as `extra=`."""
+    """Return the fields that the caller passed in `extra=`."""
     return {name: value for name, value in vars(record).items() if name not in _LOG_RECORD_FIELDS}
 
 
@@ -320,7 +325,7 @@ class TextLines(logging.Formatter):
 
 
 class JsonLines(logging.Formatter):
-    """One JSON object a line, with `time`, `level`, `logger`, `message`, what the caller added, and `exception`."""
+    """One JSON object per line, with `time`, `level`, `logger`, `message`, any extra fields, and `exception`."""
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the record as one line; values that JSON cannot encode become strings."""
@@ -338,7 +343,7 @@ class JsonLines(logging.Formatter):
 class Exit(IntEnum):
     """The exit codes of `bayplan`, documented in docs/reference/cli.md.
 
-    An unexpected exception is a bug, and ends with a traceback and code 1.
+    An unexpected exception is a bug, and exits with a traceback and status 1.
     """
 
     OK = 0
@@ -356,7 +361,7 @@ class Exit(IntEnum):
 
 
 class BadPolicy(click.ClickException):
-    """The policy does not validate; prints every error, one a line."""
+    """The policy is invalid; prints one error per line."""
 
     exit_code = Exit.BAD_POLICY
 
@@ -378,7 +383,7 @@ def exit_on_bad_policy() -> Iterator[None]:
 
 
 class NoLease(click.ClickException):
-    """Under `--once`: another process holds the leader Lease, nothing was done."""
+    """A `--once` run did nothing because another process holds the leader Lease."""
 
     exit_code = Exit.NO_LEASE
 
@@ -421,5 +426,5 @@ def stop_on_signals(stop: threading.Event | None = None) -> threading.Event:
     return event
 
 
-EXPIRED_HINT: Final = "the credentials are not accepted, perhaps they have expired: log in again"
+EXPIRED_HINT: Final = "the credentials were rejected and may have expired: log in again"
 MANDATORY_KINDS: Final = ("nodes", "pods")  # any other unreadable kind only makes rails refuse

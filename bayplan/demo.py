@@ -31,29 +31,31 @@ from simulator.trials.comparison import format_elapsed
 _BAR_WIDTH: Final = 24
 _FULL_BAR: Final = 1.5
 _RESERVED_LINES: Final = 21  # terminal lines taken by everything but the event log
-_BASELINE_TITLE: Final = "First, kube-scheduler alone"
-_BAYPLAN_TITLE: Final = "The same again, with Bayplan: extender, descheduler and solver as they are shipped"
-_PAGE_TITLE: Final = "Demo: 20 minutes of 12 nodes"
+_BASELINE_TITLE: Final = "Run 1: kube-scheduler alone"
+_BAYPLAN_TITLE: Final = "Run 2: the same scenario with Bayplan's extender, descheduler and solver"
+_PAGE_TITLE: Final = "Demo: 12 nodes over 20 minutes"
 _PAGE_NOTES: Final = (
-    "Cluster and load are simulated. Extender, descheduler and solver are the shipped ones.",
-    "Headroom and slack are as Bayplan measures them: noisy samples, averaged, and so later than the load itself.",
+    "The cluster and its load are simulated. The extender, descheduler and solver are the real code.",
+    "Headroom and slack are Bayplan's own measurements: averages of noisy samples, which lag behind the load.",
 )
 _NEXT_STEPS: Final = """\
-What next:
-  bayplan policy preset {preset}  # the policy that was in force, apart from modes, trigger and objective
-  make demo-cluster                            # in a checkout: on a real control plane
-  docs/install.md                              # on your own cluster, where it only observes at first"""
+Next steps:
+  bayplan policy preset {preset}  # print the preset that the demo's policy is based on
+  make demo-cluster                            # run a demo on a real control plane (needs a checkout)
+  docs/install.md                              # install on your cluster (starts in observe mode)"""
 
 
 def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, height: int) -> RenderableType:
     """Render progress, node table and as many recent events as fit a terminal of `height` lines."""
     table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
-    for heading in ("node", "pods", "demand for CPUs"):
+    for heading in ("node", "pods", "CPU demand"):
         table.add_column(heading, no_wrap=True)
     for node, demand in moment.demand.items():
         table.add_row(node, str(moment.pods[node]), demand_bar(demand))
-    state = f"{len(moment.waiting)} pods wait, slowest frontend {moment.slowest * 1000:.0f} ms"
-    told_at = f"{format_elapsed(moment.at)} of {format_elapsed(SCENARIO_DURATION)}" if moment.at > 0 else "pods start"
+    state = f"{len(moment.waiting)} pending, slowest frontend {moment.slowest * 1000:.0f} ms"
+    told_at = (
+        f"{format_elapsed(moment.at)} of {format_elapsed(SCENARIO_DURATION)}" if moment.at > 0 else "starting pods"
+    )
     progress = Table.grid(padding=(0, 1))
     progress.add_row(
         ProgressBar(total=SCENARIO_DURATION + SCENARIO_WARM_UP, completed=moment.at + SCENARIO_WARM_UP, width=40),
@@ -67,7 +69,7 @@ def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, hei
             Group(
                 *(Text(line, no_wrap=True, overflow="ellipsis") for line in told[-max(1, height - _RESERVED_LINES) :])
             ),
-            title="what happens",
+            title="events",
             title_align="left",
         ),
     )
@@ -92,17 +94,17 @@ def comparison_table(alone: ScenarioRun, ours: ScenarioRun) -> Table:
 
 def _rows(*stories: ScenarioRun) -> Iterable[tuple[str, ...]]:
     last = [story.last for story in stories]
-    yield "pods that wait for a node in the end", *(str(len(one.waiting)) for one in last)
-    yield "demand on the fullest node in the end", *(f"{one.demand[one.fullest]:.0%} {one.fullest}" for one in last)
+    yield "pending pods at the end", *(str(len(one.waiting)) for one in last)
+    yield "CPU demand on the busiest node at the end", *(f"{one.demand[one.fullest]:.0%} {one.fullest}" for one in last)
     yield (
-        "slowest frontend in the end (objective: 250 ms)",
+        "slowest frontend p99 at the end (SLO: 250 ms)",
         *(f"{one.slowest * 1000:.0f} ms {one.slow_on}" for one in last),
     )
-    yield "slack of that objective", *(f"{one.slack:+.2f}" for one in last)
+    yield "margin to the SLO", *(f"{one.slack:+.0%}" for one in last)
     for name, what in (
-        ("minutes in which pods waited", "waiting"),
+        ("minutes with pending pods", "waiting"),
         ("minutes with an oversubscribed node", "oversubscribed"),
-        ("minutes in which the objective was missed", "missed"),
+        ("minutes with the SLO missed", "missed"),
     ):
         yield name, *(f"{minutes(story, what):.1f}" for story in stories)
     yield "pods moved", *(str(story.granted) for story in stories)
@@ -127,23 +129,23 @@ class Screen(Protocol):
 
 
 @click.command()
-@click.option("--plain", is_flag=True, help="Print lines even on a terminal.")
+@click.option("--plain", is_flag=True, help="Print plain lines instead of live tables.")
 @click.option(
     "--picture",
     "file",
     type=click.Path(dir_okay=False, writable=True, path_type=Path),
     callback=in_writable_folder,
-    help="Also draw both runs into this file, as SVG.",
+    help="Also write an SVG chart of both runs to this file.",
 )
 @html_option
 def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
-    """Watch a simulated cluster in trouble get well again.
+    """Run a demo on a simulated cluster.
 
-    Some minutes of a cluster of 12 nodes, in seconds and without root, network or Kubernetes: first with kube-scheduler
-    alone, then with Bayplan. It ends with 0 if everything that it says came true, with 1 if not.
+    Simulates 20 minutes of an overloaded 12-node cluster twice: first with kube-scheduler alone, then with Bayplan.
+    Needs no cluster, network or root access. Exits with status 0 if all of the demo's checks pass, and 1 otherwise.
     """
     if importlib.util.find_spec("ortools") is None:
-        raise NotInstalled("the solver of plans needs OR-Tools: install Bayplan with its extra, `bayplan[optimiser]`")
+        raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
     out, stop = console(), stop_on_signals()
     policy = scenario.policy(preset_text(scenario.PRESET))
@@ -160,7 +162,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     if file is not None:
         with _writing(file):
             file.write_text(picture(alone, ours), encoding="utf-8")
-        out.print(f"\nBoth runs are drawn in {file}", markup=False)
+        out.print(f"\nWrote a chart of both runs to {file}", markup=False)
     if html is not None:
         runs = [run.recorder for run in (ours, alone) if run.recorder is not None]
         with _writing(html):
@@ -191,7 +193,7 @@ def _run_scenario(story: ScenarioRun, title: str, out: Console, *, plain: bool, 
 
 
 def _interrupted(out: Console) -> NoReturn:
-    out.print("interrupted; everything that was started has been ended")
+    out.print("interrupted; the simulation has been stopped")
     raise SystemExit(Exit.INTERRUPTED)
 
 

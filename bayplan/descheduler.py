@@ -52,19 +52,19 @@ if TYPE_CHECKING:
 
 @click.group()
 def descheduler() -> None:
-    """Evict the pods that a better placement would help."""
+    """Evict pods that would run better on another node."""
 
 
 @descheduler.command()
 @common_options
-@click.option("--once", is_flag=True, help="Run a single cycle, print what was decided, and end.")
+@click.option("--once", is_flag=True, help="Run a single cycle, print its decisions and exit.")
 @click.option(
     "--interval",
     callback=duration,
     metavar="DURATION",
     envvar="BAYPLAN_INTERVAL",
     show_envvar=True,
-    help="Time from one cycle to the next. Default: the policy's `signals.step`.",
+    help="Time between cycles. Default: the policy's `signals.step`.",
 )
 @click.option(
     "--host",
@@ -72,16 +72,16 @@ def descheduler() -> None:
     default="127.0.0.1",
     show_envvar=True,
     show_default=True,
-    help="The address for probes and metrics.",
+    help="Address to listen on for probes and metrics.",
 )
-@port_option("--port", default=8889, meaning="The port for /healthz, /readyz and /metrics; not with --once.")
+@port_option("--port", default=8889, meaning="Port for /healthz, /readyz and /metrics. Ignored with --once.")
 @diagnostics_access_option("the details of /readyz")
 @click.option(
     "--failed-solves",
     type=click.Path(file_okay=False, path_type=Path),
     envvar="BAYPLAN_FAILED_SOLVES",
     show_envvar=True,
-    help="Where to keep the problems whose answer the independent check of plans refused. Default: nowhere.",
+    help="Directory in which to save failed solves, for `bayplan plan replay`. Default: not saved.",
 )
 @output_option
 def run(  # noqa: PLR0913  # one argument an option, as click has it
@@ -95,13 +95,13 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     output: str,
     diagnostics_access: str = "any",
 ) -> None:
-    """Evict the few pods that would fare better elsewhere.
+    """Run the descheduler.
 
-    Those are the ones whose contention or SLO breach is real, lasting and a matter of placement.
+    Evicts pods that suffer sustained contention or miss an SLO, if moving them would help. Runs until SIGTERM, unless
+    --once is given.
 
-    Without --once it runs until SIGTERM. With it, it ends with 4 when the policy says enforce and another process
-    holds the Lease; while observing it needs no Lease, and without it writes nothing but events. Without
-    Bayplan's CRDs an observing run writes nothing at all, and an enforcing one exits with 5.
+    With --once in enforce mode, exits with status 4 if another process holds the leader Lease, and 5 if Bayplan's CRDs
+    are missing. Observe mode needs neither: without the Lease it writes only events, and without the CRDs nothing.
     """
     set_up_logging(process.log_level, process.log_format)
     keep_freed_memory()
@@ -120,7 +120,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
                 result = _once(made)
             _print(result, made.planned, output)
             if not made.installed:
-                click.echo("Bayplan's CRDs are not installed: decided as with an empty ledger, wrote nothing", err=True)
+                click.echo("Bayplan's CRDs are not installed: assumed no past evictions and wrote nothing", err=True)
             _require_listings(result)
             _require_signals(result)
         else:
@@ -130,7 +130,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
 
 
 def _read_policy(process: ProcessSettings) -> PolicyFile:
-    """Read the policy. If it is rejected, say so in the report, which would otherwise keep its last state."""
+    """Read the policy. If it is invalid, record that in the report, which would otherwise go stale."""
     try:
         return PolicyFile(process.policy)
     except PolicyErrors as errors:
@@ -141,7 +141,7 @@ def _read_policy(process: ProcessSettings) -> PolicyFile:
 
 
 def _holder(process: ProcessSettings) -> str:
-    # A restarted container keeps its pod's name, but must not take the records of its predecessor for its own.
+    # A restarted container keeps its pod's name, but must not mistake its predecessor's records for its own.
     return f"{process.pod_name or socket.gethostname()}_{uuid.uuid4()}"
 
 

@@ -29,7 +29,7 @@ _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AdminAddress:
-    """The listen address for probes, metrics and explanations, and what it serves to whom."""
+    """The address and access settings of the listener for probes, metrics and explanations."""
 
     host: str
     port: int
@@ -39,7 +39,7 @@ class AdminAddress:
 
 @click.group()
 def extender() -> None:
-    """Answer kube-scheduler's filter, prioritize and preempt calls."""
+    """Serve kube-scheduler's filter, prioritize and preempt calls."""
 
 
 @extender.command()
@@ -50,7 +50,7 @@ def extender() -> None:
     default="127.0.0.1",
     show_envvar=True,
     show_default=True,
-    help="Address for kube-scheduler's calls; anything but loopback needs a certificate.",
+    help="Address to listen on for kube-scheduler's calls. A non-loopback address requires TLS.",
 )
 @port_option("--port", default=8888, meaning="Port for kube-scheduler's calls.")
 @click.option(
@@ -62,24 +62,28 @@ def extender() -> None:
     help="Address for probes, metrics and explanations.",
 )
 @port_option("--admin-port", default=8889, meaning="Port for probes, metrics and explanations.")
-@diagnostics_access_option("/explain, /nodes and the remarks of /readyz")
+@diagnostics_access_option("/explain, /nodes and the details of /readyz")
 @click.option(
     "--page",
     is_flag=True,
     envvar="BAYPLAN_PAGE",
     show_envvar=True,
-    help="Serve the read-only page for `bayplan page` on the admin port, to loopback only.",
+    help="Serve the read-only page for `bayplan page` on the admin port (loopback clients only).",
 )
 @click.option(
-    "--tls-certificate", type=_FILE, envvar="BAYPLAN_TLS_CERTIFICATE", show_envvar=True, help="Own certificate (PEM)."
+    "--tls-certificate",
+    type=_FILE,
+    envvar="BAYPLAN_TLS_CERTIFICATE",
+    show_envvar=True,
+    help="Server certificate (PEM).",
 )
-@click.option("--tls-key", type=_FILE, envvar="BAYPLAN_TLS_KEY", show_envvar=True, help="Its key (PEM).")
+@click.option("--tls-key", type=_FILE, envvar="BAYPLAN_TLS_KEY", show_envvar=True, help="Server private key (PEM).")
 @click.option(
     "--tls-client-ca",
     type=_FILE,
     envvar="BAYPLAN_TLS_CLIENT_CA",
     show_envvar=True,
-    help="An authority (PEM); with it, only clients with a certificate of it are answered.",
+    help="CA certificate (PEM). If set, clients must present a certificate signed by this CA.",
 )
 def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     *,
@@ -94,11 +98,10 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     page: bool = False,
     diagnostics_access: str = "any",
 ) -> None:
-    """Answer kube-scheduler's calls.
+    """Run the scheduler extender.
 
-    On SIGTERM it is not ready any more, finishes what is under way, and ends within 20 s.
-
-    The files of --tls-... are read again for each connection: a rotated certificate needs no restart.
+    On SIGTERM, it reports not ready, finishes in-flight requests and exits within 20 s. The TLS files are reloaded for
+    each connection, so certificates can be rotated without a restart.
     """
     set_up_logging(process.log_level, process.log_format)
     try:
@@ -108,7 +111,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     except ValueError as problem:
         raise click.UsageError(str(problem)) from problem
     if port == admin_port != 0:
-        raise click.UsageError(f"--port and --admin-port are both {port}; allowed are two ports")
+        raise click.UsageError(f"--port and --admin-port must differ, got {port} for both")
     with exit_on_bad_policy():
         policy_file = PolicyFile(process.policy)
     _check_api(process)

@@ -55,8 +55,8 @@ def policy_or_default(path: Path | None) -> LoadedPolicy:
 def cluster_connection(kubeconfig: Path | None) -> Iterator[KubeClient]:
     """Connect to the cluster, turning API errors and malformed responses into `ClusterUnreachable`."""
     if kubeconfig is None and not in_pod():
-        none = f"--kubeconfig, BAYPLAN_KUBECONFIG and KUBECONFIG name none, and there is no {default_kubeconfig_path()}"
-        raise ClusterUnreachable(f"no kubeconfig: {none}; nor is this a pod with a ServiceAccount")
+        hint = f"set --kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG, or create {default_kubeconfig_path()}"
+        raise ClusterUnreachable(f"no kubeconfig found, and not in a pod with a ServiceAccount: {hint}")
     try:
         api = connect(kubeconfig)
         try:
@@ -65,7 +65,7 @@ def cluster_connection(kubeconfig: Path | None) -> Iterator[KubeClient]:
             api.close()
     except NotFound as problem:
         # Callers handle missing objects themselves, so this 404 means a missing CRD.
-        text = f"{_credentials_source(kubeconfig)}: the cluster has no such kind, is Bayplan installed there? {problem}"
+        text = f"{_credentials_source(kubeconfig)}: resource type not found; is Bayplan installed? {problem}"
         raise ClusterUnreachable(text) from problem
     except Unauthorized as problem:
         raise ClusterUnreachable(f"{_credentials_source(kubeconfig)}: {problem}; {EXPIRED_HINT}") from problem
@@ -94,7 +94,7 @@ def live_snapshot(whence: ClusterAccess, policy: Policy) -> Snapshot:
             raise ClusterUnreachable(f"the {kind} cannot be listed: {snapshot.cluster.unreadable[kind]}")
     for step, text in troubles.items():
         if not step.startswith("signal"):  # signal errors are already logged
-            click.echo(f"not known ({step}): {text}", err=True)
+            click.echo(f"warning: incomplete data ({step}): {text}", err=True)
     return snapshot
 
 
@@ -105,15 +105,15 @@ def snapshot() -> None:
 
 @snapshot.command()
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--mask", "masked", is_flag=True, help="Replace every name, so that the file can be shown to others.")
+@click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
 @policy_option
 @kubeconfig_option
 @namespace_option
 def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | None, namespace: str) -> None:
-    """Save the cluster to FILE for `bayplan plan solve`.
+    """Save the cluster's state to FILE, for `bayplan plan solve`, `explain` or `replay`.
 
-    The file has the cluster, the ledger and what is measured; the cluster is only read. Masked names cannot be turned
-    back, and each file has other ones.
+    The snapshot contains the cluster's objects, eviction records and current measurements. Nothing in the cluster is
+    changed. Masking is irreversible, and gives different names in each file.
     """
     if not file.resolve().parent.is_dir():  # fail early: reading the cluster can take minutes
         raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")

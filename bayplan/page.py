@@ -21,13 +21,13 @@ from sources.kube.extender_proxy import AdminPage, ExtenderPod, find_replicas, g
 _HOST: Final = "127.0.0.1"
 _TIMEOUT: Final = 10.0
 _SWITCH_ON: Final = (
-    "switch it on with the chart's `page.enabled=true`, the Kustomize component `page`, or `extender run --page`"
+    "enable it with the chart's `page.enabled=true`, the Kustomize component `page`, or `extender run --page`"
 )
-_RIGHTS: Final = "It needs `list` on pods, and `get` and `create` on pods/portforward, as in the Role bayplan-page"
+_RIGHTS: Final = "You need `list` on pods, and `get` and `create` on pods/portforward; see the Role bayplan-page"
 
 
 class PageForwarder:
-    """Forwards requests to one replica, and changes to another when that one fails."""
+    """Forwards requests to one replica, and fails over to another."""
 
     def __init__(self, client: KubeClient, namespace: str) -> None:
         self.replica: ExtenderPod | None = None
@@ -55,8 +55,8 @@ class PageForwarder:
             if answer.status != HTTPStatus.NOT_FOUND:
                 self.replica = replica
                 return answer
-            errors[replica.name] = f"the page is off in extender {replica}: {_SWITCH_ON}"
-        none = f"there is no extender pod in namespace {self._namespace}; name Bayplan's with --namespace"
+            errors[replica.name] = f"the page is disabled in extender {replica}: {_SWITCH_ON}"
+        none = f"there is no extender pod in namespace {self._namespace}; set Bayplan's namespace with --namespace"
         raise Unreachable("\n".join(errors.values()) or none)
 
     def _candidates(self) -> Iterator[ExtenderPod]:
@@ -87,23 +87,21 @@ def create_forwarding_app(forwarder: PageForwarder) -> Flask:
 @click.command()
 @kubeconfig_option
 @namespace_option
-@click.option("--port", type=click.IntRange(0, 65535), default=0, help="Local port. Default: a free one.")
-@click.option("--no-browser", is_flag=True, help="Only print the address.")
+@click.option("--port", type=click.IntRange(0, 65535), default=0, help="Local port. Default: any free port.")
+@click.option("--no-browser", is_flag=True, help="Print the URL without opening a browser.")
 def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool) -> None:
     """Open the live page of nodes, workloads, decisions and plans.
 
-    Forwards it from an extender through the API server to 127.0.0.1, until Ctrl-C. The page is read-only. The extender
-    must run with --page (Helm: page.enabled=true).
+    Forwards the read-only page from an extender to 127.0.0.1 through the API server, until you press Ctrl-C. The
+    extender must run with --page (Helm: page.enabled=true).
     """
     forwarder = _connect(kubeconfig, namespace)
     try:
         server = AdminServer(create_forwarding_app(forwarder), host=_HOST, port=port)
     except OSError as error:
-        raise click.ClickException(
-            f"cannot listen on {_HOST} port {port}; without --port a free one is taken"
-        ) from error
+        raise click.ClickException(f"cannot listen on {_HOST} port {port}; omit --port to use any free port") from error
     stop, url = stop_on_signals(), f"http://{_HOST}:{server.port}/page/"
-    click.echo(f"The page of extender {forwarder.replica} is at {url} (Ctrl-C ends it)")
+    click.echo(f"The page of extender {forwarder.replica} is at {url} (press Ctrl-C to stop)")
     if not no_browser:
         # In a thread, because some browsers' commands return only when their window is closed.
         threading.Thread(target=webbrowser.open, args=(url,), daemon=True).start()

@@ -12,18 +12,18 @@ from sources.kube import leases, reviews
 from sources.kube.api import AlreadyExists, ApiError, Conflict, KubeApi, NotFound
 
 _LEADER_LEASE: Final = "bayplan-descheduler"
-_NAMESPACE_HINT: Final = "give Bayplan's namespace with --namespace"
+_NAMESPACE_HINT: Final = "set Bayplan's namespace with --namespace"
 
 
 @click.command()
-@click.option("--reason", default="", help="Why, for the report, `explain` and `doctor`.")
+@click.option("--reason", default="", help="Reason for the pause, shown in the report, `explain` and `doctor`.")
 @kubeconfig_option
 @namespace_option
 def pause(*, reason: str, kubeconfig: Path | None, namespace: str) -> None:
-    """Stop all evictions, those of plans included, until `bayplan resume`. Scheduling goes on.
+    """Pause all evictions, including those made by plans, until `bayplan resume`.
 
-    Creates the Lease bayplan-pause with your own rights; the descheduler reads it before every eviction. If evictions
-    are already paused, that pause stays as it is.
+    Scheduling is not affected. Uses your credentials to create the Lease bayplan-pause, which the descheduler checks
+    before every eviction. An existing pause is left unchanged.
     """
     with cluster_connection(kubeconfig) as api:
         body = leases.encode_pause(Pause(by=reviews.who_am_i(api) or "", reason=reason), namespace)
@@ -42,7 +42,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str) -> None:
 @kubeconfig_option
 @namespace_option
 def resume(*, kubeconfig: Path | None, namespace: str) -> None:
-    """End a `bayplan pause`, by deleting its Lease. `eviction.paused` in the policy still holds."""
+    """Resume evictions after `bayplan pause`. Does not override `eviction.paused` in the policy."""
     with cluster_connection(kubeconfig) as api:
         ended = _read_pause(api, namespace)
         try:
@@ -54,7 +54,7 @@ def resume(*, kubeconfig: Path | None, namespace: str) -> None:
 
 
 def _read_pause(api: KubeApi, namespace: str) -> Pause | None:
-    """Return the pause if it can be read; both commands work without the right to."""
+    """Return the pause, or None if it cannot be read. Neither command requires read permission."""
     try:
         return leases.decode_pause(api.request("GET", leases.leases_path(namespace, leases.PAUSE)).body)
     except ApiError:

@@ -15,21 +15,25 @@ from sources.runtime import SystemClock
 @click.command()
 @click.argument("name", required=False)
 @click.option(
-    "--reason", default="asked for on the command line", show_default=True, help="Why, for the plan's status."
+    "--reason",
+    default="asked for on the command line",
+    show_default=True,
+    help="Reason to record in the plan's status.",
 )
 @kubeconfig_option
 @namespace_option
 def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: str) -> None:
-    """Abort the plan NAME, or without a name the one in force. What was evicted already is placed as usual.
+    """Abort the plan NAME (default: the active plan) before its next eviction.
 
-    It is written with your own rights: you need to patch placementplans in Bayplan's namespace.
+    Pods that were already evicted are scheduled as usual. You need permission to patch placementplans in Bayplan's
+    namespace.
     """
     with cluster_connection(kubeconfig) as api:
         plan = request_plan_abort(api, namespace, name=name, reason=reason)
     click.echo(
-        f"plan {plan.name} ({plan.phase}) is asked to end, and evicts nobody more. The next plan may follow in five "
-        'minutes; plan.trigger: "off" and plan.relief: false in the policy keep it away'
-        + (", with plan.room.maxMoves: 0" if plan.trigger == KEEP_ROOM else "")
+        f"abort requested: plan {plan.name} ({plan.phase}) will evict no more pods. A new plan may start in 5 min; "
+        'to prevent that, set plan.trigger: "off" and plan.relief: false in the policy'
+        + (", and plan.room.maxMoves: 0" if plan.trigger == KEEP_ROOM else "")
     )
 
 
@@ -37,14 +41,14 @@ def request_plan_abort(api: KubeApi, namespace: str, *, name: str | None, reason
     """Request an abort of the named plan, or of the active one, and return the plan.
 
     Raises:
-        UsageError: there is no such plan, or it is over.
+        UsageError: there is no such plan, or it has already ended.
     """
     clock = SystemClock()
     store = PlanStore(api, namespace=namespace, clock=clock)
     if name is None:
         name = SlotKeeper(api, namespace=namespace, holder="", clock=clock).read().plan
         if name is None:
-            raise click.UsageError(f"no plan is in force in {namespace}; nothing is to be aborted")
+            raise click.UsageError(f"no active plan in {namespace}; nothing to abort")
     plan = store.read(name)
     if plan is None:
         raise click.UsageError(f"there is no plan {name!r} in {namespace}; `bayplan plan show` lists them")
@@ -52,7 +56,7 @@ def request_plan_abort(api: KubeApi, namespace: str, *, name: str | None, reason
         try:
             plan = store.ask_to_abort(plan, reason)
         except NotFound as gone:
-            raise click.UsageError(f"the plan {name} is over: nothing was found better, and it was deleted") from gone
+            raise click.UsageError(f"plan {name} has already ended: it found no improvement and was deleted") from gone
     if plan.phase.ended:  # it may have ended since it was read
-        raise click.UsageError(f"the plan {name} is over: {plan.phase}")
+        raise click.UsageError(f"plan {name} has already ended: {plan.phase}")
     return plan

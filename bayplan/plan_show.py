@@ -19,7 +19,7 @@ from sources.runtime import SystemClock
 @namespace_option
 @output_option
 def show(name: str | None, *, kubeconfig: Path | None, namespace: str, output: str) -> None:
-    """Show the plan NAME with its steps, or without a name all plans, the newest first."""
+    """Show the plan NAME and its steps. Without NAME, list all plans, newest first."""
     with cluster_connection(kubeconfig) as api:
         plans = find_plans(api, namespace, name)
     output_plans(plans, single=name is not None, output=output)

@@ -33,7 +33,7 @@ from sources.text_files import read_utf8
 solver_option: Final = click.option(
     "--solver",
     type=click.Choice(("bayplan", "released", "repaired", "command"), case_sensitive=False),
-    help="Which solver is asked. Default: the policy's.",
+    help="Solver to use. Default: the policy's `plan.solver`.",
 )
 
 
@@ -42,7 +42,7 @@ def with_plan_overrides(policy: Policy, changes: Mapping[str, Any]) -> Policy:
     given = {name: value for name, value in changes.items() if value is not None}
     plan = policy.plan.model_copy(update=given)
     if plan.solver == "command" and not plan.command:
-        raise click.UsageError("seen --solver command and a policy without plan.command; allowed is one with it")
+        raise click.UsageError("--solver command requires plan.command in the policy")
     return policy.model_copy(update={"plan": plan})
 
 
@@ -66,7 +66,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     if text.lower() == "any":
         return "any"
     if not text.isdecimal() or int(text) > LARGEST:
-        raise click.BadParameter(f"seen {text!r}; allowed is a whole number of 0 to {LARGEST}, or any")
+        raise click.BadParameter(f"expected an integer from 0 to {LARGEST} or 'any', got {text!r}")
     return int(text)
 
 
@@ -76,24 +76,27 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     "--live",
     is_flag=True,
     is_eager=True,
-    help="Take the cluster as it is now instead of a saved snapshot; only reads it.",
+    help="Read the live cluster instead of a snapshot.",
 )
 @policy_option
 @live_kubeconfig_option
 @namespace_option
 @click.option(
-    "--time-limit", callback=duration, metavar="DURATION", help="How long each solve may take. Default: the policy's."
+    "--time-limit",
+    callback=duration,
+    metavar="DURATION",
+    help="Time limit per solve. Default: the policy's `plan.timeLimit`.",
 )
 @click.option(
     "--order",
     type=click.Choice(["placement-first", "frozen"], case_sensitive=False),
-    help="What comes first. Default: the policy's.",
+    help="How placing pods is ranked against disrupting them. Default: the policy's `plan.order`.",
 )
 @click.option(
     "--price",
     callback=_price,
     metavar="PODS",
-    help="How many more disruptions one more placed pod may cost, or `any`. Default: the policy's.",
+    help="Maximum disruptions per additional pod placed, or `any`. Default: the policy's `plan.price`.",
 )
 @solver_option
 @click.option(
@@ -101,9 +104,9 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     type=click.IntRange(0, LARGEST),
     default=1,
     show_default=True,
-    help="What the solver's random choices begin with. Runs that end by time differ all the same.",
+    help="Random seed for the solver. Runs that hit the time limit can still differ.",
 )
-@click.option("--no-curve", "alone", is_flag=True, help="Do not solve for other prices as well.")
+@click.option("--no-curve", "alone", is_flag=True, help="Skip the comparison with other values of --price.")
 @output_option
 def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     snapshot: Path | None,
@@ -120,14 +123,14 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     alone: bool,
     output: str,
 ) -> None:
-    """Compute the plan for SNAPSHOT, or with --live for the cluster of now, print it, and change nothing.
+    """Compute and print a plan for SNAPSHOT or the live cluster, without changing anything.
 
-    Beside the plan stands what it was chosen by, what is proven of it, and how many pods other prices would place.
-    With plan.keepRoom, the room that is kept and the plan for missing room follow.
+    Also prints the objective values and bounds, and how many pods would be placed at other values of --price. If the
+    policy sets plan.keepRoom, also prints the room available and a plan to free any that is missing.
     """
     if (snapshot is None) == (not live):
-        seen = "both a SNAPSHOT and --live" if live else "neither a SNAPSHOT nor --live"
-        raise click.UsageError(f"seen {seen}; allowed is either a SNAPSHOT or --live")
+        given = "both" if live else "neither"
+        raise click.UsageError(f"expected either SNAPSHOT or --live, got {given}")
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
     wanted = with_plan_overrides(policy_or_default(policy).policy, changes)
     taken = (
@@ -168,9 +171,10 @@ def _read(path: Path) -> Snapshot:
 @policy_option
 @solver_option
 def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
-    """Solve PROBLEM again, a file that `--failed-solves` of the descheduler has kept, and say what the check says.
+    """Re-solve a saved problem and validate the result.
 
-    It says so of the answer that was refused then, and of the solver's answer now. No cluster is needed.
+    PROBLEM is a file saved by `bayplan descheduler run --failed-solves`. Both the solution that was rejected and the
+    new one are validated. No cluster is needed.
     """
     try:
         saved = protocol.decode_rejected(read_utf8(problem))

@@ -33,10 +33,10 @@ def preset_text(name: str) -> str:
     """Return a preset as it was written, comments included.
 
     Raises:
-        KeyError: there is no such preset; the message names those that are.
+        KeyError: there is no such preset; the message lists the available ones.
     """
     if name not in preset_names():
-        raise KeyError(f"no preset {name!r}; allowed is {', '.join(preset_names())}")
+        raise KeyError(f"no preset {name!r}; expected one of {', '.join(preset_names())}")
     return (_PRESETS_FOLDER / f"{name}.yaml").read_text(encoding="utf-8")
 
 
@@ -47,14 +47,16 @@ def load_preset(name: str) -> LoadedPolicy:
 
 @click.group()
 def policy() -> None:
-    """Check policies, show presets and the schema."""
+    """Validate a policy, or print a preset or the schema."""
 
 
 @policy.command()
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path), required=False)
 @click.option("--preset", "preset_name", help="Check a shipped preset instead of a file.")
-@click.option("--live", is_flag=True, is_eager=True, help="Also run every query and compare it with the cluster.")
-@click.option("--prometheus-url", metavar="URL", help="With --live: ask here instead of at signals.prometheus.url.")
+@click.option(
+    "--live", is_flag=True, is_eager=True, help="Also run every query and compare the results with the cluster."
+)
+@click.option("--prometheus-url", metavar="URL", help="With --live, query this URL instead of signals.prometheus.url.")
 @live_kubeconfig_option
 @output_option
 def check(  # one for each option
@@ -66,14 +68,13 @@ def check(  # one for each option
     prometheus_url: str | None = None,
     kubeconfig: Path | None = None,
 ) -> None:
-    """Check a policy and show what it does.
+    """Validate a policy and summarize its settings.
 
-    Every error and warning is printed with its line and path. It ends with 0 when the policy is valid (warnings are
-    not errors), with 3 when it is not. With --live it ends with 7 when no signal can be read, with 8 when some
-    cannot be used.
+    Prints each error and warning with its line and field path. Exits with status 0 if the policy is valid, even with
+    warnings, and 3 if it is not. With --live, exits with 7 if no signal can be read, and 8 if some are unusable.
     """
     if (file is None) == (preset_name is None):
-        raise click.UsageError("give either a FILE or --preset NAME")
+        raise click.UsageError("expected either FILE or --preset NAME")
     if prometheus_url is not None and not live:
         raise click.UsageError("--prometheus-url needs --live")
     try:
@@ -132,9 +133,9 @@ def schema() -> None:
 @policy.command()
 @click.argument("name", required=False)
 def preset(name: str | None) -> None:
-    """Print a preset, or the names of all.
+    """Print the preset NAME, or list all presets.
 
-    It is printed with its comments, to begin a policy with.
+    The output includes comments and is a good starting point for your own policy.
     """
     if name is None:
         click.echo("\n".join(preset_names()))
@@ -145,7 +146,7 @@ def preset(name: str | None) -> None:
 
 def _require_preset(name: str) -> None:
     if name not in preset_names():
-        raise click.UsageError(f"there is no preset {name!r}; allowed is {', '.join(preset_names())}")
+        raise click.UsageError(f"unknown preset {name!r}; expected one of {', '.join(preset_names())}")
 
 
 def _preset(name: str) -> LoadedPolicy:
@@ -192,13 +193,16 @@ def _plans(policy_: Policy) -> str:
 
 def _overview(policy_: Policy) -> Table:
     signals, eviction = policy_.signals, policy_.eviction
-    table = Table("setting", "value", title="What it does")
+    table = Table("setting", "value", title="Summary")
     rows = {
         "mode": eviction.mode + (", paused" if eviction.paused else ""),
         "source": f"{signals.source}, every {duration_text(signals.step)}",
         "resources": ", ".join(signals.resources) or "none",
         "objectives": ", ".join(slo.name for slo in policy_.slos) or "none",
-        "nodes refused": f"below {policy_.buoyancy.filter_below:g}, at most {policy_.buoyancy.max_refused_nodes:.0%}",
+        "nodes refused": (
+            f"below {policy_.buoyancy.filter_below:.0%} headroom, "
+            f"at most {policy_.buoyancy.max_refused_nodes:.0%} of nodes"
+        ),
         "limits": "\n".join(_limit(limit) for limit in eviction.limits) or "none",
         "plans": _plans(policy_),
     }
@@ -208,8 +212,7 @@ def _overview(policy_: Policy) -> Table:
 
 
 def _limit(limit: Limit) -> str:
-    whose = "in all" if limit.scope == "cluster" else f"a {limit.scope}"
-    return f"{limit.max} {whose} in {duration_text(limit.window)}"
+    return f"{limit.max} per {limit.scope} in {duration_text(limit.window)}"
 
 
 def _warnings(warnings: tuple[PolicyProblem, ...]) -> Table:

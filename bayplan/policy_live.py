@@ -38,9 +38,10 @@ def probe_cluster(policy: Policy, kubeconfig: Path | None, *, direct: bool = Fal
 def open_prometheus(
     settings: Prometheus, api: KubeApi, *, at: float, namespace: str, direct: bool
 ) -> tuple[QuerySource, str]:
-    """Return the API server's proxy to the URL's Service, or a direct source and what ruled out the proxy.
+    """Connect to Prometheus through the API server's Service proxy, or else directly.
 
-    The URL itself is the fallback, since a VPN may reach what the caller has no right to proxy.
+    Also returns why the proxy could not be used. The direct URL is the fallback because a user without proxy permission
+    may still reach it, for example over a VPN.
     """
     why = ""
     try:
@@ -71,7 +72,7 @@ def probe_signals(
         with closing(source):
             report = probe_prometheus(policy, source, targets)
         if report.lost and why:
-            return replace(report, lost=f"{why}; directly: {report.lost}; --prometheus-url can name a port-forward")
+            return replace(report, lost=f"{why}; directly: {report.lost}; try a port-forward with --prometheus-url")
         return report
     finally:
         logging.disable(logging.NOTSET)
@@ -124,7 +125,7 @@ def print_report(report: Report) -> None:
     """Print a row for each query, then the findings."""
     out = console()
     if report.probes and not report.lost:
-        names = ("query", "series", "maps", "fresh", "age", "interval", "window", "state")
+        names = ("query", "series", "matched", "fresh", "age", "interval", "window", "state")
         table = Table(*(Column(name, overflow="fold") for name in names), title="Signals")
         for one in report.probes:
             table.add_row(*_row(one))
@@ -142,7 +143,7 @@ def _summary(report: Report) -> str:
     if not report.probes:
         return "the policy has no queries"
     if untested := [one.name for one in report.probes if not one.expected and not one.matched]:
-        return f"no query fails, but the cluster has no nodes or pods to compare with: {', '.join(untested)}"
+        return f"no query failed, but the cluster has no nodes or pods to compare with: {', '.join(untested)}"
     return "every query works"
 
 

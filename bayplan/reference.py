@@ -1,4 +1,4 @@
-"""`python -m bayplan.reference`: writes the generated pages of docs/reference out of the code they describe."""
+"""`python -m bayplan.reference`: generates pages in docs/reference from the code that they describe."""
 
 import sys
 from collections.abc import Callable, Mapping

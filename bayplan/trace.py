@@ -37,7 +37,7 @@ _ROWS: Final = (
     ("pods", "pods", ","),
     ("never_ran", "pods that never ran", ","),
     ("latency", "mean latency (s)", ".2f"),
-    ("natural_ends", "natural ends", ","),
+    ("natural_ends", "pods that finished", ","),
     ("preemptions", "preemptions", ","),
     ("evictions", "evictions", ","),
     ("placed_by_plans", "pods placed by plans", ","),
@@ -49,29 +49,29 @@ _ROWS: Final = (
 
 @click.group()
 def trace() -> None:
-    """Generate workload traces and measure what plans gain on them; needs no cluster."""
+    """Generate workload traces and benchmark plans on them. No cluster is needed."""
 
 
 @trace.command(context_settings={"show_default": True})
 @click.argument("file", type=_OUTPUT)
-@click.option("--nodes", type=click.IntRange(1, MAX_NODES), default=32, help="Nodes of 1 CPU and 1 GiB.")
+@click.option("--nodes", type=click.IntRange(1, MAX_NODES), default=32, help="Number of nodes, each 1 CPU and 1 GiB.")
 @click.option("--priorities", type=click.IntRange(1, 100), default=4, help="Number of priority classes.")
 @click.option("--gap", metavar="DURATION", default="8s", callback=duration, help="Mean time between arrivals.")
 @click.option("--duration", "lasts", metavar="DURATION", default="2h", callback=duration, help="Length of the trace.")
 @click.option("--seed", type=click.IntRange(0), default=SEEDS[0], help="The same seed gives the same trace.")
 def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: float, seed: int) -> None:
-    """Write a trace to FILE, or with - to standard output.
+    """Write a trace to FILE (`-` for standard output).
 
-    Its pods request 90 % of the cluster on average.
+    On average, its pods request 90% of the cluster's capacity.
     """
     if not 0 < lasts <= min(MAX_SECONDS, gap * _MAX_ARRIVALS):
         allowed = f"at most {MAX_SECONDS / 3600:.0f}h and {_MAX_ARRIVALS:,} times --gap"
-        raise click.UsageError(f"seen a --duration of {lasts:g}s and a --gap of {gap:g}s; allowed is {allowed}")
+        raise click.UsageError(f"expected a --duration of {allowed}, got {lasts:g}s with --gap {gap:g}s")
     try:
         content = generate_trace(Shape(nodes=nodes, tiers=priorities, gap=gap, lasts=lasts), seed)
     except (RuntimeError, ValueError) as error:
         raise click.UsageError(
-            f"no lifetimes between 2s and 24h fill {nodes} nodes to 90 % with an arrival every {gap:g}s; "
+            f"cannot fill {nodes} nodes to 90% with an arrival every {gap:g}s and pod lifetimes of 2s to 24h; "
             "try another --gap or --seed, or a longer --duration"
         ) from error
     try:
@@ -84,8 +84,8 @@ def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: floa
 @trace.command(context_settings={"show_default": True})
 @click.argument("file", type=_FILE)
 @click.option("--policy", type=_FILE, help="Also play the trace with Bayplan under this policy.")
-@click.option("--preemption/--no-preemption", default=True, help="kube-scheduler's DefaultPreemption.")
-@click.option("--output", "-o", type=click.Choice(["table", "json"]), default="table", help="For people or programs.")
+@click.option("--preemption/--no-preemption", default=True, help="Enable kube-scheduler's DefaultPreemption plugin.")
+@click.option("--output", "-o", type=click.Choice(["table", "json"]), default="table", help="Output format.")
 def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> None:
     """Play the trace in FILE and print usage, latency and deletions.
 
@@ -117,7 +117,7 @@ def _checked(path: Path) -> Policy:
     with exit_on_bad_policy():
         policy = read_policy(path).policy
     if policy.plan.active and importlib.util.find_spec("ortools") is None:
-        raise NotInstalled("the solver of plans needs OR-Tools: install Bayplan with its extra, `bayplan[optimiser]`")
+        raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
     needs = {
         "a plan.trigger": policy.plan.trigger != "off",
         "enforce in eviction.mode and plan.mode": policy.carries_out_plans,

@@ -22,7 +22,7 @@ from policies.values.pods import Pod
 from policies.values.signals import Traces
 from sources.kube.decode_fields import rfc3339
 
-MOST_PODS: Final = 20  # of a workload; each costs a list of the pods on its node
+MOST_PODS: Final = 20  # per workload; each one requires listing the pods on its node
 
 
 def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
@@ -91,7 +91,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
     headroom = {row["node"]: row["headroom"] for row in rows if row.get("headroom") is not None}
     bound = sorted((pod for pod in pods if pod.node), key=lambda pod: (headroom.get(pod.node, math.inf), pod.name))
     if len(bound) > MOST_PODS:
-        inputs.missing["pods"] = f"of {len(bound)} bound pods, the {MOST_PODS} on the fullest nodes are judged"
+        inputs.missing["pods"] = f"only the {MOST_PODS} of {len(bound)} pods on the busiest nodes were evaluated"
     bound = bound[:MOST_PODS]
     case = inputs.case(bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
     return _policy(inputs) | {
@@ -152,7 +152,7 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
 
 
 def _evictions(case: EvictionCase, pods: Sequence[Pod]) -> list[Json]:
-    """Judge several pods; those that a rule proposes come first, in its order."""
+    """Evaluate several pods. Eviction candidates come first, in the order of their rank."""
     found = (_eviction(case, pod) for pod in pods)
     return sorted(found, key=lambda one: (min((rule["rank"] for rule in one["rules"]), default=math.inf), one["pod"]))
 
@@ -230,7 +230,7 @@ def _last_run(inputs: Inputs, field: str, name: str, *, around: Collection[str] 
 
 
 def _plan_step(inputs: Inputs, pod: Pod, placement: Json | None) -> Json | None:
-    """Return what the plan in force does with a running pod."""
+    """Return the active plan's step for a running pod, if any."""
     active = (placement or {}).get("plan")
     plan = inputs.plan(active["name"]) if active else None
     if plan is None:

@@ -40,23 +40,25 @@ class _SubjectChoice(click.Choice[str]):
         word = value.lower().partition("/")[0]
         meant = _KUBECTL.get(word) or _KUBECTL.get(word.removesuffix("s"), word.removesuffix("s"))
         if meant in _FORMS and meant != value.lower():
-            raise click.UsageError(f"seen {value!r}; allowed is `explain {meant} {_FORMS[meant]}`", ctx)
+            raise click.UsageError(f"expected `explain {meant} {_FORMS[meant]}`, got {value!r}", ctx)
         return super().convert(value, param, ctx)
 
 
 @click.command()
 @click.argument("subject", type=_SubjectChoice(list(_FORMS), case_sensitive=False))
 @click.argument("name")
-@click.option("--snapshot", type=_FILE, is_eager=True, help="Answer from a file of `bayplan snapshot save`, offline.")
+@click.option(
+    "--snapshot", type=_FILE, is_eager=True, help="Work offline from a file saved by `bayplan snapshot save`."
+)
 @click.option(
     "--policy",
     type=_FILE,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="The policy file. Default: the cluster's ConfigMap bayplan-policy; default values with --snapshot.",
+    help="Policy file. Default: the ConfigMap bayplan-policy, or the built-in defaults with --snapshot.",
 )
-@click.option("--kind", help="The workload's kind, if several have its name.")
-@click.option("--all", "everything", is_flag=True, help="Show every node and record, not five of each group.")
+@click.option("--kind", help="Kind of the workload, if several workloads share the name.")
+@click.option("--all", "everything", is_flag=True, help="Show all nodes and records instead of five per group.")
 @offline_kubeconfig_option
 @namespace_option
 @output_option
@@ -72,28 +74,28 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     namespace: str,
     output: str,
 ) -> None:
-    """Say why Bayplan decides as it does. Only reads, with your own rights.
+    """Explain Bayplan's decisions. Read-only; uses your credentials.
 
     \b
-    pod NAMESPACE/NAME       why it stays, goes or is Pending, and what would
-                             change that; the verdict on every node
+    pod NAMESPACE/NAME       why it is kept, evicted or Pending, what would
+                             change that, and which nodes would accept it
     node NAME                its load, and which of its pods could be evicted
     workload NAMESPACE/NAME  its pods, its evictions, where its next pod may go
     eviction UID             why a pod was evicted, and whether that helped
     plan NAME                its steps with their reasons, and how it ended
 
-    Unlike in kubectl, -n names Bayplan's namespace, not the pod's.
+    Unlike in kubectl, -n is Bayplan's namespace, not the pod's.
     """  # noqa: D301  # \b keeps click from rewrapping
     parts = name.split("/")
     if len(parts) != _FORMS[subject].count("/") + 1 or not all(map(_NAME.fullmatch, parts)):
-        hint = "" if name == name.lower() else ", in lower case"
+        hint = "" if name == name.lower() else "; names must be lowercase"
         if "/" in _FORMS[subject] and "/" not in name:
-            hint += f"; -n names Bayplan's namespace, not the {subject}'s"
-        raise click.UsageError(f"seen {name!r}; allowed is `explain {subject} {_FORMS[subject]}`{hint}")
+            hint += f"; -n is Bayplan's namespace, not the {subject}'s"
+        raise click.UsageError(f"expected `explain {subject} {_FORMS[subject]}`, got {name!r}{hint}")
     if parts[1:] and parts[0] == namespace != DEFAULT_NAMESPACE:
         click.echo(f"warning: -n says that Bayplan is installed in {namespace}; if it is not, leave -n out", err=True)
     if kind is not None and subject != "workload":
-        raise click.UsageError(f"seen --kind with `explain {subject}`; it is allowed only with `explain workload`")
+        raise click.UsageError(f"--kind applies only to `explain workload`, not `explain {subject}`")
     with _inputs(snapshot, kubeconfig, namespace=namespace, policy=policy) as inputs:
         match subject:
             case "pod":

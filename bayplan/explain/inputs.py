@@ -1,4 +1,4 @@
-"""Where an explanation's facts come from: a live cluster or a saved snapshot. Both note what they cannot tell."""
+"""The inputs of an explanation, from a live cluster or a saved snapshot. Both record which information is missing."""
 
 import threading
 from collections.abc import Container, Mapping, Sequence
@@ -67,7 +67,7 @@ def _context(
 
 
 class LiveInputs:
-    """Reads a cluster, its extender and its Prometheus. `missing` says by subject what could not be known."""
+    """Reads a cluster, its extender and its Prometheus. `missing` maps each unavailable input to the reason."""
 
     def __init__(self, api: KubeClient, pool: Executor, *, namespace: str, policy: Path | None) -> None:
         self.namespace = namespace
@@ -107,7 +107,7 @@ class LiveInputs:
 
     @cached_property
     def controls(self) -> Controls:
-        """The pause and the live extenders as they are now, and a rejected policy as the descheduler reported it."""
+        """The current pause and live extenders, and any policy rejection that the descheduler reported."""
         schedulers = self.loaded.policy.scope.scheduler_names
         controls = read_controls(self._api, self.namespace, schedulers=schedulers, now=SystemClock().now())
         if controls.unreadable is not None:  # for this user; the descheduler has its own rights
@@ -130,7 +130,7 @@ class LiveInputs:
         return cluster
 
     def placement(self, pod: Pod | None) -> Json | None:
-        """Return the extender's verdict on every node for a pod, or without one the nodes' scores."""
+        """Return the extender's verdict on every node for a pod, or the node scores if `pod` is None."""
         path, query = ("/nodes", None) if pod is None else ("/explain", {"pod": str(pod)})
         cause = f"no extender pod is Ready in {self.namespace}"
         try:
@@ -200,7 +200,9 @@ class LiveInputs:
         try:
             history = reader.history(cluster.now, span=policy.history_span)
             if history.lost:
-                self.missing["rules and history"] = f"{history.lost}; --policy can name another address or credentials"
+                self.missing["rules and history"] = (
+                    f"{history.lost}; use --policy to set another address or credentials"
+                )
                 return case
             names = [name for name in policy.signals.resources if residents and policy.signals.measure_pods(name)]
             traces = self._pool.map(lambda name: reader.traces(name, cluster.now, span=policy.history_span), names)
@@ -246,7 +248,7 @@ class LiveInputs:
             return own
         if found := self.report.get("noPlan"):
             return [f"{found['at']}: no plan for the pods pending then: {found['reason']}"]
-        self.missing["plan"] = "no solve is on record for this pod; `bayplan plan solve --live` runs one on all pods"
+        self.missing["plan"] = "no solver result for this pod; run `bayplan plan solve --live` to get one"
         last = self.report.get("lastPlan")
         return [f"{last['at']}: the last plan, {last['name']}, is {last['phase']}: {last['reason']}"] if last else []
 

@@ -1,4 +1,4 @@
-"""An explanation as text for people: the answer first, then its reasons, then what is not known."""
+"""Renders an explanation as text: the answer first, then the reasons, then any missing information."""
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -13,7 +13,7 @@ _SHOWN: Final = 5  # nodes of a group, and records
 _STEP: Final = ("action", "pod", "from", "to", "reason")
 _VERDICTS: Final = {
     "stays": "it stays",
-    "evictable": "it can be evicted, given a destination",
+    "evictable": "it can be evicted if another node fits it",
     "unprotected": "nothing protects it",
 }
 
@@ -27,7 +27,9 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         yield f"policy {answer['policyHash']}, mode {answer['mode']}{observing}"
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if pending := answer.get("pending"):
-        yield from _section(f"kube-scheduler on {pending['pod']}", [pending["scheduler"] or "has not tried it yet"])
+        yield from _section(
+            f"kube-scheduler's status for {pending['pod']}", [pending["scheduler"] or "has not tried it yet"]
+        )
         yield from _section("Rules of its scheduler", answer.get("schedulerRules", ()))
         yield from _section("Plans", pending["plans"])
     if eviction:
@@ -98,7 +100,9 @@ def _some(names: Sequence[str]) -> str:
 
 def _rules(eviction: _Json) -> list[str]:
     lines = [f"{one['rule']} wants it moved (candidate {one['rank']}): {one['reason']}" for one in eviction["rules"]]
-    lines += [f"{one['rule']} sees {one['trouble']}, but declines ({one['why']})" for one in eviction["declined"]]
+    lines += [
+        f"{one['rule']} sees {one['trouble']}, but does not propose it ({one['why']})" for one in eviction["declined"]
+    ]
     return lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
 
 

@@ -14,7 +14,7 @@ def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) ->
     made, placed = Replacements(cluster).of(pod), Replacements(cluster, scheduler).of(pod)
     lines = [*_from_template(pod, made), *_from_profile(made, placed)]
     if pod.node is not None and pod.owner is not None and pod.owner.kind not in BUILT_IN:
-        lines.append(f"the template of a {pod.owner.kind} is not read; the pod and its siblings stand for it")
+        lines.append(f"the template of a {pod.owner.kind} is not read; it is inferred from the pod and its siblings")
     return lines
 
 

@@ -56,7 +56,7 @@ class _PolicyPath(click.Path):
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _POLICY: Final = _PolicyPath(exists=True, dir_okay=False, path_type=Path)
-_compare_option = click.option("--compare", type=_POLICY, help="A second policy, shown beside the first.")
+_compare_option = click.option("--compare", type=_POLICY, help="A second policy to compare with the first.")
 _enforce_option = click.option("--enforce", is_flag=True, help="Run as if eviction.mode and plan.mode were enforce.")
 _seed_option = click.option(
     "--seed", type=click.IntRange(0, 2**31 - 1), default=1, show_default=True, help="The same seed gives the same run."
@@ -66,7 +66,9 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 
 @click.command()
 @click.argument("scenario", required=False)
-@click.option("--policy", type=_POLICY, help=f"The policy. Default: the preset {PRESET}, enforcing, with plans.")
+@click.option(
+    "--policy", type=_POLICY, help=f"Policy file. Default: the preset {PRESET}, in enforce mode with plans on."
+)
 @_compare_option
 @_enforce_option
 @_seed_option
@@ -86,12 +88,12 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Try a policy on a simulated cluster.
 
-    SCENARIO is a YAML file or the name of a shipped scenario; without it, the shipped ones are listed. The result is
-    shown beside that of kube-scheduler alone, or of the policy of --compare. No cluster is needed.
+    SCENARIO is a YAML file or the name of a built-in scenario; omit it to list the built-in ones. The result is
+    compared with kube-scheduler alone, or with the policy given by --compare. No cluster is needed.
     """
     if scenario is None:
         if policy or compare or html or print_only:
-            click.echo("warning: nothing was run; give a SCENARIO, a file or one of these", err=True)
+            click.echo("warning: nothing was run; pass a scenario file or one of these names", err=True)
         _list_scenarios(output)
         return
     path = _scenario_path(scenario)
@@ -113,7 +115,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 
 @click.command()
 @click.argument("file", type=_FILE)
-@click.option("--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="The policy.")
+@click.option("--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="Policy file.")
 @_compare_option
 @_enforce_option
 @_seed_option
@@ -122,10 +124,11 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 def replay(  # noqa: PLR0913  # one argument an option, as click has it
     file: Path, *, policy: Path, compare: Path | None, enforce: bool, seed: int, html: Path | None, output: str
 ) -> None:
-    """Show what a policy would have done with a recording.
+    """Replay a recording to see what a policy would have done.
 
-    FILE comes from `bayplan record` or `bayplan snapshot save`. The shipped extender and descheduler run on a simulated
-    copy of the cluster; the real one is not contacted. It ends with 8 if a recording lacks a query of a policy.
+    FILE comes from `bayplan record` or `bayplan snapshot save`. The extender and descheduler run on a simulated
+    copy of the cluster; the real one is not contacted. Exits with status 8 if a policy needs a query that was not
+    recorded.
     """
     refuse_overwriting(html, inputs=(file, policy, compare))
     policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]

@@ -29,7 +29,7 @@ from simulator.trials.comparison import (
 from simulator.trials.outcome import TrialOutcome
 from sources.kube.decode_fields import rfc3339
 
-_MAX_ITEMS: Final = 20  # of a section of the text; JSON has all
+_MAX_ITEMS: Final = 20  # per section of the text output; the JSON output is complete
 _TOTALS: Final = {
     "evictions": "evictions",
     "observedEvictions": "evictions only observed",
@@ -159,7 +159,7 @@ def print_report(report: TrialReport, out: Console) -> None:
     _section(out, "Settings that differ", settings)
     if report.compares:
         pods = [_both(one.pod, names, one.sides) for one in pod_differences(report.outcomes)]
-        _section(out, "Pods that fare differently", pods or ["none"])
+        _section(out, "Pods with different outcomes", pods or ["none"])
     for outcome in report.outcomes:
         _print_decisions(outcome, out, brief=report.compares)
     _section(out, "Modelled", report.notes)
@@ -191,7 +191,7 @@ def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> Non
     _section(
         out,
         f"Plans of {outcome.name}",
-        plans + ([f"last attempt without one: {outcome.no_plan}"] if outcome.no_plan else []),
+        plans + ([f"last attempt that found no plan: {outcome.no_plan}"] if outcome.no_plan else []),
     )
     first: dict[str, str] = {}
     for one in outcome.refusals.values():
@@ -212,4 +212,4 @@ def _section(out: Console, title: str, items: Sequence[str]) -> None:
     for item in items[:_MAX_ITEMS]:
         out.print(Text(f"  {item}"), soft_wrap=True)
     if len(items) > _MAX_ITEMS:
-        out.print(f"  and {len(items) - _MAX_ITEMS} more; --output json has all")
+        out.print(f"  and {len(items) - _MAX_ITEMS} more; use --output json to see all")

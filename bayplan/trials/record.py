@@ -46,9 +46,14 @@ _QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the servic
 
 @click.command()
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--past", callback=duration, metavar="DURATION", help="How far back. Default: 1h; with --watch, none.")
+@click.option(
+    "--past",
+    callback=duration,
+    metavar="DURATION",
+    help="How much signal history to record. Default: 1h, or none with --watch.",
+)
 @click.option("--watch", callback=duration, metavar="DURATION", help="Record changes for this long, or until Ctrl-C.")
-@click.option("--mask", "masked", is_flag=True, help="Replace every name, so that the file can be shown to others.")
+@click.option("--mask", "masked", is_flag=True, help="Anonymize all names, so that the file can be shared.")
 @click.option(
     "--policy",
     "policies",
@@ -74,8 +79,9 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Record the cluster and its signals to FILE for `bayplan replay`.
 
-    It saves the present state and the past hour of signals; with --watch, changes as they happen. The cluster is only
-    read, and with --policy Bayplan need not be installed. The file holds no Secrets, environments or event texts.
+    Saves the current state and the past hour of signals or, with --watch, changes as they happen. Nothing in the
+    cluster is changed. With --policy, Bayplan need not be installed. The file contains no Secrets, environment
+    variables or event messages.
     """
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:
@@ -125,7 +131,7 @@ def _record(recorder: ClusterRecorder, *, past: float, watch: float | None) -> N
         if watch:
             _watch(recorder, watch)
     except NoSignalsError as error:
-        click.echo(f"Error: no query was answered, so nothing was written: {error}", err=True)
+        click.echo(f"Error: every query failed, so nothing was written: {error}", err=True)
         raise click.exceptions.Exit(Exit.NO_SIGNALS) from error
     except RecordingTooLargeError as error:
         if not recorder.size:
@@ -175,7 +181,7 @@ def _print_summary(recorder: ClusterRecorder, output: str) -> None:
         click.echo(json.dumps(summary, indent=2))
         return
     length = duration_text(round(recorder.end - recorder.start))
-    click.echo(f"{length} of {len(cluster.nodes)} nodes and {len(cluster.pods)} pods recorded to {recorder.path}")
+    click.echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods over {length} recorded to {recorder.path}")
     if tokens:
-        click.echo("To replay it, replace these names in the policy (not in its queries); the file does not have them:")
+        click.echo("These names were masked. To replay the file, replace them in the policy (but not in its queries):")
         click.echo("\n".join(f"  {name}: {token}" for name, token in tokens.items()))

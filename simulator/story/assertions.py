@@ -19,7 +19,7 @@ class ScenarioAssertion:
 def check_vetoes(vetoed: set[RunningPod], *, running: Collection[RunningPod], refused: bool) -> ScenarioAssertion:
     """Check that the veto rail `refused` an eviction, and that every vetoed pod is still on its node."""
     return ScenarioAssertion(
-        f"{len(vetoed)} pods whose owners veto evictions stand where they stood", refused and vetoed <= {*running}
+        f"{len(vetoed)} pods that opt out of eviction were not moved", refused and vetoed <= {*running}
     )
 
 
@@ -27,6 +27,6 @@ def check_evictions(granted: Collection[str], *, moves: Sequence[RecordedMove], 
     """Check that the evicted pods are exactly the recorded ones, that each moved, and that no pod is missing."""
     recorded = sorted(granted) == sorted(move.pod for move in moves)
     return ScenarioAssertion(
-        f"{len(granted)} pods were evicted, each has a record that says why, and none was lost",
+        f"{len(granted)} pods were evicted, each with a recorded reason, and all were replaced",
         recorded and all(move.landing == "Moved" for move in moves) and lost == 0,
     )

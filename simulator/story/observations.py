@@ -23,7 +23,7 @@ class ReportedDecision:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RecordedMove:
-    """One eviction record: the pod, why it had to go, and where its replacement is."""
+    """One eviction record: the pod, why it was evicted, and where its replacement is."""
 
     pod: str
     workload: str
@@ -97,12 +97,12 @@ class GroundTruth:
 
     @property
     def slack(self) -> float:
-        """Return the margin of the slowest frontend to the objective, as a share of it."""
+        """Return the slowest frontend's margin to the SLO, as a fraction of the SLO's target."""
         return (OBJECTIVE - self.slowest) / OBJECTIVE
 
     @property
     def missed(self) -> bool:
-        """Whether the objective is missed somewhere."""
+        """Whether any frontend pod misses the SLO."""
         return self.slack < 0
 
 

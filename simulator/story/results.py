@@ -14,16 +14,16 @@ from simulator.story.scenario import ENCODER, IMPORTER, OBJECTIVE, TRAINER
 def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertion]:
     """Yield the assertions about a run without Bayplan and one with it."""
     yield ScenarioAssertion(
-        f"both runs are about the same cluster: the same {len(ours.beginning)} pods on the same nodes when it begins",
+        f"both runs start with the same {len(ours.beginning)} pods on the same nodes",
         alone.beginning == ours.beginning != (),
     )
     yield from _waiting(alone, ours)
     yield ScenarioAssertion(
-        f"alone, {alone.last.fullest} stays oversubscribed to the end; with Bayplan no node is",
+        f"without Bayplan, {alone.last.fullest} stays oversubscribed; with Bayplan, no node does",
         alone.last.oversubscribed > 0 and ours.last.oversubscribed == 0,
     )
     yield ScenarioAssertion(
-        f"alone, the objective of {OBJECTIVE * 1000:.0f} ms is missed to the end; with Bayplan it is kept",
+        f"without Bayplan, the {OBJECTIVE * 1000:.0f} ms SLO is still missed at the end; with Bayplan, it is met",
         alone.last.missed and not ours.last.missed,
     )
     yield _veto(ours)
@@ -41,8 +41,8 @@ def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertio
     done = [raw for raw in ours.plans.values() if raw["status"]["phase"] == "Completed"]
     moved = sum(entry["action"] == "move" for raw in done for entry in raw["spec"]["entries"])
     yield ScenarioAssertion(
-        f"alone, {len(alone.last.waiting)} pods wait to the end with {alone.last.free:.0f} cores free; with Bayplan "
-        f"they run, as a plan moved {moved} others",
+        f"without Bayplan, {len(alone.last.waiting)} pods stay Pending despite {alone.last.free:.0f} free cores; "
+        f"with Bayplan, a plan moves {moved} pods to fit them",
         len(alone.last.waiting) == TRAINER.replicas and not ours.last.waiting and moved > 0,
     )
 
@@ -60,10 +60,10 @@ def _budget(ours: ScenarioRun) -> ScenarioAssertion:
         for (pod, rail), one in ours.refused.items()
         if rail == "limits" and ours.evicted.get(pod, 0.0) > one.at
     }
-    longest = max(waited, key=lambda pod: waited[pod], default="nobody")
+    longest = max(waited, key=lambda pod: waited[pod], default="no pod")
     lasted = waited.get(longest, 0.0) / 60
     return ScenarioAssertion(
-        f"{longest} was to go, and waited {lasted:.1f} minutes for the budget of evictions", bool(waited)
+        f"the eviction limits delayed the eviction of {longest} by {lasted:.1f} minutes", bool(waited)
     )
 
 
@@ -85,8 +85,8 @@ class _Panel:
 
 
 _PANELS: Final = (
-    _Panel("pods that wait for a node", lambda seen: float(len(seen.waiting)), 4.0, None, ""),
-    _Panel("demand on the fullest node", lambda seen: 100 * seen.demand[seen.fullest], 120.0, 100.0, " %"),
+    _Panel("pending pods", lambda seen: float(len(seen.waiting)), 4.0, None, ""),
+    _Panel("CPU demand on the busiest node", lambda seen: 100 * seen.demand[seen.fullest], 120.0, 100.0, " %"),
     _Panel("slowest frontend (99th percentile)", lambda seen: 1000 * seen.slowest, 800.0, 1000 * OBJECTIVE, " ms"),
 )
 
@@ -97,7 +97,7 @@ def picture(alone: ScenarioRun, ours: ScenarioRun) -> str:
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {_WIDTH} {height}" {_FONT}>',
         f'<rect width="{_WIDTH}" height="{height}" fill="white"/>',
-        _text(_LEFT, 22, "The same trouble twice: kube-scheduler alone, and with Bayplan", weight="bold"),
+        _text(_LEFT, 22, "The same scenario with kube-scheduler alone and with Bayplan", weight="bold"),
         _line(_LEFT, 36, _LEFT + 24, 36, _ALONE, 2.5),
         _text(_LEFT + 30, 40, "kube-scheduler alone"),
         _line(_LEFT + 190, 36, _LEFT + 214, 36, _OURS, 2.5),

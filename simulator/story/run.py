@@ -103,7 +103,7 @@ class ScenarioRun:
         return [call.target.name or "" for call in self.cluster.server.calls.of("create", "pods/eviction")]
 
     def close(self) -> None:
-        """End the cluster."""
+        """Shut down the simulated cluster."""
         self.cluster.close()
 
     def _pods(self) -> tuple[RunningPod, ...]:
@@ -115,22 +115,22 @@ class ScenarioRun:
         if at == _SLOW_AT:
             slow.apply(self.cluster.loads)
             yield (
-                f"{slow.pod.node} gets busy: {slow.pod.short_name} wants {slow.cores:.1f} cores more, and the frontend "
-                "beside it gets slow"
+                f"{slow.pod.node} gets busy: {slow.pod.short_name} needs {slow.cores:.1f} more cores, which slows "
+                "the frontend on that node"
             )
         if at == _WAIT_AT:
             self.cluster.server.put(*scenario.TRAINER.objects())
             free = self.frames[-1].moment.free
             yield (
-                f"{scenario.TRAINER.replicas} pods of {scenario.TRAINER.name} come, "
+                f"{scenario.TRAINER.replicas} {scenario.TRAINER.name} pods arrive, requesting "
                 f"{scenario.TRAINER.request:.0f} cores each: "
-                f"{free:.0f} are free in all, but on no node so many"
+                f"{free:.0f} cores are free in total, but no single node has enough"
             )
         if at == _HOT_AT:
             hot.apply(self.cluster.loads)
             yield (
-                f"{hot.pod.node} turns hot: {hot.pod.short_name} wants {hot.cores:.1f} cores more than before, and "
-                "that is more than there is. Its owner vetoes evictions"
+                f"{hot.pod.node} is overloaded: {hot.pod.short_name} needs {hot.cores:.1f} more cores, more than "
+                "the node has left, and it opts out of eviction"
             )
 
     # ------------------------------------------------------------------ event log
@@ -163,13 +163,13 @@ class ScenarioRun:
             moved = [one for one in entries if one["action"] == "move"]
             placed = [one for one in entries if one["action"] == "place"]
             ways = ", ".join(f"{one['pod']} from {one['source']} to {one['target']}" for one in moved)
-            yield f"  a plan: {len(placed)} pods fit once {len(moved)} have moved: {ways}"
+            yield f"  plan: move {len(moved)} pods to make room for {len(placed)}: {ways}"
         phase = raw.get("status", {}).get("phase", "")
         if (
             phase in {"Completed", "Aborted", "TimedOut"}
             and self.plans.get(name, {}).get("status", {}).get("phase") != phase
         ):
-            yield f"  the plan is {phase.lower()}: {raw['status'].get('reason', '')}"
+            yield f"  plan {phase}: {raw['status'].get('reason', '')}"
         self.plans[name] = raw
 
     def _move(self, now: RecordedMove, before: RecordedMove | None, at: float) -> Iterator[str]:

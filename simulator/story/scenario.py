@@ -17,8 +17,8 @@ MACHINE: Final = Machine(cores=16.0)
 NODES: Final = tuple(f"node-{at}" for at in range(1, 13))
 # Cluster Autoscaler's annotation for opting out of eviction, which most clusters already use.
 VETO: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-PRESET: Final = "cadvisor-resctrl-perf"  # the policy that is in force, with few changes
-OBJECTIVE: Final = 0.25  # seconds within which 99 of 100 requests to the frontend are answered
+PRESET: Final = "cadvisor-resctrl-perf"  # the demo's policy is this preset with a few changes
+OBJECTIVE: Final = 0.25  # the frontend's p99 latency target, in seconds
 _RELIEVED: Final = 0.6  # the hot node's excess demand, as a fraction of its largest movable pod's
 _BUSY: Final = 0.87  # CPU utilization that slows a service without oversubscribing the node
 
@@ -76,14 +76,14 @@ PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INI
 
 
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose the load that makes a frontend slow: its node gets busy, and is not oversubscribed."""
+    """Choose the load that makes a frontend slow: its node becomes busy but not oversubscribed."""
     here = tuple(pods)
     pod = next(one for one in here if one.app == IMPORTER.name)
     return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose the load that oversubscribes a node without a frontend, by less than its largest movable pod takes."""
+    """Choose the load that oversubscribes a node without a frontend, by less than its largest movable pod uses."""
     here = tuple(pods)
     served = {one.node for one in here if one.app in {FRONTEND.name, IMPORTER.name}}
     pod = next(one for one in here if one.app == ENCODER.name and one.node not in served)

@@ -193,9 +193,7 @@ def test_what_no_object_can_be_called_is_refused(flag: str, text: str) -> None:
     result = run(flag, text)
 
     assert result.exit_code == 2
-    assert f"{text!r} is no name of an object; allowed are small letters, digits, - and ." in " ".join(
-        result.output.split()
-    )
+    assert f"invalid name {text!r}: expected lowercase letters, digits, '-' and '.'" in " ".join(result.output.split())
 
 
 def test_without_a_terminal_nothing_is_cut(monkeypatch: pytest.MonkeyPatch) -> None:

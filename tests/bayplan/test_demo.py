@@ -31,7 +31,7 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     again, told = ScenarioRun(scenario.policy(preset_text(scenario.PRESET))), []
     for frame in again.tell():
         told += frame.news
-        if any("the plan is completed" in line for line in frame.news):
+        if any("plan Completed" in line for line in frame.news):
             break
     again.close()
     assert len(told) >= 5

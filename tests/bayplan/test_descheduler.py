@@ -151,7 +151,7 @@ def test_an_expired_token_ends_a_single_run_at_once(policy: Callable[[str], Path
 
     assert (result.exit_code, len(server.asked)) == (Exit.UNREACHABLE, 1)
     assert result.stderr.count("401") == 1
-    assert "the credentials are not accepted, perhaps they have expired" in result.stderr
+    assert "the credentials were rejected and may have expired" in result.stderr
 
 
 @pytest.mark.parametrize("kind", ["nodes", "pods"])

@@ -133,12 +133,12 @@ def test_a_node_and_an_eviction_are_explained_offline(saved):
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        ("pod web-0", "allowed is `explain pod NAMESPACE/NAME`"),
-        ("pod web-0 -n default", "NAME`; -n names Bayplan's namespace, not the pod's"),
-        ("pod/web-0", "allowed is `explain pod NAMESPACE/NAME`"),
-        ("nodes n1", "allowed is `explain node NAME`"),
-        ("sts default/web", "allowed is `explain workload NAMESPACE/NAME`"),
-        ("node ../x", "allowed is `explain node NAME`"),
+        ("pod web-0", "expected `explain pod NAMESPACE/NAME`"),
+        ("pod web-0 -n default", "got 'web-0'; -n names Bayplan's namespace, not the pod's"),
+        ("pod/web-0", "expected `explain pod NAMESPACE/NAME`"),
+        ("nodes n1", "expected `explain node NAME`"),
+        ("sts default/web", "expected `explain workload NAMESPACE/NAME`"),
+        ("node ../x", "expected `explain node NAME`"),
         ("pod default/gone", "see `bayplan explain eviction uid-gone`"),
         ("node n0", "there is no node n0"),
         ("workload default/web --kind=Job", "there is no Job default/web"),

@@ -29,7 +29,7 @@ def kubeconfig(tmp_path: Path) -> Path:
     [
         (
             NotFound(404, message="404 page not found"),
-            "kubeconfig FILE: the cluster has no such kind, is Bayplan installed there? 404: 404 page not found",
+            "kubeconfig FILE: resource type not found; is Bayplan installed? 404: 404 page not found",
         ),
         (Unauthorized(401, reason="Unauthorized"), f"kubeconfig FILE: 401 Unauthorized; {EXPIRED_HINT}"),
         (Forbidden(403, message="plans is forbidden"), "kubeconfig FILE: 403: plans is forbidden"),

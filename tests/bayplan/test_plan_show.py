@@ -83,7 +83,7 @@ def test_plan_in_force_is_aborted_without_its_name(server: ApiServer) -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("plan-1", "the plan plan-1 is over: Aborted"),
+        ("plan-1", "plan plan-1 has already ended: Aborted"),
         ("plan-9", "there is no plan 'plan-9' in bayplan-system"),
     ],
 )
@@ -102,7 +102,7 @@ def test_plan_that_ends_before_it_hears_of_the_wish_is_over(server: ApiServer) -
 
     server.faults.add(Before(end), method="PATCH", path="*/placementplans/plan-2")
 
-    with pytest.raises(click.UsageError, match="the plan plan-2 is over: Completed"):
+    with pytest.raises(click.UsageError, match="plan plan-2 has already ended: Completed"):
         request_plan_abort(server, OWN, name=None, reason="maintenance")
 
 
@@ -110,12 +110,12 @@ def test_plan_that_is_deleted_before_it_hears_of_the_wish_is_over(server: ApiSer
     gone = Before(lambda: server.remove("placementplans", "plan-2", OWN))
     server.faults.add(gone, method="PATCH", path="*/placementplans/plan-2")
 
-    with pytest.raises(click.UsageError, match="the plan plan-2 is over: nothing was found better"):
+    with pytest.raises(click.UsageError, match="plan plan-2 has already ended: it found no improvement"):
         request_plan_abort(server, OWN, name=None, reason="maintenance")
 
 
 def test_without_a_plan_in_force_there_is_nothing_to_abort() -> None:
-    with pytest.raises(click.UsageError, match="no plan is in force in bayplan-system"):
+    with pytest.raises(click.UsageError, match="no active plan in bayplan-system"):
         request_plan_abort(ApiServer(ManualClock()), OWN, name=None, reason="")
 
 

@@ -170,15 +170,15 @@ def test_an_invalid_policy_ends_with_its_errors(tmp_path: Path, snapshot: str) -
 @pytest.mark.parametrize(
     ("arguments", "text"),
     [
-        ((), "seen neither a SNAPSHOT nor --live; allowed is either a SNAPSHOT or --live"),
-        (("FILE", "--live"), "seen both a SNAPSHOT and --live; allowed is either a SNAPSHOT or --live"),
-        (("FILE", "--price", "-1"), "allowed is a whole number of 0 to 2147483647, or any"),
-        (("FILE", "--price", "2147483648"), "allowed is a whole number of 0 to 2147483647, or any"),
+        ((), "expected either SNAPSHOT or --live, got neither"),
+        (("FILE", "--live"), "expected either SNAPSHOT or --live, got both"),
+        (("FILE", "--price", "-1"), "expected an integer from 0 to 2147483647 or 'any'"),
+        (("FILE", "--price", "2147483648"), "expected an integer from 0 to 2147483647 or 'any'"),
         (("FILE", "--seed", "-1"), "-1 is not in the range 0<=x<=2147483647"),
         (("FILE", "--seed", "2147483648"), "not in the range 0<=x<=2147483647"),
-        (("FILE", "--price", "much"), "seen 'much'"),
-        (("FILE", "--time-limit", "0s"), "allowed is more than 0s"),
-        (("FILE", "--solver", "command"), "seen --solver command and a policy without plan.command"),
+        (("FILE", "--price", "much"), "got 'much'"),
+        (("FILE", "--time-limit", "0s"), "expected a duration greater than 0s"),
+        (("FILE", "--solver", "command"), "--solver command requires plan.command in the policy"),
         (("nowhere.json",), "does not exist"),
     ],
 )

@@ -41,7 +41,7 @@ def test_valid_policy_is_summed_up_with_its_warnings(file: Path) -> None:
 
     assert result.exit_code == 0
     assert f"{file} is valid, hash " in result.output
-    assert all(text in result.output for text in ("observe", "prometheus, every 15s", "web", "10 in all in 10m"))
+    assert all(text in result.output for text in ("observe", "prometheus, every 15s", "web", "10 per cluster in 10m"))
     assert "eviction.onlyIfNodeBelow" in result.output
     assert "so no SLO can evict" in result.output
 
@@ -125,9 +125,9 @@ def test_programs_read_errors_and_the_same_exit_code(file: Path) -> None:
 @pytest.mark.parametrize(
     ("arguments", "text"),
     [
-        (["check"], "give either a FILE or --preset NAME"),
-        (["check", "--preset", "psi"], "there is no preset 'psi'; allowed is cadvisor-resctrl-perf, cautious,"),
-        (["preset", "psi"], "there is no preset 'psi'; allowed is"),
+        (["check"], "expected either FILE or --preset NAME"),
+        (["check", "--preset", "psi"], "unknown preset 'psi'; expected one of cadvisor-resctrl-perf, cautious,"),
+        (["preset", "psi"], "unknown preset 'psi'; expected one of"),
         (["check", "/nowhere.yaml"], "File '/nowhere.yaml' does not exist"),
     ],
 )

@@ -31,7 +31,7 @@ def test_a_generated_file_reads_back_as_the_same_trace(file):
     assert read_trace(file) == generate_trace(Shape(nodes=16, lasts=600), 1)
 
 
-@pytest.mark.parametrize(("gap", "message"), [("1ms", "50,000 times --gap"), ("24h", "no lifetimes between")])
+@pytest.mark.parametrize(("gap", "message"), [("1ms", "50,000 times --gap"), ("24h", "cannot fill 32 nodes to 90%")])
 def test_an_impossible_trace_is_refused_and_overwrites_nothing(file, gap, message):
     result = trace("generate", file, "--gap", gap)
 

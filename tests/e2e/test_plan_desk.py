@@ -90,7 +90,7 @@ def test_a_person_looks_at_plans_and_ends_one(plans: Planning, tmp_path: Path) -
 
     aborted = plans.wait_phase("Aborted")
     assert reason_of(aborted) == "abort requested: not on a Friday"
-    assert said.startswith(f"plan {aborted['metadata']['name']} (Evicting) is asked to end, and evicts nobody more.")
+    assert said.startswith(f"abort requested: plan {aborted['metadata']['name']} (Evicting) will evict no more pods.")
     assert [(one.verb, one.resource) for one in writes(plans, person.user)] == [("patch", "placementplans")]
     assert len(plans.evicted()) == 1
     plans.wait_released()

@@ -53,7 +53,7 @@ def test_one_port_cannot_serve_both_listeners(policy: Path) -> None:
     result = run(policy, "--port", "8889")
 
     assert result.exit_code == Exit.USAGE
-    assert "--port and --admin-port are both 8889; allowed are two ports" in result.output
+    assert "--port and --admin-port must differ, got 8889 for both" in result.output
 
 
 def test_without_a_cluster_it_ends_with_its_own_code(policy: Path) -> None:
