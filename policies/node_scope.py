@@ -1,4 +1,4 @@
-"""Which nodes Bayplan leaves out: they neither give nor take pods, get no score, and count in no share of nodes."""
+"""Which nodes Bayplan leaves out: they are not sources or destinations, and are not scored or counted in shares."""
 
 from collections.abc import Container, Mapping
 from typing import Final
@@ -52,7 +52,7 @@ def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Conta
 def nodes_with_series(history: SignalHistory) -> frozenset[str]:
     """Return the nodes that have a newest value, even a stale one, of every resource.
 
-    A resource of which no node has one is ignored: its query has failed, which says nothing about the nodes.
+    A resource with no value on any node is ignored: its query has failed, which says nothing about the nodes.
     """
     found = []
     for readings in history.resources.values():

@@ -13,7 +13,7 @@ from policies.values.pods import Owner, Pod
 from policies.values.resources import LabelSelector
 
 SYSTEM_CRITICAL: Final = frozenset({"system-cluster-critical", "system-node-critical"})
-# scheduling.SystemCriticalPriority of Kubernetes: user-made classes end at a thousand million.
+# Kubernetes' scheduling.SystemCriticalPriority; user-defined classes go up to one billion.
 SYSTEM_PRIORITY: Final = 2_000_000_000
 
 # Refused and observed records evicted nothing. An Unknown one may have: the call can still arrive.
@@ -84,7 +84,7 @@ class PodScope:
         return f"; {pod.namespace} lacks the label {ENROLL}=true"
 
     def only_scheduler_differs(self, pod: Pod) -> bool:
-        """Tell whether nothing but its scheduler name keeps a pod out of scope."""
+        """Return whether nothing but its scheduler name keeps a pod out of scope."""
         names = self.scope.scheduler_names
         return self._scheduler(pod) not in names and not (self._always_exempt(pod) or self._outside(pod, names[0]))
 
@@ -100,7 +100,7 @@ class PodScope:
 
 
 def owners(pod: Pod) -> tuple[WorkloadRef, ...]:
-    """Name the controller of a pod and, for the ReplicaSet of a Deployment, the Deployment; nothing for a bare pod."""
+    """Return a pod's controller and, if that is a Deployment's ReplicaSet, the Deployment; empty for a bare pod."""
     if pod.owner is None or pod.owner.kind == "Deployment":  # a Deployment's replicas belong to its ReplicaSets
         return ()
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
@@ -109,17 +109,17 @@ def owners(pod: Pod) -> tuple[WorkloadRef, ...]:
 
 
 def workload_of(pod: Pod) -> str:
-    """Return `namespace/name` of the topmost owner that is known, by which use is measured; of the pod if bare."""
+    """Return the `namespace/name` under which a pod's usage is measured: its top known owner's, or its own if bare."""
     if pod.owner is None:
         return f"{pod.namespace}/{pod.name}"
     return f"{pod.namespace}/{_deployment(pod.owner, pod.labels.get(_HASH_LABEL)) or pod.owner.name}"
 
 
 def _deployment(owner: Owner, template_hash: str | None) -> str | None:
-    """Return the name of the Deployment above a pod's owner, None where there is none.
+    """Return the name of the Deployment that owns a pod's ReplicaSet, or None.
 
-    A Deployment names its ReplicaSets `<its name>-<pod-template-hash>`; told from the pod's own label, the
-    replacement is recognised before its ReplicaSet has been seen, and after a rollout that made another one.
+    A Deployment names its ReplicaSets `<name>-<pod-template-hash>`. Deriving the name from the pod's own label
+    identifies a replacement before its ReplicaSet has been seen, and after a rollout has created a new one.
     """
     if owner.kind != "ReplicaSet" or not template_hash or not owner.name.endswith(f"-{template_hash}"):
         return None
@@ -127,7 +127,7 @@ def _deployment(owner: Owner, template_hash: str | None) -> str | None:
 
 
 def steers(record: EvictionRecord, *, now: float, avoid_source: float) -> bool:
-    """Tell whether a record still keeps its workload off its node."""
+    """Return whether a record still keeps its workload off its node."""
     return record.state in STEERING_STATES and now < record.at + avoid_source
 
 

@@ -1,35 +1,35 @@
-# Kubelet PSI and node_exporter: CPU, memory and IO, seen by use and by pressure. The preset to begin with.
+# Kubelet PSI and node_exporter: CPU, memory and IO, by usage and pressure. Start with this preset.
 #
 # Needs: a Prometheus that scrapes the kubelets' /metrics/cadvisor and node_exporter on every node; kernel 4.20 with PSI
-# and cgroup v2; Kubernetes 1.34 (KubeletPSI is on from there). No other exporter, no recording rules.
+# and cgroup v2; Kubernetes 1.34 (enables KubeletPSI by default). No other exporter, no recording rules.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
-kind: Policy  # the only kind there is
+kind: Policy  # the document type
 scope:  # which pods Bayplan places and evicts
   namespaces:  # by namespace
-    exclude: [kube-system, bayplan-system, monitoring]  # what Bayplan depends on is left alone
+    exclude: [kube-system, bayplan-system, monitoring]  # leave Bayplan's own dependencies alone
   podSelector: {}  # every pod of the other namespaces
   schedulerNames: [bayplan-scheduler]  # the scheduler of the base layout; or default-scheduler
 signals:  # where values come from
-  source: prometheus  # the queries below need it
+  source: prometheus  # required for the queries below
   prometheus:  # how to reach it
     url: http://prometheus.monitoring:9090  # http, https or host:port
-    timeout: 5s  # for one whole query; a third of step
-    # selector: cluster="prod-eu"  # where it holds several clusters: what only this one's series carry
-  step: 15s  # from one evaluation to the next, however often Prometheus scrapes
-  staleAfter: 60s  # three lost scrapes are forgiven; grows by itself where scrapes are rarer than every 15 s
-  minCoverage: 80%  # with fewer fresh nodes nobody is evicted for contention
+    timeout: 5s  # per query; a third of step
+    # selector: cluster="prod-eu"  # selects this cluster's series, if Prometheus holds several clusters
+  step: 15s  # time between evaluations, independent of the scrape interval
+  staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
+  minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
   resources:  # the contended resources
     cpu:  # use, plus pressure where use is high
-      # Share of CPU time in use. Waiting for IO is no use, so it counts as idle.
+      # Share of CPU time in use. Waiting for IO counts as idle.
       node: >-
         1 - avg by (node, instance) (sum without (mode) (
         rate(node_cpu_seconds_total{mode=~"idle|iowait",$selector}[$rateWindow])))
       # PSI some: share of time in which at least one task waited for a CPU.
       pressure: max by (node, instance) (rate(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow]))
       gate: 0.7  # pressure on an emptier node comes from the pods' own limits, not from neighbours
-      # Cores used: the pod's own row (container="") or the sum of its containers. Who is scraped twice counts once.
-      # rate() falls short where the kubelet's samples are unevenly spaced, deriv() where a counter restarts: the larger counts.
+      # Cores used: the pod's own row (container="") or the sum of its containers. Duplicate series count once.
+      # rate() reads low if the kubelet's samples are unevenly spaced, deriv() if a counter resets, so take the larger.
       pod: >-
         max by (namespace, pod) (
         rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
@@ -38,7 +38,7 @@ signals:  # where values come from
         or sum by (namespace, pod) (max by (namespace, pod, container) (
         rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow]))))
       podPer: allocatable  # cores are divided by the node's allocatable cores
-      # Cores used by workload, whose name is that of the pod without its generated ends.
+      # Cores used per workload; its name is the pod's name without the generated suffixes.
       workload: >-
         sum by (namespace, workload) (label_replace(label_replace(
         max by (namespace, pod) (
@@ -60,7 +60,7 @@ signals:  # where values come from
         container_cpu_usage_seconds_total{pod!="",$selector})[2m:15s]))
       zero: 0  # an idle node
       full: 1  # every core busy; pressure can lift the score above it
-      rateWindow: 1m  # of the rates above; grows by itself as staleAfter does
+      rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: true  # cores of pods add up, so moves can be calculated
     memory:  # reclaim and swapping
       # PSI some: share of time in which at least one task waited for memory.
@@ -70,7 +70,7 @@ signals:  # where values come from
         max by (namespace, pod) (rate(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow])
         or label_replace(
         deriv(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow]), "of", "slope", "", ""))
-      podPer: one  # pressure is a share already
+      podPer: one  # pressure is already a share
       # Seconds since the newest sample.
       age: >-
         time() - max by (node, instance) (max_over_time(timestamp(
@@ -79,9 +79,9 @@ signals:  # where values come from
       podAge: >-
         time() - max by (namespace, pod) (max_over_time(timestamp(
         container_pressure_memory_waiting_seconds_total{pod!="",$selector})[2m:15s]))
-      zero: 0  # nobody waits
-      full: 1  # somebody always waits
-      rateWindow: 1m  # of the rates above; grows by itself as staleAfter does
+      zero: 0  # no task waits
+      full: 1  # some task is always waiting
+      rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
     io:  # disks
       # PSI some: share of time in which at least one task waited for IO.
@@ -91,7 +91,7 @@ signals:  # where values come from
         max by (namespace, pod) (rate(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow])
         or label_replace(
         deriv(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow]), "of", "slope", "", ""))
-      podPer: one  # pressure is a share already
+      podPer: one  # pressure is already a share
       # Seconds since the newest sample.
       age: >-
         time() - max by (node, instance) (max_over_time(timestamp(
@@ -100,49 +100,49 @@ signals:  # where values come from
       podAge: >-
         time() - max by (namespace, pod) (max_over_time(timestamp(
         container_pressure_io_waiting_seconds_total{pod!="",$selector})[2m:15s]))
-      zero: 0  # nobody waits
-      full: 1  # somebody always waits
-      rateWindow: 1m  # of the rates above; grows by itself as staleAfter does
+      zero: 0  # no task waits
+      full: 1  # some task is always waiting
+      rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
-slos: []  # yours; docs/reference/policy.md says what one looks like
+slos: []  # add your own; see docs/reference/policy.md
 buoyancy:  # headroom is 1 minus the score of the most contended resource
-  filterBelow: 0.1  # a node with less takes no new pods
-  descheduleBelow: 0  # a node with less is oversubscribed: more is demanded than there is
-  descheduleAfter: 3m  # it must stay so for thirteen evaluations; grows as staleAfter does
-  clearAbove: 0.05  # and counts as in trouble until it has this much again
-  includeSlack: score  # suffering pods make their node less attractive, they do not close it
-  maxRefusedNodes: 50%  # never more of the nodes that one scheduling request names
-  maxHold: 5m  # only matters at 100% above, and for how long a preemption is vetoed
+  filterBelow: 0.1  # a node with less headroom takes no new pods
+  descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
+  descheduleAfter: 3m  # thirteen evaluations in a row; grows automatically, like staleAfter
+  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
+  includeSlack: score  # SLO breaches lower a node's score, but never get it refused
+  maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
+  maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
 eviction:  # what every eviction must respect
-  mode: observe  # decide and record everything, evict nobody; read the records, then: enforce
-  paused: false  # the switch for an incident
-  limits:  # in rolling windows, all at once
+  mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
+  paused: false  # set to true to stop evictions during an incident
+  limits:  # rolling windows; all limits apply at once
   - {scope: workload, max: 1, window: 10m}  # a moved pod needs minutes to show whether the move helped
-  - {scope: namespace, max: 5, window: 10m}  # no team bears it all
-  - {scope: node, max: 1, window: 3m}  # the next victim is chosen on samples without the first
-  - {scope: cluster, max: 10, window: 10m}  # a wrong policy does little harm before somebody reads the alerts
+  - {scope: namespace, max: 5, window: 10m}  # spreads evictions across teams
+  - {scope: node, max: 1, window: 3m}  # choose the next victim on fresh samples
+  - {scope: cluster, max: 10, window: 10m}  # a wrong policy does little harm before the alerts are read
   minReadyReplicas: 2  # one may fail while another moves
-  minPodAge: 5m  # start-up load is no contention
-  consecutive: 3  # evaluations in a row that find an objective missed
-  coolDown: {initial: 10m, factor: 2, max: 24h}  # of a workload on a node; grows while moves do not help
-  onlyIfNodeBelow: 0.3  # an objective missed on a roomier node is no placement problem
-  maxBreachedShare: 50%  # nor is one that most replicas miss at once
+  minPodAge: 5m  # start-up load is not contention
+  consecutive: 3  # consecutive evaluations that must breach an SLO
+  coolDown: {initial: 10m, factor: 2, max: 24h}  # per workload and node; grows while moves do not help
+  onlyIfNodeBelow: 0.3  # a breach on a node with more headroom is not a placement problem
+  maxBreachedShare: 50%  # nor is a breach by most replicas at once
 steering:  # where a replacement goes
-  avoidSource: 10m  # not back to the node its predecessor was taken from
-plan:  # joint decisions over many nodes
-  trigger: off  # never on their own; read what `bayplan plan solve` would do first
-  mode: observe  # show plans, carry out none; read them, then: enforce
-  relief: false  # nor for a congested node whose pods fit nowhere singly
+  avoidSource: 10m  # keep it off the node that its predecessor was evicted from
+plan:  # moving several pods together
+  trigger: off  # no automatic plans; try `bayplan plan solve` first
+  mode: observe  # only show plans; review them, then set enforce
+  relief: false  # no plans for congested nodes whose pods have no direct destination
   blocking: false  # pods are placed while a plan is computed
-  price: 8  # one more placed pod may cost so many more disruptions
+  price: 8  # the most disruptions that placing one more pod may cost
   maxDisruptions: 20  # moves and evictions of one plan
-  maxGrace: 60s  # who takes longer to end is not moved
-  hold: reservations  # other pods go wherever nothing is reserved
+  maxGrace: 60s  # pods with a longer grace period are not moved
+  hold: reservations  # other pods may use any unreserved room
   beforePreemption: 0s  # preemption goes first
-  eviction:  # instead of the values above with the same names
-    limits:  # each counts every record, whoever wrote it
+  eviction:  # overrides the eviction settings above
+    limits:  # single evictions count too
     - {scope: workload, max: 1, window: 10m}  # one pod of a workload in a plan
-    - {scope: node, max: 5, window: 10m}  # a node gives up to five
+    - {scope: node, max: 5, window: 10m}  # five pods per node
     - {scope: cluster, max: 40, window: 10m}  # two plans of the largest size
     minReadyReplicas: 1  # one keeps serving while the other moves to reserved room
     minPodAge: 5m  # as above

@@ -20,7 +20,7 @@ _TABLE: Final = Path(__file__).with_name("moved.txt")
 
 
 def install() -> None:
-    """Put the finder before Python's own finder of files, once."""
+    """Install the finder ahead of Python's path finder, once."""
     if not any(isinstance(finder, _Finder) for finder in sys.meta_path):
         sys.meta_path.insert(sys.meta_path.index(PathFinder), _Finder())
 
@@ -49,7 +49,7 @@ class _Finder:
 
 
 class _ModuleLoader(SourceFileLoader):
-    """Loads a module that exists; names that have left it are still answered (PEP 562)."""
+    """Loads an existing module and resolves the names that have moved out of it (PEP 562)."""
 
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
@@ -58,14 +58,14 @@ class _ModuleLoader(SourceFileLoader):
 
 
 class _RemovedModuleLoader(SourceFileLoader):
-    """Makes a module that has nothing but the names that the table lists for it."""
+    """Creates a stand-in for a removed module, with only the names listed in `moved.txt`."""
 
     def exec_module(self, module: ModuleType) -> None:
         prefix = f"{self.name}:"
         names = [old.removeprefix(prefix) for old in moved() if old.startswith(prefix)]
         vars(module).update(__all__=names, __getattr__=partial(_resolve, self.name))
         if not any(old.startswith(f"{self.name}.") for old in moved()):
-            del module.__path__  # it was no package; one would be asked for each name twice, and warn twice
+            del module.__path__  # not a package; a package would be asked for each name twice, and warn twice
 
 
 def _resolve(module: str, name: str) -> object:

@@ -98,7 +98,7 @@ def filter_taints(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 
 
 def tolerated(taints: tuple[Taint, ...], tolerations: tuple[Toleration, ...]) -> bool:
-    """Tell whether every hard taint is covered by one of the tolerations."""
+    """Return whether every hard taint is covered by one of the tolerations."""
     hard = (taint for taint in taints if taint.effect in _HARD_EFFECTS)
     return all(any(_tolerates(toleration, taint) for toleration in tolerations) for taint in hard)
 

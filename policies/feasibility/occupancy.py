@@ -45,7 +45,7 @@ class NodeRows:
         return np.fromiter((bool(test(node)) for node in self.nodes), dtype=np.bool_, count=len(self.nodes))
 
     def named(self, names: Iterable[str]) -> Mask:
-        """Return the mask of some nodes by name; unknown names are passed over."""
+        """Return the mask of the named nodes; unknown names are ignored."""
         mask = np.zeros(len(self.nodes), np.bool_)
         mask[[self.row[name] for name in names if name in self.row]] = True
         return mask
@@ -283,7 +283,7 @@ def why_attach_limits_unknown(cluster: Cluster) -> str | None:
 def node_attach_limit(node: Node, driver: str, cluster: Cluster) -> int | None:
     """Return how many volumes of a driver a node can attach, None where no limit is known.
 
-    A limit that the node itself declares, as older ones do, holds too.
+    Older nodes declare a limit in their allocatable resources, which applies too.
     """
     csi = cluster.csi_nodes.get(node.name)
     said = (None if csi is None else csi.attachable.get(driver), node.allocatable.amounts.get(f"{ATTACHMENTS}{driver}"))
@@ -323,7 +323,7 @@ class AttachedVolumes:
         return self._used.get(driver, np.zeros(len(self._nodes.nodes), np.int64))
 
     def left(self, driver: str) -> Counts:
-        """Return how many volumes more of a driver each node can attach, negative where it has too many."""
+        """Return how many more volumes of a driver each node can attach; negative if it has too many."""
         if driver not in self._limits:
             self._limits[driver] = node_attach_limits(self._nodes, driver, self._cluster)
         return self._limits[driver] - self.used(driver)
@@ -440,7 +440,7 @@ class Occupancy:
 
     @cached_property
     def _used(self) -> Mapping[str, list[int]]:
-        """What the pods of the snapshot request on each node, of every resource in one pass."""
+        """The total requests on each node, for all resources, computed in one pass."""
         used: dict[str, list[int]] = defaultdict(lambda: [0] * len(self.rows.nodes))
         for row, node in enumerate(self.rows.nodes):
             for pod in self.view.pods_on.get(node.name, ()):

@@ -43,13 +43,13 @@ def _of_claim(pod: Pod, name: str, occupancy: Occupancy) -> Iterator[RejectedNod
     claim = occupancy.cluster.claims.get(f"{pod.namespace}/{name}")
     everywhere = occupancy.rows.where(lambda _node: True)
     if claim is None:
-        yield RejectedNodes("claim not known", everywhere)
+        yield RejectedNodes("claim not found", everywhere)
     elif claim.terminating:
         yield RejectedNodes("claim being deleted", everywhere)
     elif claim.volume is None:
         yield from _unbound(claim, occupancy, everywhere)
     elif claim.volume not in occupancy.cluster.volumes:
-        yield RejectedNodes("volume not known", everywhere)
+        yield RejectedNodes("volume not found", everywhere)
     else:
         yield from _outside_volume_topology(occupancy.cluster.volumes[claim.volume].node_terms, occupancy)
         yield from _in_use(pod, claim, occupancy, everywhere)
@@ -60,13 +60,13 @@ def _unbound(claim: Claim, occupancy: Occupancy, everywhere: Mask) -> Iterator[R
     if storage is None or not storage.waits_for_first_consumer:
         yield RejectedNodes("claim unbound", everywhere)
     elif storage.static:
-        yield RejectedNodes("claim waits for a volume made by hand", everywhere)
+        yield RejectedNodes("claim waits for a statically provisioned volume", everywhere)
     elif _is_finite(storage, occupancy.cluster):
-        yield RejectedNodes("capacity for a new volume not known", everywhere)
+        yield RejectedNodes("capacity for a new volume unknown", everywhere)
     else:
         yield from _outside_volume_topology(storage.allowed_topologies, occupancy)
         if claim.node is not None:
-            yield RejectedNodes("volume being made for another node", ~occupancy.rows.named([claim.node]))
+            yield RejectedNodes("volume being provisioned for another node", ~occupancy.rows.named([claim.node]))
 
 
 def _is_finite(storage: StorageClass, cluster: Cluster) -> bool:
@@ -142,7 +142,7 @@ def filter_attach_limits(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNod
     """
     wanted, cluster = attachments(pod, occupancy.cluster), occupancy.cluster
     if wanted and why_attach_limits_unknown(cluster) is not None:
-        yield RejectedNodes("attach limits not known", occupancy.rows.where(lambda _node: True))
+        yield RejectedNodes("attach limits unknown", occupancy.rows.where(lambda _node: True))
     else:
         for driver in sorted({volume.driver for volume in wanted}):
             volumes = [volume for volume in wanted if volume.driver == driver]
@@ -311,7 +311,7 @@ class RemainingNodes:
 
 
 def run_predicates(pod: Pod, occupancy: Occupancy, *, among: Mask) -> RemainingNodes:
-    """Return which of some nodes can take a pod, and why the others cannot."""
+    """Return which of the nodes in `among` can take a pod, and why the others cannot."""
     sieve = RemainingNodes.over(among)
     for predicate in PREDICATES:
         if not sieve.open.any():
@@ -322,7 +322,7 @@ def run_predicates(pod: Pod, occupancy: Occupancy, *, among: Mask) -> RemainingN
 
 
 def why_infeasible(pod: Pod, node: str, occupancy: Occupancy) -> Refusal | None:
-    """Return why a node cannot take a pod, by the name of the predicate; None where it can."""
+    """Return why a node cannot take a pod, named after the failing predicate; None if it can."""
     row = occupancy.rows.row[node]
     for predicate in PREDICATES:
         for closure in predicate.closures(pod, occupancy):

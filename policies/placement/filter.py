@@ -92,8 +92,8 @@ class PlacementView:
 class CandidateNodes:
     """The nodes of a request that a check may still refuse.
 
-    `asked` counts the names of the whole request; `safe` tells that another name (the nominated node) passes in any
-    case, so that every one of `left` may go.
+    `asked` is the number of nodes in the whole request. `safe` means that the nominated node passes regardless, so all
+    of `left` may be refused.
     """
 
     asked: int
@@ -105,17 +105,17 @@ Check: TypeAlias = Callable[[Pod, CandidateNodes, PlacementView], tuple[Reason, 
 
 
 def most_refusals(asked: int, *, share: float) -> int:
-    """Return `maxRefusedNodes` of the names asked for, rounded down."""
+    """Return how many of the requested nodes `maxRefusedNodes` allows refusing, rounded down."""
     return math.floor(asked * share + TOLERANCE)
 
 
 def may_empty(*, share: float, hold_over: bool) -> bool:
-    """Tell whether the last node left may be refused too: only at 100 %, and only until the pod's hold is over."""
+    """Return whether the last node left may be refused too: only at 100 %, and only until the pod's hold is over."""
     return share >= EVERY and not hold_over
 
 
 def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: float | None) -> float:
-    """Return the seconds until a pod's hold is over, 0 where it is; whichever clock started first decides.
+    """Return the seconds until a pod's hold ends, or 0 if it has; the clock that started first decides.
 
     `held_for` counts from the extender's own first refusal of all names (monotonic), `unschedulable_for` from
     kube-scheduler's first refusal of the pod; None where that has not happened.
@@ -125,7 +125,7 @@ def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: flo
 
 
 def check_destination(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse all but its destination to a planned pod; nothing to a spare pod whose destination is not offered."""
+    """Refuse all nodes but a planned pod's destination. A spare pod whose destination is not offered is exempt."""
     if view.plan is None or not view.plan.planned:
         return Reason.PLANNED, []
     destination = view.plan.destination(field.left)
@@ -150,13 +150,13 @@ def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementVi
 
 
 def check_placeholders(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse all but its checked destinations, even the last node, to a pod that is to preempt placeholders."""
+    """Refuse all but the checked destinations of a pod that should preempt placeholders, even if none is left."""
     expected = view.preemption
     return Reason.PLACEHOLDERS, [] if expected is None else [name for name in field.left if name not in expected.nodes]
 
 
 def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse nodes with `B_n < filterBelow`, lowest `B_n` first, within `maxRefusedNodes` of the names asked for."""
+    """Refuse nodes with buoyancy below `filterBelow`, lowest first, up to `maxRefusedNodes`."""
     # Iterate over the smaller of the two; copy the congested nodes, as other threads change the mapping.
     below = view.ratings.below
     few, many = (field.left, below) if len(field.left) < len(below) else (tuple(below), field.left)
@@ -164,7 +164,7 @@ def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> t
     most = _refusal_limit(field, view)
     if len(low) <= most:
         return Reason.BUOYANCY, low
-    # Sorted by name first: equal nodes must not be told apart by the order that kube-scheduler happens to send.
+    # Sort by name first, so that ties do not depend on the order in which kube-scheduler sends nodes.
     return Reason.BUOYANCY, sorted(sorted(low), key=lambda name: below.get(name, 0.0))[:most]
 
 
@@ -177,9 +177,9 @@ def _refusal_limit(field: CandidateNodes, view: PlacementView) -> int:
 
 
 def check_steering(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that the workload was evicted from, but never the last name left.
+    """Refuse the nodes that the workload was evicted from, but never the last remaining node.
 
-    Where all of them are such nodes, the one evicted from longest ago stays.
+    If it was evicted from all of them, the node with the oldest eviction passes.
     """
     shut = [name for name in view.steered if name in field.left]
     if len(shut) == len(field.left) and shut and not field.safe:
@@ -202,7 +202,7 @@ def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
     return Reason.KEPT_ROOM, shut
 
 
-# Order matters: a pod that the active plan places gets only the first check. `special_nodes` knows them all.
+# Order matters: a pod that the active plan places gets only the first check. `special_nodes` must cover every check.
 CHECKS: Final[tuple[Check, ...]] = (
     check_destination,
     check_hold,
@@ -219,7 +219,7 @@ _SPARE_POD_CHECKS: Final = (check_reservations, check_plan_anti_affinity)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FilterDecision:
-    """What a filter call gets: `passed` in the order asked, `refused` by reason; `exempt` says why all pass."""
+    """The result of a filter call: `passed` in request order, `refused` by reason; `exempt` says why all pass."""
 
     passed: Sequence[str]
     refused: Mapping[Reason, Sequence[str]] = field(default_factory=dict)
@@ -227,17 +227,17 @@ class FilterDecision:
 
     @property
     def kept_waiting(self) -> bool:
-        """Whether nothing passed, and the active plan had a part in it."""
+        """Whether no node passed, at least partly because of the active plan."""
         return not self.passed and not PLAN_REASONS.isdisjoint(self.refused)
 
     @property
     def emptied(self) -> bool:
-        """Whether nothing passed, and buoyancy had a part in it."""
+        """Whether no node passed, at least partly because of buoyancy."""
         return not self.passed and Reason.BUOYANCY in self.refused
 
 
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
-    """Name the nodes of which more matters to a pod than whether they are congested; None if that may be any node."""
+    """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
     plan = view.plan
     if view.preemption is not None:
         return None
@@ -248,15 +248,18 @@ def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
 
 
 def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
-    """Decide on the names of one request, which holds none of them twice.
+    """Filter the nodes of one request; `names` must have no duplicates.
 
-    Given the number `asked` for, `names` may be just the `special_nodes` and one other that is not congested, as long
-    as `most_refusals` covers all congested ones: those that are left out are then refused, and the rest pass.
+    If `asked` gives the request's size, `names` may be just the `special_nodes` and one other uncongested node,
+    provided that `most_refusals` covers all congested nodes. Of the omitted nodes, the congested ones are then refused
+    and the rest pass.
     """
     exempt = view.scope.exemption(pod)
     if exempt is not None:
         return FilterDecision(passed=[*names], exempt=exempt)
-    left = names.copy() if isinstance(names, dict) else dict.fromkeys(names)  # a copy costs a tenth
+    left = (
+        names.copy() if isinstance(names, dict) else dict.fromkeys(names)
+    )  # copying is ten times faster than rebuilding
     # A plan may have put the pod elsewhere since it was nominated.
     safe = not view.planned and _set_aside(pod.nominated_node, left)
     refused: dict[Reason, Sequence[str]] = {}

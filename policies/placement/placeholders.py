@@ -1,7 +1,7 @@
-"""The replacement of a pod that was evicted towards room that placeholders hold.
+"""Steering the replacement of an evicted pod to room that placeholders hold.
 
-kube-scheduler preempts only for a pod that fits nowhere, and this one fits on the node it has just left. The filter
-therefore refuses it every other node for one scheduling attempt, and while its victims end.
+kube-scheduler preempts only for a pod that fits nowhere, but the replacement fits on the node that was just freed. The
+filter therefore refuses all other nodes for one scheduling attempt, and while the placeholders terminate.
 """
 
 from collections.abc import Iterable
@@ -26,7 +26,7 @@ class ExpectedPreemption:
 
 
 def expected_preemption(pod: Pod, records: Iterable[EvictionRecord], *, now: float) -> ExpectedPreemption | None:
-    """Return the preemption that its workload's records expect of a pod; None once an attempt has failed."""
+    """Return the preemption that a pod should make according to its workload's records; None after a failed attempt."""
     failed = pod.unschedulable_since is not None and pod.nominated_node is None
     if failed or not pod.preempts or now > pod.created_at + _PREEMPTS_WITHIN:
         return None

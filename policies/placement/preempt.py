@@ -19,14 +19,12 @@ from policies.values.signals import NodeStanding
 EMPTIED: Final = "vetoed: the filter refused every node for buoyancy, and the pod's hold is not over"
 PLANNED: Final = "vetoed: the active plan places this pod"
 HELD: Final = "vetoed: the pod waits until the active plan is carried out"
-PASSING: Final = (
-    "vetoed: the plan, or the claims under it, that have just left the pod no node are over or soon will be"
-)
-PLAN_FIRST: Final = "vetoed: a plan may come first, plan.beforePreemption is not over"
-PROMISED: Final = "dropped: the active plan has promised the node's room, or keeps it from pods like this one"
+PASSING: Final = "vetoed: the pod was refused only because of a plan or claims that have ended or soon will"
+PLAN_FIRST: Final = "vetoed: waiting for a plan until plan.beforePreemption has passed"
+PROMISED: Final = "dropped: the active plan reserves the node's room, or keeps pods like this one off the node"
 UNEXPECTED: Final = "dropped: the pod may preempt only placeholders, on the nodes that its eviction record names"
 SUNK: Final = "dropped: buoyancy stays below the threshold without the victims"
-# Ranks last: a victim of which nothing is known may be the most important one.
+# Ranks last: an unknown victim may be the most important one.
 _UNKNOWN: Final = math.inf
 # Added per victim, as in kube-scheduler: more victims would free more, but fewer are preferred.
 _COST_PER_VICTIM: Final = 2**31
@@ -98,7 +96,7 @@ def _planned_preemption(options: Sequence[PreemptionOption], view: PlacementView
 
 
 def _unexpected(options: Sequence[PreemptionOption], view: PlacementView) -> dict[str, str]:
-    """Return the candidates where a pod that is to preempt placeholders would do something else."""
+    """Return the candidates on which a pod would preempt more than the expected placeholders."""
     expected = view.preemption
     if expected is None:
         return {}
@@ -218,9 +216,9 @@ class _GainScorer:
         return _GainScorer(least, include_slack=view.buoyancy.include_slack == "filter")
 
     def gain(self, relief: VictimRelief) -> float | None:
-        """Return `B_n` without the victims minus `B_n` now; None where the node stays below the threshold all the same.
+        """Return the buoyancy gained by removing the victims; None if the node would still be below the threshold.
 
-        Where either is not known the gain is less than any other: such a node passes, as in the filter.
+        If the buoyancy is unknown, the gain is the lowest possible: the node passes, as in the filter.
         """
         standing = relief.standing
         after = buoyancy_without(relief, include_slack=self.include_slack)
@@ -232,7 +230,7 @@ class _GainScorer:
 
 
 def buoyancy_without(victim_relief: VictimRelief, *, include_slack: bool) -> float | None:
-    """Return `B_n` once the victims are gone: `1 - max(R_n - sum R_i)`, and the slack where the filter takes it in.
+    """Return a node's buoyancy without the victims: `1 - max(R_n - sum R_i)`, capped by slack if `include_slack`.
 
     Only additive resources shrink: a victim has no score on the others.
     """

@@ -16,6 +16,7 @@ from policies.plans.room import kept_room
 from policies.scope import PodScope, owners, steered_nodes
 from policies.scoring.node_scores import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
+from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 
@@ -57,7 +58,8 @@ def _changed_views(
     if congested:
         best = max(congested, key=low.__getitem__)
         recovered = replace(view.ratings, below={name: low[name] for name in low if name != best})
-        yield f"the buoyancy of {best} rises from {low[best]:.3g} to {threshold:g}", replace(view, ratings=recovered)
+        rise = f"from {format_share(low[best])} to {format_share(threshold)}"
+        yield f"the buoyancy of {best} rises {rise}", replace(view, ratings=recovered)
         lowered = math.floor(round(low[best] * 100, 9)) / 100
         # A policy with filterBelow under descheduleBelow is rejected.
         setting = "and descheduleBelow are" if lowered < view.buoyancy.deschedule_below else "is"
@@ -93,8 +95,8 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
     """Describe a filter answer node by node, with the score that prioritize would give."""
     pod, view, decision, names = answer.pod, answer.view, answer.decision, list(nodes)
     reasons = {name: reason for reason, refused in decision.refused.items() for name in refused}
-    # kube-scheduler asks for scores of what the filter passed, and neutral is relative to those: ask as it does. What
-    # was refused is scored beside it, for people.
+    # kube-scheduler scores only the nodes that passed the filter, and the neutral score depends on that set, so do the
+    # same. Refused nodes are scored separately, for display.
     passed = [name for name in names if name not in reasons]
     scores = dict(zip(names, decide_prioritize(pod, names, view), strict=True))
     scores |= dict(zip(passed, decide_prioritize(pod, passed, view), strict=True))
@@ -117,14 +119,14 @@ def _verdict(name: str, reason: Reason | None, view: PlacementView) -> Mapping[s
         "verdict": "feasible" if reason is None else "refused",
         "reason": reason,
         "text": None if reason is None else TEXTS[reason],
-        # Below the threshold and yet feasible: the limit on refused nodes, the nomination or the end of the hold.
+        # A node below the threshold can still pass, because of maxRefusedNodes, a nomination or the end of the hold.
         "spared": reason is None and name in view.ratings.below,
         "evictedFromAt": view.steered.get(name),
     }
 
 
 def describe_nodes(nodes: Mapping[str, Node], ratings: Ratings, standing: StandingOf) -> list[dict[str, Any]]:
-    """Describe what holds for each node whatever the pod, sorted by name."""
+    """Describe each node's state, independent of any pod, sorted by name."""
     return [
         {
             "node": name,

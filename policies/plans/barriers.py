@@ -19,6 +19,7 @@ from policies.model.fields import duration_text
 from policies.model.plan import MOST_ENTRIES
 from policies.values.cluster import ready_for
 from policies.values.evictions import Candidate
+from policies.values.formatting import format_count
 from policies.values.plans import PlanEntry
 
 _PLENTY: Final = 10**6  # disruptions that a PDB allows once it is lifted
@@ -67,7 +68,7 @@ class Barrier:
     says: str = ""
 
     def __str__(self) -> str:
-        return f"{self.name} {self.says or f'is {self.allowed}'}, {self.enough} would do"
+        return f"{self.name} {self.says or f'is {self.allowed}'}, {self.enough} would be enough"
 
 
 def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionContext:
@@ -156,8 +157,8 @@ class _BarrierFinder:
             used.setdefault(member, len(evictions_in_window(victim, limit, self.context)))
         needed = max((count + used[member] for member, count in groups.items()), default=0)
         if needed > limit.max:
-            where = "in all" if limit.scope == "cluster" else f"a {limit.scope}"
-            says = f"allow {_plural(limit.max, 'eviction')} {where} in {duration_text(limit.window)}"
+            where = "in total" if limit.scope == "cluster" else f"per {limit.scope}"
+            says = f"allow {format_count(limit.max, 'eviction')} {where} in {duration_text(limit.window)}"
             yield Barrier(name="plan.eviction.limits", allowed=str(limit.max), enough=str(needed), says=says)
 
     def _pdbs(self) -> Iterator[Barrier]:
@@ -173,7 +174,7 @@ class _BarrierFinder:
                     name=f"PDB {name}",
                     allowed=str(allowed),
                     enough=str(count),
-                    says=f"allows {_plural(allowed, 'disruption')}",
+                    says=f"allows {format_count(allowed, 'disruption')}",
                 )
 
     def _left_ready(self) -> int:
@@ -195,10 +196,6 @@ class _BarrierFinder:
             pinned = bool(history.starting_siblings(victim, replace(self.context, per_workload=1)))
             most = max(most, gone[ref] + moving, 1 + pinned)
         return most
-
-
-def _plural(count: int, name: str) -> str:
-    return f"{count} {name}" if count == 1 else f"{count} {name}s"
 
 
 def _above(name: str, most: int | str, needed: int) -> Iterator[Barrier]:

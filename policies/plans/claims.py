@@ -46,32 +46,32 @@ class PlacementClaim:
 
     @property
     def requests(self) -> Resources:
-        """What it takes of each of the nodes."""
+        """The resources that the claim takes on each of its nodes."""
         return self.pod.requests
 
     def awaits(self, pod: Pod) -> bool:
-        """Tell whether a planned pod is nominated to its claimed place, which means a slow bind is in progress."""
+        """Return whether a planned pod is nominated to its claimed place, which means a slow bind is in progress."""
         return self.place is not None and pod.nominated_node == self.place.node
 
     def failed(self, pod: Pod) -> bool:
-        """Tell whether the attempt is over: the pod's condition or nomination differs from that in the request.
+        """Return whether the attempt is over: the pod's condition or nomination differs from that in the request.
 
         The request already includes the outcome of earlier attempts, which the watch may deliver later.
         """
         return not self.behind and self.differs(pod)
 
     def differs(self, pod: Pod | None) -> bool:
-        """Tell whether the pod's scheduling outcome differs from that in the request; None has no outcome."""
+        """Return whether the pod's scheduling outcome differs from that in the request; None has no outcome."""
         return _outcome(pod) != _outcome(self.pod)
 
     def seen(self, pod: Pod) -> "PlacementClaim":
-        """Return the claim once our watch has shown its pod, which still waits for a node."""
+        """Return the claim updated for a watch event that shows its pod still pending."""
         until = math.inf if self.awaits(pod) else self.at + LIVES_FOR
         behind = self.behind and self.differs(pod)
         return self if (until, behind) == (self.until, self.behind) else replace(self, until=until, behind=behind)
 
     def narrowed(self, pod: Pod) -> "PlacementClaim":
-        """Return the claim of a pod that has been nominated to one of its nodes, and may be on its way there."""
+        """Return the claim narrowed to the node that its pod has been nominated to."""
         return replace(self, pod=pod, nodes=self.nodes & {pod.nominated_node or ""}, behind=False)
 
 
@@ -85,7 +85,7 @@ def claim_place(pod: Pod, place: KindOnNode, *, now: float) -> PlacementClaim:
 
 
 def claim_room(pod: Pod, nodes: Iterable[str], *, now: float) -> PlacementClaim:
-    """Return the claim of any other pod on the nodes with promises among those approved."""
+    """Return an unplanned pod's claim on the approved nodes that have reservations."""
     return PlacementClaim(pod=pod, at=now, until=now + LIVES_FOR, nodes=frozenset(nodes))
 
 
@@ -130,7 +130,7 @@ class Claims:
             pile.add(claim.requests, 1)
 
     def drop(self, uid: str) -> PlacementClaim | None:
-        """Forget a pod's claim: it is bound, nominated or gone, its attempt has failed, or it asks again."""
+        """Remove a pod's claim, because the pod is bound, nominated, gone, has failed or is being filtered again."""
         claim = self._by_pod.pop(uid, None)
         if claim is None:
             return None
@@ -149,12 +149,12 @@ class Claims:
         self._by_pod[pod.uid] = self._by_pod[pod.uid].seen(pod)
 
     def expire(self, now: float) -> list[PlacementClaim]:
-        """Forget the claims whose time is up, and return them."""
+        """Remove and return the expired claims."""
         over = [uid for uid, claim in self._by_pod.items() if claim.until <= now]
         return [claim for uid in over if (claim := self.drop(uid)) is not None]
 
     def on(self, node: str) -> Amounts:
-        """Return what unplanned pods have claimed of a node."""
+        """Return the resources that unplanned pods have claimed on a node."""
         pile = self._piles.get(node)
         return NO_AMOUNTS if pile is None else pile.amounts
 
@@ -164,10 +164,10 @@ class Claims:
         return NO_AMOUNTS if own is None or node not in own.nodes else own.requests.amounts
 
     def taken(self, place: KindOnNode, *, beside: str = "") -> int:
-        """Return how many planned pods, without the one asking, have claimed a place."""
+        """Return how many planned pods other than `beside` have claimed a place."""
         own = self._by_pod.get(beside)
         return self._places[place] - (own is not None and own.place == place)
 
     def by_node(self) -> Mapping[str, int]:
-        """Return how many unplanned pods have claimed something of each node."""
+        """Return how many unplanned pods have a claim on each node."""
         return {node: len(pile.pods) for node, pile in self._piles.items()}

@@ -28,6 +28,7 @@ from policies.plans.reservations import (
 )
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
+from policies.values.formatting import format_quantity
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Constraints, Owner, Phase, Pod
@@ -158,13 +159,13 @@ def check_end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_S
     state = end_state(plan, cluster, scheduler=scheduler)
     gone = next((pod for pod in state.coming if pod.node not in cluster.nodes), None)
     if gone is not None:
-        return Refusal(NO_NODE, f"{gone.node}, where {gone} is to go, is gone", Scope.NODE)
+        return Refusal(NO_NODE, f"{gone.node}, the target of {gone}, no longer exists", Scope.NODE)
     occupancy = Occupancy(ClusterIndex(state.cluster, ()), ignored=plan.ignored_resources)
     return _overfull(state, occupancy) or _unfit(state, occupancy) or _held_back(state, occupancy)
 
 
 def _overfull(state: EndState, occupancy: Occupancy) -> Refusal | None:
-    """Return which node would have less than its pods ask for, or two pods with one host port."""
+    """Refuse if a node's requests would exceed its allocatable, or two of its pods would share a host port."""
     taken: dict[str, Resources] = {}
     for pod in state.coming:
         node = pod.node or ""
@@ -173,7 +174,8 @@ def _overfull(state: EndState, occupancy: Occupancy) -> Refusal | None:
         for name, amount in sorted(pod.requests.without(occupancy.ignored).amounts.items()):
             over = taken[node][name] - state.cluster.nodes[node].allocatable[name]
             if amount > 0 and over > 0:
-                return Refusal(NO_ROOM, f"{node} would lack {over} of {name} with {pod} on it", Scope.NODE)
+                lack = format_quantity(name, over)
+                return Refusal(NO_ROOM, f"{node} would lack {lack} of {name} with {pod} on it", Scope.NODE)
         unattached = _unattached(pod, occupancy)
         if unattached is not None:
             return unattached
@@ -192,13 +194,13 @@ def _unattached(pod: Pod, occupancy: Occupancy) -> Refusal | None:
     for driver in drivers:
         over = -int(occupancy.attached.left(driver)[occupancy.row_of(pod)])
         if over > 0:
-            message = f"{pod.node} would have {over} volumes of {driver} more than it can attach, with {pod} on it"
+            message = f"{pod.node} would exceed its attach limit for {driver} by {over} with {pod} on it"
             return Refusal(ATTACH_LIMITS.name, message, Scope.NODE)
     return None
 
 
 def _unfit(state: EndState, occupancy: Occupancy) -> Refusal | None:
-    """Return which pod kube-scheduler would not place where the plan wants it."""
+    """Refuse if kube-scheduler would not place a pod on its planned node."""
     for pod in state.coming:
         row = occupancy.rows.row[pod.node or ""]
         for predicate in _ONE_BY_ONE:

@@ -21,11 +21,12 @@ from policies.plans.reservations import (
 from policies.plans.tallies import ControllerTally, tallies
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
+from policies.values.formatting import format_count
 from policies.values.plans import Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import Group, Pod
 
 _RELIEF: Final = "relief"
-NOBODY: Final = "nobody waits any more for what the plan makes room for"
+NOBODY: Final = "the pods that the plan makes room for are no longer waiting"
 
 ABSENT: Final = "plan-absent"
 
@@ -42,7 +43,7 @@ class GangNeed:
     def why_not(self) -> str | None:
         """Why the gang cannot start however much room is made, or None."""
         if self.least is None:
-            return f"belongs to {self.group}, and what that needs to start is not known"
+            return f"belongs to {self.group}, whose minimum size is unknown"
         if self.least <= len(self.waiting):
             return None
         return f"{self.group} needs {self.least} more pods at once to start, and {len(self.waiting)} can be placed"
@@ -143,11 +144,11 @@ def why_step_is_needless(plan: Plan, step: PlanEntry, cluster: Cluster, *, left:
         return None
     if not any(victim_is_running(entry, cluster) for entry in left.disruptions):
         return NOBODY
-    return f"nobody waits any more for what {step} makes room for on {step.source}"
+    return f"no pod still needs the room that {step} would free on {step.source}"
 
 
 def left_by_itself(plan: Plan, step: PlanEntry, cluster: Cluster) -> bool:
-    """Tell whether a step needs no eviction because its pod was scaled away."""
+    """Return whether a step needs no eviction because its pod was scaled away."""
     if step.controller is None or victim_is_running(step, cluster):
         return False
     counted = tallies(plan, cluster).get(step.controller)
@@ -217,7 +218,7 @@ def _reached(plan: Plan, ways: "_MoveGraph") -> set[str]:
 
 
 def victim_is_running(entry: PlanEntry, cluster: Cluster) -> bool:
-    """Tell whether a step's pod still exists and has neither ended nor begun to terminate."""
+    """Return whether a step's pod still exists and has neither ended nor begun to terminate."""
     pod = cluster.pods.get(entry.uid)
     return pod is not None and not pod.ended and not pod.terminating
 
@@ -277,7 +278,7 @@ class _MoveGraph:
 
 
 def _awaited(counted: Mapping[WorkloadRef, ControllerTally], standing: Sequence[PlanEntry]) -> Counter[KindOnNode]:
-    """Return how many pods are to come to each place, without those whose predecessors have not left yet."""
+    """Return how many pods each place expects, excluding those whose predecessors have not left yet."""
     missing = Counter[KindOnNode]()
     for tally in counted.values():
         missing.update(tally.missing)
@@ -293,8 +294,8 @@ def _kept(
 ) -> Counter[KindOnNode]:
     """Return the places still to be filled; a kind that has lost pods keeps its cheapest ones.
 
-    If a controller has several kinds, it is unknown which lost the pods. Each is charged the whole loss, so that no pod
-    is evicted in doubt.
+    If a controller has several kinds, it is unknown which of them lost pods. Each is charged the whole loss, so that
+    uncertainty never causes an eviction.
     """
     lost = {controller: tally.excused for controller, tally in counted.items()}
     kept = Counter({place: count for place, count in awaited.items() if not lost[place.kind.controller]})
@@ -345,14 +346,14 @@ def check_absent_pods(plan: Plan, cluster: Cluster) -> Refusal | None:
     for controller, tally in tallies(plan, cluster).items():
         count = _expected(tally) - _present(tally) - ending[controller]
         if tally.by_number and count > 0:
-            text = f"pods of {controller} that the plan was made for and that do not exist: {count}"
+            text = f"{controller} has {format_count(count, 'pod')} fewer than the plan expected"
             return Refusal(ABSENT, text, Scope.WORKLOAD)
     short = next((need.why_not for need in _gangs(plan, cluster) if need.why_not is not None), None)
     return None if short is None else Refusal(ABSENT, short, Scope.WORKLOAD)
 
 
 def _gangs(plan: Plan, cluster: Cluster) -> tuple[GangNeed, ...]:
-    """Return what the gangs need that the plan makes room for, of all their pods that wait now."""
+    """Return the needs of the gangs that the plan makes room for, based on all their pending pods."""
     placed = (cluster.pods.get(entry.uid) for entry in plan.entries if entry.source is None)
     named = {group for pod in placed if pod is not None and pod.node is None for group in pod.groups}
     if not named:

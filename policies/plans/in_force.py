@@ -48,11 +48,11 @@ class SlotObservation:
         return SlotObservation(slot, self.at if same else now)
 
     def silent(self, now: float) -> bool:
-        """Tell whether the slot has gone unrenewed for too long."""
+        """Return whether the slot has gone unrenewed for too long."""
         return now - self.at > SILENT_FOR
 
     def sure(self, now: float) -> bool:
-        """Tell whether the plan will stay in force until an eviction that relies on our acknowledgement has ended."""
+        """Return whether the plan will stay in force until an eviction that relies on our acknowledgement has ended."""
         return now - self.at <= SURE_FOR
 
 
@@ -65,11 +65,11 @@ class ObeyedPlan:
     told_at: float | None = None
 
     def told(self, now: float) -> "ObeyedPlan":
-        """Note that our Lease shows this plan; the first time counts."""
+        """Record when this replica's Lease first acknowledged the plan."""
         return self if self.told_at is not None else replace(self, told_at=now)
 
     def holds_everybody(self, now: float) -> bool:
-        """Tell whether a blocking run is being solved and holds every pod in scope.
+        """Return whether a blocking run is being solved and holds every pod in scope.
 
         The hold lasts at most `block_for` from our acknowledgement.
         """
@@ -149,12 +149,12 @@ class PlanInForce:
         return reservation_key if reservation_key in self._awaited else None
 
     def places(self, pod: Pod) -> Mapping[str, int]:
-        """Return how many pods like this one are still to come, by node; nothing where the plan does not place it."""
+        """Return how many pods of this pod's kind each node still expects; empty if the plan does not place it."""
         reservation_key = self.reservation_key(pod)
         return {} if reservation_key is None else self._awaited[reservation_key]
 
     def takes(self, pod: Pod, name: str) -> bool:
-        """Tell whether a promised node has room for a pod at this moment, beside the victims that still run there."""
+        """Return whether a reserved node has room for a pod now, while its victims may still be running."""
         node = self._nodes.get(name)
         if node is None or why_unusable(node) is not None:
             return False
@@ -230,20 +230,20 @@ class PlanInForce:
 
 
 def _eased(before: NodeReservations | None, after: NodeReservations | None) -> bool:
-    """Tell whether a node gained unreserved capacity or planned places, or a reservation on it ended."""
+    """Return whether a node gained unreserved capacity or planned places, or a reservation on it ended."""
     if before is None or after is None:
         return before is not after
     places = {promise.reservation_key: promise.count for promise in before.promises}
     if any(promise.count > places.get(promise.reservation_key, 0) for promise in after.promises):
         return True
     if places.keys() - {promise.reservation_key for promise in after.promises}:
-        return True  # pods that waited for the last such place may go anywhere now
+        return True  # pods that waited for the last place of this kind may now go anywhere
     left = before.room(_LOWEST).left
     return any(amount > left.get(name, amount) for name, amount in after.room(_LOWEST).left.items())
 
 
 def _same_capacity_use(before: Pod | None, after: Pod | None) -> bool:
-    """Tell whether a pod update leaves capacity unchanged, as most kubelet status updates do."""
+    """Return whether a pod update leaves capacity unchanged, as most kubelet status updates do."""
     return before is not None and after is not None and _capacity_key(before) == _capacity_key(after)
 
 

@@ -20,27 +20,27 @@ from policies.values.volumes import Claim
 FINISHED_PLANS_KEPT: Final = 20
 VALIDATED: Final = "Validated"
 _FAILED: Final = frozenset({PlanPhase.ABORTED, PlanPhase.TIMED_OUT})
-_COMPLETED: Final = "every wanted pod was bound when the next leader looked"
+_COMPLETED: Final = "the next leader found all planned pods bound"
 
 MOST_SOLVES_PER_STATE: Final = 3
-_REMEMBERED: Final = 64  # states; arbitrary: a cluster comes back to few, and a forgotten one costs one solve
+_REMEMBERED: Final = 64  # arbitrary: few states recur, and a forgotten one only costs a solve
 
 
 def orphaned_plan_outcome(plan: Plan, cluster: Cluster) -> tuple[PlanPhase, str]:
-    """Return how the plan of a leader that is gone ends, and why: Completed where all is bound, else Aborted.
+    """Return the final phase and reason of a plan whose leader is gone: Completed if all is bound, else Aborted.
 
-    It is never resumed: what its leader had decided from is not known, and its next call may still arrive.
+    Such a plan is never resumed: the state that its leader saw is unknown, and a last request may still arrive.
     """
     if not plan.entries:
-        return PlanPhase.ABORTED, f"its leader was gone in {plan.phase}, before anything was decided"
+        return PlanPhase.ABORTED, f"its leader was lost in phase {plan.phase}, before anything was decided"
     found = progress(plan, cluster)
     if found.done:
         return PlanPhase.COMPLETED, _COMPLETED
-    return PlanPhase.ABORTED, f"its leader was gone in {plan.phase}; {found.missing}"
+    return PlanPhase.ABORTED, f"its leader was lost in phase {plan.phase}; {found.missing}"
 
 
 def passed_validation(plan: Plan) -> bool:
-    """Tell whether a plan passed validation; before that it evicts and waits for no pod.
+    """Return whether a plan passed validation; before that it evicts and waits for no pod.
 
     A plan outdated before its first eviction counts as not validated. In a busy cluster that happens every few seconds,
     and it may be retried.
@@ -69,7 +69,7 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
 
 
 def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
-    """Yield the workload and source node of each disruption; of an observed plan none, as nothing happened."""
+    """Yield the workload and source node of each disruption; nothing for an observed plan."""
     for entry in () if plan.observing else plan.disruptions:
         yield entry.workload, entry.source or ""
 
@@ -94,11 +94,11 @@ def _end(plan: Plan) -> float:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SolveConditions:
-    """What besides the cluster decides what a plan may do.
+    """The inputs, other than the cluster, that determine what a plan may do.
 
-    `hot` are the nodes that accept nothing or the victims that must leave one, `fixed` the UIDs of pods that a rail
-    protects or that no plan places, `allowed` what budgets and limits leave, by name: ages and windows change these
-    without any pod changing. So it is with `young`, the nodes that have not been Ready long enough for a move.
+    `hot` holds the nodes that accept no pods, or the victims that must leave one. `fixed` holds the UIDs of pods that a
+    rail protects or no plan places. `allowed` is what remains of each PDB and limit, and `young` the nodes that have
+    not been Ready long enough for a move. All of these can change with time alone.
     """
 
     policy_hash: str = ""
@@ -167,7 +167,7 @@ def _pdb(pdb: Pdb) -> str:
 
 
 def _text(value: object) -> str:
-    """Write a value so that equal ones give equal texts: sets and mappings sorted, dataclasses by their fields."""
+    """Serialise a value canonically: sets and mappings are sorted, dataclasses are written field by field."""
     if isinstance(value, Mapping):
         return f"{{{_joined(sorted(f'{key!r}:{_text(each)}' for key, each in value.items()))}}}"
     if isinstance(value, frozenset):
@@ -190,11 +190,11 @@ class SolvedStates:
     tries: Mapping[str, int] = field(default_factory=dict)
 
     def due(self, state: str) -> bool:
-        """Tell whether solving a state may give anything new."""
+        """Return whether solving a state may give anything new."""
         return self.tries.get(state, 0) < MOST_SOLVES_PER_STATE
 
     def after(self, state: str, *, proven: bool) -> "SolvedStates":
-        """Return what is known after a state was solved; a cancelled solve is not one."""
+        """Return the counts after a state was solved. Do not call it for a cancelled solve."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
         return SolvedStates({**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1})

@@ -18,7 +18,7 @@ class PlanPodTracker:
 
     def __init__(self, plan: Plan) -> None:
         self._uids = frozenset(entry.uid for entry in plan.entries)
-        # A step that a scale-down makes needless leaves its victim, whose place is then one to be kept.
+        # If a scale-down makes a step needless, its victim stays, and its place must be kept.
         self._watched = {entry.target for entry in plan.pins.values()} | {entry.source for entry in plan.disruptions}
         self._controllers = frozenset(_controllers(plan))
         self._workloads = frozenset(entry.workload for entry in plan.entries if entry.workload is not None)
@@ -47,7 +47,7 @@ class PlanPodTracker:
         return mattered or own or self._receives(place)
 
     def drop(self, uid: str) -> bool:
-        """Forget a pod; tell whether it mattered."""
+        """Remove a pod; return whether it was relevant."""
         known, place = self._own.pop(uid, None), self._place.pop(uid, None)
         matters = known is not None or self._receives(place)
         if known is not None:
@@ -57,17 +57,17 @@ class PlanPodTracker:
         return matters
 
     def _receives(self, name: str | None) -> bool:
-        """Tell whether a node still expects a pod, or may come to expect one."""
+        """Return whether a node still expects a pod, or may come to expect one."""
         return name is not None and (name in self._watched or self._lacking[name] > 0)
 
     def is_own(self, pod: Pod, workload: WorkloadRef | None) -> bool:
-        """Tell whether the plan names a pod, its controller or its workload."""
+        """Return whether the plan names a pod, its controller or its workload."""
         if pod.uid in self._uids or workload in self._workloads:
             return True
         return pod.owner is not None and WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name) in self._controllers
 
     def is_near(self, pod: Pod) -> bool:
-        """Tell whether a pod is bound or nominated to one of the plan's nodes."""
+        """Return whether a pod is bound or nominated to one of the plan's nodes."""
         return node_of(pod) in self._near
 
     @property
@@ -92,7 +92,7 @@ class PlanPodTracker:
 
 
 def same_for_progress(before: Pod | None, after: Pod | None) -> bool:
-    """Tell whether a pod update is irrelevant to a plan's progress, as most kubelet status updates are."""
+    """Return whether a pod update is irrelevant to a plan's progress, as most kubelet status updates are."""
     return before is not None and after is not None and _progress_key(before) == _progress_key(after)
 
 
@@ -102,7 +102,7 @@ def _progress_key(pod: Pod) -> tuple[object, ...]:
 
 
 def node_of(pod: Pod) -> str | None:
-    """Return the node whose room a pod takes, or is to take."""
+    """Return the node that a pod is bound or nominated to."""
     return pod.node or pod.nominated_node
 
 

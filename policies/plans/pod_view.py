@@ -18,7 +18,7 @@ from policies.values.resources import Resources, total
 # The extender does not watch namespace labels, so a term that selects by them may match any pod.
 _UNKNOWN: Final = Cluster(now=0.0, unreadable={cluster.NAMESPACES: "not watched"})
 
-# A leader renews every 2 s, and others take over after 15 s without.
+# A leader renews its Lease every 2 s; another replica takes over after 15 s without a renewal.
 LEADER_SILENT_FOR: Final = 15.0
 
 # kube-scheduler may stop searching once it has this many feasible nodes, but never sooner.
@@ -46,7 +46,7 @@ def barred_by_anti_affinity(
 
 def _domains(pod: Pod, force: PlanInForce, nodes: Mapping[str, Node]) -> Mapping[str, set[str]]:
     """Return the domains that are closed, as values by topology key."""
-    keys: dict[PlannedPodKey, tuple[str, ...]] = {}  # once for all nodes that a kind is to come to
+    keys: dict[PlannedPodKey, tuple[str, ...]] = {}  # cached per kind, across all nodes that expect it
     domains: dict[str, set[str]] = {}
     for name, reserve in force.promised.items():
         node = nodes.get(name)
@@ -72,7 +72,7 @@ def _keys(pod: Pod, planned: Pod) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HeldPodCount:
-    """How many other pods are held, at most how many may be, and whether the pod asking is among them already."""
+    """How many other pods are held, the maximum, and whether this pod is already held."""
 
     others: int
     most: int
@@ -80,7 +80,7 @@ class HeldPodCount:
 
 
 def is_held(plan: Plan, crowd: HeldPodCount, *, everybody: bool) -> bool:
-    """Tell whether an unplanned pod has to wait until the plan is over.
+    """Return whether an unplanned pod has to wait until the plan is over.
 
     A blocking run holds every pod. `hold: all` holds at most `maxHeld`, and pods already held stay held.
     """
@@ -90,7 +90,7 @@ def is_held(plan: Plan, crowd: HeldPodCount, *, everybody: bool) -> bool:
 
 
 def plan_may_come(policy: Policy, *, leader_silent_for: float) -> bool:
-    """Tell whether a pending pod could get a plan: plans are triggered and enforced, and a leader is alive."""
+    """Return whether a pending pod could get a plan: plans are triggered and enforced, and a leader is alive."""
     comes = policy.carries_out_plans and policy.plan.trigger != "off"
     return comes and leader_silent_for <= LEADER_SILENT_FOR
 
@@ -130,14 +130,14 @@ class PodPlanView:
 
     @property
     def spare(self) -> bool:
-        """Whether others wait for all its places, so that it may go wherever nothing is promised."""
+        """Whether other pods are waiting for all its places, so that it may use any unreserved capacity."""
         return self.planned and self.rivals >= sum(self.open.values())
 
     def destination(self, offered: Container[str]) -> str | None:
-        """Return the one node that a planned pod goes to; None where none of its own is offered.
+        """Return the node that a planned pod should go to, or None if none of its planned nodes is offered.
 
-        What it has claimed already or is nominated to comes first, so that asking again changes nothing; then the
-        node where most are still to come, which keeps pods that ask at once apart.
+        A node that the pod has claimed or is nominated to comes first, so that repeated calls agree. Next comes the
+        node that expects the most pods, which spreads out concurrent requests.
         """
         among = [name for name in self.open if name in offered]
         claim = self.claims.of(self.pod.uid)
@@ -161,7 +161,7 @@ class PodPlanView:
         return [name for name in self.force.promised if name in offered and self.closes(name)]
 
     def closes(self, node: str, *, victims: Iterable[Pod] = ()) -> bool:
-        """Tell whether the pod would use reserved capacity on a node, even with these victims gone.
+        """Return whether the pod would use reserved capacity on a node, even with these victims gone.
 
         A place claimed by another pod of its kind is closed too, since both would count against the quota.
         """
@@ -187,7 +187,7 @@ class PodPlanView:
         ]
 
     def barred(self, offered: Collection[str]) -> list[str]:
-        """Return the nodes offered where the pod would shut a planned one out by required anti-affinity."""
+        """Return the offered nodes where the pod would block a planned pod by required anti-affinity."""
         return barred_by_anti_affinity(self.pod, offered, self.force, self.nodes)
 
     def claim(self, passed: Container[str], *, now: float) -> PlacementClaim | None:
@@ -215,13 +215,13 @@ class PodPlanView:
         return total([*more, Resources(own)]).amounts if more else own
 
     def _counts_twice(self, nominated: Pod, node: str) -> bool:
-        """Tell whether a nominated pod is this pod, or also has a claim on the node."""
+        """Return whether a nominated pod is this pod, or also has a claim on the node."""
         if nominated.uid == self.pod.uid:
             return True
         return nominated.priority >= self.pod.priority and bool(self.claims.own(nominated.uid, node))
 
     def _counts(self, node: str) -> bool:
-        """Tell whether the pod's nomination already counts against every pod that the node's reservations do."""
+        """Return whether the pod's nomination already restricts every pod that the node's reservations restrict."""
         reserve = self.force.promised.get(node)
         return reserve is not None and bool(self._own_nomination(node)) and not reserve.outranks(self.pod.priority)
 

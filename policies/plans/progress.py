@@ -24,6 +24,7 @@ from policies.plans.reservations import (
 from policies.plans.tallies import ControllerTally, detect_rollout, tallies
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef, why_unusable
+from policies.values.formatting import format_count, format_quantity
 from policies.values.plans import Plan, PlanEntry, PlanProgress
 from policies.values.pods import Pod
 from policies.values.resources import total
@@ -31,7 +32,7 @@ from policies.values.resources import total
 HOST_PORT = "a host port"
 
 _NEEDED: Final = frozenset({cluster.NODES, cluster.PODS})
-_NAMED: Final = 3  # things waited for that a reason names one by one; the others are counted
+_NAMED: Final = 3  # outstanding items that a reason lists by name; the rest are counted
 
 
 def broken_reservation(plan: Plan, before: Cluster, now: Cluster) -> str | None:
@@ -41,7 +42,7 @@ def broken_reservation(plan: Plan, before: Cluster, now: Cluster) -> str | None:
     the cause sought in what changed since `before`, the state the plan was validated on.
     """
     left = remaining_counts(plan, now.pods.values())
-    # A planned pod that was bound and ends again takes no room from the one that is awaited in its place.
+    # A planned pod that was bound and is now terminating takes no room from its expected successor.
     ending = {pod.uid for pod in terminating_predecessors(plan, now.pods.values(), left=left)}
     now = replace(now, pods={uid: pod for uid, pod in now.pods.items() if uid not in ending}) if ending else now
     # Skip the nodes that expect no more pods, which is most of them.
@@ -58,7 +59,7 @@ def broken_reservation(plan: Plan, before: Cluster, now: Cluster) -> str | None:
 
 
 def _lost(name: str, reserve: NodeReservations, force: PlanInForce, now: Cluster) -> Iterator[str]:
-    """Yield what a node has too little of, by name of the resource."""
+    """Yield the names of the resources that a node is short of."""
     promised = total(scale_requests(promise.requests, promise.count) for promise in reserve.promises)
     left = reserve.free - promised - total(pod.requests for pod in reserve.nominated)
     if (up_to := force.plan.preempts_up_to) is not None:
@@ -71,7 +72,7 @@ def _lost(name: str, reserve: NodeReservations, force: PlanInForce, now: Cluster
 
 
 def _there(name: str, force: PlanInForce, now: Cluster) -> Iterator[Pod]:
-    """Yield the pods that take room on a node and that the plan does not take away, nominated ones included."""
+    """Yield the pods that are bound or nominated to a node, except the plan's victims."""
     for pod in now.pods.values():
         if name == (pod.node or pod.nominated_node) and not pod.ended and pod.uid not in force.leaving:
             yield pod
@@ -91,8 +92,9 @@ def _cause(name: str, lost: str, force: PlanInForce, *, before: Cluster, now: Cl
     if new is None:
         return f"node {name} is gone"
     if old is not None and old.allocatable[lost] > new.allocatable[lost]:
-        return f"node {name} shrank: {new.allocatable[lost]} of {lost} can be allocated, {old.allocatable[lost]} before"
-    return f"node {name} has too little {lost} left for what the plan wants there"
+        now_has, had = (format_quantity(lost, node.allocatable[lost]) for node in (new, old))
+        return f"node {name} shrank: allocatable {lost} fell from {had} to {now_has}"
+    return f"node {name} has too little {lost} left for its planned pods"
 
 
 def _came(pod: Pod, name: str, before: Cluster) -> bool:
@@ -101,7 +103,7 @@ def _came(pod: Pod, name: str, before: Cluster) -> bool:
 
 
 def _unplanned(name: str, comers: Iterable[Pod], plan: Plan) -> Iterator[Pod]:
-    """Yield the new pods that the plan does not want on the node; beyond a quota, those bound last."""
+    """Yield the new pods that the plan does not want on the node. Above a quota, these are the pods bound last."""
     left = {place.kind: count for place, count in wanted_counts(plan).items() if place.node == name}
     kinds = PlanKinds.of_plan(plan)
     for pod in sorted(comers, key=lambda pod: (pod.bound_at or 0.0, pod.uid)):
@@ -156,7 +158,7 @@ class Progress:
 
     @property
     def missing(self) -> str:
-        """Return what is waited for, as the reason of a plan that ran out of time."""
+        """Describe what is still outstanding, as the reason for a plan's timeout."""
         named = "; ".join(self.waiting[:_NAMED])
         more = len(self.waiting) - _NAMED
         return f"{named}; and {more} more" if more > 0 else named
@@ -220,9 +222,9 @@ def _unbound(plan: Plan, now: Cluster) -> Iterator[PlanEntry]:
 def _unsettled(tally: ControllerTally) -> Iterator[str]:
     for place, count in sorted(tally.missing.items(), key=lambda each: each[0].node):
         wanted = tally.wanted[place]
-        yield f"pods of {tally.controller} on {place.node}: {wanted - count} of {wanted}"
+        yield f"{place.node} has {wanted - count} of {format_count(wanted, 'pod')} of {tally.controller}"
     if not tally.missing:  # otherwise the lines above already cover the pending pods
-        yield f"pods of {tally.controller} that wait for a node: {tally.pending}, expected {tally.may_wait}"
+        yield f"{tally.controller} has {format_count(tally.pending, 'pending pod')}, expected {tally.may_wait}"
 
 
 def _counts(plan: Plan, now: Cluster, counted: Mapping[WorkloadRef, ControllerTally]) -> PlanProgress:
@@ -230,7 +232,7 @@ def _counts(plan: Plan, now: Cluster, counted: Mapping[WorkloadRef, ControllerTa
     left = {place: count for tally in counted.values() for place, count in tally.missing.items()}
     unbound = {entry.uid for entry in _unbound(plan, now)}
     placed = moved = evicted = 0
-    # Disruptions stand before placements, so that what is missing of a kind is taken off its moves.
+    # Disruptions come before placements, so that a kind's shortfall is deducted from its moves.
     for entry in plan.entries:
         place = place_for(entry)
         if entry.target is None:
@@ -264,14 +266,14 @@ def _aborts(
     yield from _lost_pods(plan, now)
     for tally in counted.values():
         if tally.misplaced > tally.may_wait:
-            yield f"pods of {tally.controller} on nodes where the plan does not want them: {tally.misplaced}"
+            yield f"{tally.controller} has {format_count(tally.misplaced, 'pod')} on unplanned nodes"
     taken = None if before is None else broken_reservation(left, before, now)
     if taken is not None:
         yield taken
 
 
 def _requested_abort(plan: Plan) -> str | None:
-    return None if plan.abort is None else f"aborted by a person: {plan.abort or 'no reason given'}"
+    return None if plan.abort is None else f"aborted by a user: {plan.abort or 'no reason given'}"
 
 
 def _lost_nodes(plan: Plan, counted: Mapping[WorkloadRef, ControllerTally], now: Cluster) -> Iterator[str]:

@@ -58,7 +58,7 @@ def kinds_among(pods: Iterable[Pod], controllers: Collection[WorkloadRef]) -> li
 
 
 def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
-    """Return the kind of a controller's pods with some requests."""
+    """Return the kind for a controller and a request vector."""
     if all(requests.amounts.values()):
         return PodKind(controller, requests)
     return PodKind(controller, Resources({name: amount for name, amount in requests.amounts.items() if amount}))
@@ -126,7 +126,7 @@ def plan_victim_uids(plan: Plan) -> frozenset[str]:
 
 
 def live(pod: Pod) -> bool:
-    """Tell whether a pod is bound and has neither ended nor begun to terminate."""
+    """Return whether a pod is bound and has neither ended nor begun to terminate."""
     return pod.node is not None and not pod.ended and not pod.terminating
 
 
@@ -233,7 +233,7 @@ class UnreservedCapacity:
     host_ports: tuple[HostPort, ...] = ()
 
     def closed_to(self, pod: Pod, *, claimed: Amounts = NO_AMOUNTS, freed: Amounts = NO_AMOUNTS) -> bool:
-        """Tell whether the pod would use reserved capacity or a reserved host port.
+        """Return whether the pod would use reserved capacity or a reserved host port.
 
         `claimed` is what other pods have claimed, `freed` what the victims of a preemption would release.
         """
@@ -262,7 +262,7 @@ class NodeReservations:
         return room
 
     def outranks(self, priority: int) -> bool:
-        """Tell whether a reservation also restricts pods above this priority, which ignore a nomination at it."""
+        """Return whether a reservation also restricts pods above this priority, which ignore a nomination at it."""
         return any(promise.priority > priority for promise in self.promises)
 
     def _room(self, priority: int) -> UnreservedCapacity:
@@ -276,12 +276,12 @@ class NodeReservations:
 
 
 def scale_requests(requests: Resources, count: int) -> Resources:
-    """Return the requests of several pods alike."""
+    """Return the total requests of `count` identical pods."""
     return Resources({name: amount * count for name, amount in requests.amounts.items()})
 
 
 def ports_clash(mine: Iterable[HostPort], theirs: Iterable[HostPort]) -> bool:
-    """Tell whether any two ports cannot both be taken on one node."""
+    """Return whether any two ports cannot both be taken on one node."""
     others = tuple(theirs)
     return any(host_ports_conflict(one, other) for one in mine for other in others)
 

@@ -16,11 +16,12 @@ from policies.model.plan import DAY, KeepRoom
 from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.cluster import Node, WorkloadRef, why_unusable
+from policies.values.formatting import format_duration
 from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Constraints, Pod, Toleration
 from policies.values.resources import PODS, NodeSelectorTerm, Resources, is_extended, total
 
-# Time for a plan for the pod to come first. It has an end, or one pod that fits nowhere would block room for ever.
+# Long enough for the pod to get its own plan first, but finite, so that a pod that fits nowhere cannot block forever.
 _PENDING_FIRST_FOR: Final = 600.0
 
 
@@ -58,7 +59,7 @@ def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None
 
 
 def _suits(node: Node, pod: Pod) -> bool:
-    """Tell whether a placeholder could run on a node if that were empty."""
+    """Return whether a placeholder could run on a node if that were empty."""
     terms = pod.constraints.added_node_terms
     return (
         _times(pod.requests, node.allocatable) > 0
@@ -75,7 +76,7 @@ def _times(requests: Resources, free: Resources) -> int:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class KeptRoom:
-    """The node of each place, by entry; and for these nodes, the largest size kept and what is free beside places."""
+    """The places of each entry, by node; and for those nodes, the largest size kept and the remaining free capacity."""
 
     entries: tuple[KeepRoom, ...] = ()
     places: tuple[tuple[str, ...], ...] = ()
@@ -86,7 +87,7 @@ class KeptRoom:
 
     @property
     def counts(self) -> tuple[int, ...]:
-        """The places of each entry. A greater tuple is better, as earlier entries come first."""
+        """The number of places of each entry. A greater tuple is better, as earlier entries come first."""
         return tuple(map(len, self.places))
 
     @property
@@ -109,9 +110,9 @@ class KeptRoom:
 class RoomIndex:
     """Finds the places, recomputing only nodes that changed. Not thread-safe.
 
-    Nominated pods count as bound. Terminating pods count as gone: their room is kept before it is free, and nothing is
-    moved for room that is about to appear. With `placeholder_room` so do pods that look like placeholders. Their spec
-    alone decides, which is all that the extender knows; counting evicts nothing.
+    Nominated pods count as bound. Terminating pods count as gone: their room is kept before it is free, and no pod is
+    moved for room that is about to appear. With `placeholder_room`, pods that look like placeholders count as gone too.
+    That is judged by their spec alone, which is all the extender has, and is safe because counting evicts nothing.
     """
 
     def __init__(
@@ -231,7 +232,8 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
         age = max(0.0, context.now - (pod.bound_at or pod.created_at))
         node = None if pod.node in context.view.left_out else cluster.nodes.get(pod.node or "")
         if age < quiet_for and node is not None and any(_suits(node, one) for one in short):
-            return f"{pod} was bound to {node.name} {age:.0f} s ago, plan.room.quietFor is {duration_text(quiet_for)}"
+            ago = format_duration(age)
+            return f"{pod} was bound to {node.name} {ago} ago, plan.room.quietFor is {duration_text(quiet_for)}"
     return None
 
 
@@ -244,7 +246,7 @@ def moves_left(context: EvictionContext) -> int:
 
 
 def moved_lately(pod: Pod, context: EvictionContext) -> bool:
-    """Tell whether any rule or plan moved a pod of this workload to this pod's node in the last day."""
+    """Return whether any rule or plan moved a pod of this workload to this pod's node in the last day."""
     records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
     return any(
         record.counts and record.at > context.now - DAY and pod.node == (record.verification.node or record.destination)

@@ -22,7 +22,7 @@ from policies.values.plans import Headcount, Plan
 from policies.values.pods import REVISION
 
 _UNKNOWN: Final = "unknown"
-_RUN: Final = "Job"  # a CronJob's next one has the same template as the last
+_RUN: Final = "Job"  # a CronJob's next Job has the same template as its last
 
 
 def detect_rollout(plan: Plan, before: Cluster, now: Cluster) -> str | None:
@@ -47,8 +47,8 @@ def detect_rollout(plan: Plan, before: Cluster, now: Cluster) -> str | None:
 
 def _changed(planned: WorkloadRef, old: str, new: str) -> str:
     if new == _UNKNOWN:  # not yet reconciled by its controller
-        return f"{planned} has no revision, as one that was made anew: it was {old} when the plan was made"
-    return f"{planned} is being rolled out: revision {new}, {old} when the plan was made"
+        return f"{planned} may have been recreated: it has no revision, the plan expected {old}"
+    return f"{planned} is being rolled out: revision {new}, the plan expected {old}"
 
 
 def _revision(workload: Workload) -> str:
@@ -56,9 +56,9 @@ def _revision(workload: Workload) -> str:
 
 
 def replica_change(headcount: Headcount, workloads: Mapping[WorkloadRef, WorkloadRef], now: Cluster) -> int:
-    """Return by how many replicas a controller was scaled since the plan was made, down being negative.
+    """Return the change in a controller's replicas since the plan was made; negative for a scale-down.
 
-    `workloads` gives the workload above each controller. 0 where that is not known; all where the workload is gone.
+    `workloads` maps each controller to its workload. An unknown change is 0; a deleted workload has lost all replicas.
     """
     if headcount.replicas is None:
         return 0
@@ -71,7 +71,7 @@ def replica_change(headcount: Headcount, workloads: Mapping[WorkloadRef, Workloa
 
 
 def workloads_by_controller(plan: Plan) -> Mapping[WorkloadRef, WorkloadRef]:
-    """Return the workload above each controller of a plan, as its entries name it."""
+    """Return the workload that owns each controller of a plan."""
     return {
         entry.controller: entry.workload
         for entry in reversed(plan.entries)
@@ -113,7 +113,7 @@ class ControllerTally:
 
     @property
     def may_wait(self) -> int:
-        """How many pods may be without a node in the end."""
+        """How many pods may still be pending when the plan ends."""
         return self.unplaced + max(0, self.grown)
 
     @property
@@ -131,7 +131,7 @@ class ControllerTally:
 def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     """Return the tally of each controller of the plan."""
     bound, pending = _count(plan, now)
-    # Grouped once: a plan of hundreds of controllers is looked at several times a second.
+    # Group once: a plan with hundreds of controllers is checked several times a second.
     goals, headcounts = dict[WorkloadRef, dict[KindOnNode, int]](), dict[WorkloadRef, list[Headcount]]()
     for place, count in wanted_counts(plan).items():
         goals.setdefault(place.kind.controller, {})[place] = count

@@ -29,6 +29,7 @@ from policies.plans.room import kept_room, moved_lately, moves_left, newly_unsch
 from policies.values import cluster
 from policies.values.cluster import Cluster, ready_for
 from policies.values.evictions import Candidate, Refusal, Scope, Victim
+from policies.values.formatting import format_count, format_duration
 from policies.values.plans import KEEP_ROOM, RULE, Plan, PlanAction, PlanEntry
 from policies.values.pods import Pod
 
@@ -47,10 +48,10 @@ _NEEDED: Final = (cluster.NODES, cluster.PODS)
 def validate_plan(
     plan: Plan, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] | None = None
 ) -> Refusal | None:
-    """Return the first reason why a plan must not be carried out, None where it may.
+    """Return the first reason why a plan must not be carried out, or None if it may be.
 
-    `context` is read after every replica of the extender has shown the plan. Drift first, as what has changed is the
-    cause of what follows from it; then the end state; then the rails, each disruption counting for the next ones.
+    `context` is read after every extender replica has acknowledged the plan. Drift is checked first, as it causes other
+    failures; then the end state; then the rails, with each disruption counting against the later ones.
     """
     context = under_plan(context)
     return (
@@ -66,10 +67,10 @@ def validate_plan(
 
 
 def validate_step(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
-    """Return why one disruption must not be carried out any more, None where it may.
+    """Return why a disruption must no longer be carried out, or None if it still may be.
 
-    `context` is read after the last step: its records show the plan's evictions so far, and its pods show those
-    evicted as terminating or gone (a PDB's status counts them already). NO_GAIN says that the plan goes on without it.
+    `context` is read after the previous step, so its records, pods and PDBs reflect the plan's evictions so far. A
+    NO_GAIN refusal means that the plan continues without this step.
     """
     context = under_plan(context)
     return (
@@ -101,7 +102,7 @@ def validate_later_steps(plan: Plan, entry: PlanEntry, context: EvictionContext)
         candidate = _candidate(step, cluster)
         refusal = first_plan_refusal(candidate, context) or _closed_target((step,), context)
         if refusal is not None:
-            return Refusal(DOOMED, f"{step}, whose turn comes later, must stay: {refusal}", refusal.scope)
+            return Refusal(DOOMED, f"a later step, evicting {step}, would be refused: {refusal}", refusal.scope)
         context = context.plus(Victim(candidate=candidate, destination=step.target))
     return None
 
@@ -112,17 +113,17 @@ def _closed_target(steps: tuple[PlanEntry, ...], context: EvictionContext) -> Re
     for step in steps:
         node = context.cluster.nodes.get(step.target or "")
         if node is not None and (why := context.view.left_out.get(node.name)):
-            return Refusal(NO_NODE, f"{node.name}, where {step} is to go, is left out ({why})", Scope.NODE)
+            return Refusal(NO_NODE, f"{node.name}, the target of {step}, is left out ({why})", Scope.NODE)
         if node is not None and (age := ready_for(node, context.now)) < least:
-            seen = f"{node.name}, where {step} is to go, has been Ready for {age:.0f} s"
-            return Refusal(NO_NODE, f"{seen}, plan.eviction.minPodAge is {least:.0f} s", Scope.NODE)
+            problem = f"{node.name}, the target of {step}, has been Ready for {format_duration(age)}"
+            return Refusal(NO_NODE, f"{problem}, plan.eviction.minPodAge is {format_duration(least)}", Scope.NODE)
     return None
 
 
 def _unreadable(cluster: Cluster) -> Refusal | None:
     for name in _NEEDED:
         if name in cluster.unreadable:
-            message = f"{name} could not be read, so they are unknown: {cluster.unreadable[name]}"
+            message = f"{name} could not be read: {cluster.unreadable[name]}"
             return Refusal(UNREADABLE, message, Scope.CLUSTER)
     return None
 
@@ -145,16 +146,16 @@ def _placeholders_changed(plan: Plan, context: EvictionContext) -> Refusal | Non
 
 
 def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
-    """Refuse if a victim is gone, on another node, terminating, or would come back in another size than planned."""
+    """Refuse if a victim is gone, on another node, terminating, or would be recreated with unplanned requests."""
     pod = cluster.pods.get(entry.uid)
     if pod is None or pod.ended:
         return Refusal(DRIFT, f"{entry} on {entry.source} is gone")
     if pod.node != entry.source:
-        return Refusal(DRIFT, f"{entry} is on {pod.node}, the plan takes it off {entry.source}")
+        return Refusal(DRIFT, f"{entry} is on {pod.node}, the plan expected it on {entry.source}")
     if pod.terminating:
-        return Refusal(DRIFT, f"{entry} on {entry.source} is terminating already")
+        return Refusal(DRIFT, f"{entry} on {entry.source} is already terminating")
     if _asks(Replacements(cluster).of(pod)) != Counter(entry.requests.amounts):
-        return Refusal(DRIFT, f"{entry} on {entry.source} has other requests than the plan knows")
+        return Refusal(DRIFT, f"{entry} on {entry.source} has different requests than the plan expected")
     return None
 
 
@@ -171,7 +172,7 @@ def _settled(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
 
 
 def _asks(pod: Pod) -> Counter[str]:
-    # As counters, an amount of 0 equals one that is not named.
+    # Counters treat an amount of 0 as equal to an absent one.
     return Counter(pod.requests.amounts)
 
 
@@ -185,13 +186,13 @@ def _miscounted(plan: Plan, cluster: Cluster) -> Iterator[Refusal]:
     places, arrived = wanted_counts(plan), Counter[PodKind]()
     for place in {**expected, **standing}:
         if not expected[place] <= standing[place] <= max(expected[place], places.get(place, 0)):
-            seen = f"such pods of {place.kind.controller} that stay on {place.node}: {standing[place]}"
-            yield Refusal(DRIFT, f"{seen}, the plan was made for {expected[place]}", Scope.WORKLOAD)
+            found = f"{place.node} has {format_count(standing[place], 'pod')} of {place.kind.controller}"
+            yield Refusal(DRIFT, f"{found}; the plan expected {expected[place]}", Scope.WORKLOAD)
         arrived[place.kind] += standing[place] - expected[place]
     for of, count in awaited.items():
         if waiting[of] + arrived[of] != count:
-            seen = f"such pods of {of.controller} that wait for a node: {waiting[of]}"
-            yield Refusal(DRIFT, f"{seen}, the plan was made for {count - arrived[of]}", Scope.WORKLOAD)
+            found = f"{of.controller} has {format_count(waiting[of], 'pending pod')}"
+            yield Refusal(DRIFT, f"{found}; the plan expected {count - arrived[of]}", Scope.WORKLOAD)
 
 
 def _actual_counts(plan: Plan, cluster: Cluster) -> tuple[Counter[KindOnNode], Counter[PodKind]]:
@@ -235,10 +236,11 @@ def _expected_counts(plan: Plan) -> tuple[Counter[KindOnNode], Counter[PodKind]]
 
 
 def _pointless(plan: Plan, context: EvictionContext) -> Refusal | None:
-    """Refuse a plan that loses more important pods than it gains, or more pods than it may cost."""
+    """Refuse a plan that evicts more important pods than it places, or exceeds `plan.maxDisruptions`."""
     policy = context.policy.plan
     if len(plan.disruptions) > policy.max_disruptions:
-        message = f"disruptions: {len(plan.disruptions)}, plan.maxDisruptions is {policy.max_disruptions}"
+        disruptions = format_count(len(plan.disruptions), "disruption")
+        message = f"the plan has {disruptions}, plan.maxDisruptions is {policy.max_disruptions}"
         return Refusal(PLAN_SIZE, message, Scope.CLUSTER)
     return _lossy(plan, evict_for_count=policy.evict_for_count)
 
@@ -251,13 +253,16 @@ def _lossy(plan: Plan, *, evict_for_count: bool) -> Refusal | None:
         spare = gained[priority] if evict_for_count else 0
         if lost[priority] > spare:
             message = (
-                f"pods of priority {priority} that would lose their place for no more important gain: {lost[priority]}"
+                f"the plan would evict {format_count(lost[priority], 'pod')} of priority {priority} "
+                "without a gain at a higher priority"
             )
             return Refusal(NO_GAIN, message, Scope.CLUSTER)
         if gained[priority] > lost[priority]:
             return None
     return (
-        Refusal(NO_GAIN, f"pods that would lose their place for as many: {lost.total()}", Scope.CLUSTER)
+        Refusal(
+            NO_GAIN, f"the plan would evict {format_count(lost.total(), 'pod')} to place the same number", Scope.CLUSTER
+        )
         if lost
         else None
     )
@@ -290,7 +295,9 @@ def _taken(left: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | None:
     needed = sum(each == of for each in moves)
     if places >= needed:
         return None
-    text = f"such pods of {entry.controller} that are still to move: {needed}, places that are left for them: {places}"
+    text = (
+        f"{entry.controller} has {format_count(needed, 'pod')} still to move, but {format_count(places, 'place')} left"
+    )
     return Refusal(DRIFT, text, Scope.WORKLOAD)
 
 
@@ -304,7 +311,7 @@ def _still_worth(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refu
 
 
 def _refused(plan: Plan, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
-    """Ask every rail about every disruption, in their order, each one as if those before had happened."""
+    """Check each disruption against every rail, in order, as if the earlier ones had already happened."""
     proposed = frozenset(entry.uid for entry in plan.disruptions)
     context = replace(context, proposed=proposed)
     for entry in plan.disruptions:
@@ -321,7 +328,8 @@ def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
     if plan.trigger != KEEP_ROOM:
         return None
     if len(plan.entries) > (left := moves_left(context)):
-        return Refusal(ROOM_LIMITS, f"moves: {len(plan.entries)}, plan.room allows {left} now", Scope.CLUSTER)
+        moves = format_count(len(plan.entries), "move")
+        return Refusal(ROOM_LIMITS, f"the plan has {moves}, plan.room currently allows {left}", Scope.CLUSTER)
     for entry in plan.entries:
         if entry.action is not PlanAction.MOVE:
             return Refusal(ROOM_LIMITS, f"a plan for room only moves pods, and this one would {entry.action} {entry}")
@@ -340,7 +348,7 @@ def _room_still_wanted(plan: Plan, context: EvictionContext) -> Refusal | None:
 def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:
     """Refuse the outstanding moves of a plan if they add no place, or if a `waiting` pod comes first.
 
-    They go on in any case while an evicted pod waits for a node that they clear: it may fit nowhere else by now.
+    The moves always continue while an evicted pod waits for a node that they clear: it may no longer fit elsewhere.
     """
     cluster = context.cluster
     outstanding = [entry for entry in plan.entries if victim_is_running(entry, cluster)]
@@ -353,7 +361,7 @@ def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None
     stopped = kept_room(context, (*cluster.pods.values(), *replacements))
     if kept_room(context, state.cluster.pods.values()).counts > stopped.counts:
         return None
-    return Refusal(ROOM_GAIN, "the moves would add no room that plan.keepRoom lacks", Scope.CLUSTER)
+    return Refusal(ROOM_GAIN, "the moves would not add any of the missing room for plan.keepRoom", Scope.CLUSTER)
 
 
 def _candidate(entry: PlanEntry, cluster: Cluster) -> Candidate:

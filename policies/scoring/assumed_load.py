@@ -52,10 +52,10 @@ class LoadChanges:
 
 
 def unseen_share(at: float, sampling: SampleWindow) -> float:
-    """Return `f`, the share of a change that the sample does not contain: 1 if it came after the sample.
+    """Return `f`, the share of a change that the sample does not reflect yet.
 
-    Before it, `1 - (newest - at) / rate_window`, and 0 once the whole window lies behind the change. A gauge
-    (window 0) sees a pod at once.
+    It is 1 for a change after the sample, otherwise `1 - (newest - at) / rate_window`, down to 0 once a whole window
+    has passed. A gauge (window 0) reflects a change immediately.
     """
     age = sampling.newest - at
     if age < 0:
@@ -71,7 +71,7 @@ def use_ratio(use: float | None, requested: float) -> float:
 
 
 def assumed_node_load(changes: Iterable[LoadChange], *, sampling: SampleWindow, full_capacity: float) -> float:
-    """Return `dR` of one node and resource. `full_capacity` is the capacity that a score of 1 stands for."""
+    """Return the assumed load of one node and resource. `full_capacity` is the capacity at a score of 1."""
     total = sum(change.use * unseen_share(change.at, sampling) for change in changes)
     load = total / full_capacity if full_capacity > 0 else 0.0
     return load if math.isfinite(load) else 0.0
@@ -109,7 +109,7 @@ class PodPopulation:
 
 
 def full_capacity(node: Node | None, resource: str, anchors: Anchors) -> float:
-    """Return the capacity that a score of 1 stands for on a node, NaN where it declares none."""
+    """Return the capacity that corresponds to a score of 1 on a node; NaN if the node declares none."""
     return math.nan if node is None else capacity(node.allocatable, resource) * anchors.span
 
 
@@ -120,7 +120,7 @@ def newest_samples(saturation: Saturation, k: int) -> Floats:
 
 
 def loads_of(saturation: Saturation, signals: Signals, population: PodPopulation) -> Floats:
-    """Return `dR` by resource and node in the saturation's order; 0 for resources that are not additive."""
+    """Return the assumed load by resource and node, in the saturation's order; 0 for non-additive resources."""
     loads = np.zeros((len(saturation.resources), len(saturation.nodes)))
     pods, gone = tuple(population.pods), tuple(population.gone)
     for k, resource in enumerate(saturation.resources):
@@ -177,7 +177,7 @@ def use_ratios(
 ) -> Ratios:
     """Return use / request by workload and resource, where both are known.
 
-    Pods that came within the rate's window are not in the measured use yet, so their requests are left out: else a
+    Pods bound within the rate window are not in the measured usage yet, so their requests are left out. Otherwise a
     workload that was just scaled up would seem to use little of what it requests.
     """
     now = float(history.times[-1])
@@ -247,12 +247,12 @@ class LoadEstimator:
         return max(self.relief(pods, node).values(), default=0.0)
 
     def of_node(self, node: str, turns: Sequence[PodTransition]) -> list[float]:
-        """Return `dR` of one node by resource, in the saturation's order."""
+        """Return one node's assumed load by resource, in the saturation's order."""
         row = self.saturation.row[node]
         return [self._load(k, node, row, turns) for k in range(len(self.saturation.resources))]
 
     def of_all(self, turns: Iterable[PodTransition]) -> Floats:
-        """Return `dR` of all nodes, resources x nodes, as `of_node` does for one."""
+        """Return the assumed load of all nodes, resources x nodes, as `of_node` does for one."""
         known = [turn for turn in turns if turn.pod.node in self.saturation.row]
         rows = np.array([self.saturation.row[turn.pod.node or ""] for turn in known], dtype=np.intp)
         at = np.array([turn.at for turn in known], dtype=np.float64)
@@ -286,7 +286,7 @@ class LoadEstimator:
         return -use if turn.ended else use
 
     def _use(self, pod: Pod, workload: str, resource: str) -> float:
-        """Return what a pod is expected to take of a resource, in cores or base units."""
+        """Return a pod's expected usage of a resource, in cores or base units."""
         requested = amount(pod.requests, resource)
         return requested * self.ratios.get((workload, resource), 1.0) if requested else 0.0
 

@@ -18,7 +18,7 @@ NOTABLE_SHARE: Final = 0.05  # of a node's capacity; smaller changes are ordinar
 
 
 def largest_score(scores: Floats) -> Floats:
-    """Return the largest fresh `R` over the first axis (resources)."""
+    """Return the largest fresh score over the first axis (resources)."""
     if scores.shape[0] == 0:
         return np.full(scores.shape[1:], np.nan)
     return np.asarray(np.fmax.reduce(scores, axis=0), dtype=np.float64)
@@ -32,7 +32,7 @@ def headroom(scores: Floats) -> Floats:
 def contested(scores: Floats) -> NDArray[np.intp]:
     """Return the index of the contested resource over the first axis, -1 where nothing is known.
 
-    The first of equals wins, so that callers who keep resources in alphabetical order get the alphabetical tie rule.
+    The first resource wins a tie; callers keep resources in alphabetical order.
     """
     if scores.shape[0] == 0:
         return np.full(scores.shape[1:], -1, dtype=np.intp)
@@ -42,7 +42,7 @@ def contested(scores: Floats) -> NDArray[np.intp]:
 
 
 def pod_buoyancy(slack: float | None, scores: Iterable[float]) -> float | None:
-    """Return `B_i = min(s_bar, 1 - max R_i)` of the terms that are known, None where none is."""
+    """Return a pod's buoyancy, `min(slack, 1 - max(scores))`, over the known terms; None if none is known."""
     fresh = [1.0 - score for score in scores if math.isfinite(score)]
     terms = fresh if slack is None or math.isnan(slack) else [*fresh, slack]
     return min(terms, default=None)
@@ -62,7 +62,7 @@ class Trigger:
 
 
 def evaluations_over(duration: float, step: float) -> int:
-    """Return how many evaluations in a row span a duration: the first and the last lie at least that far apart."""
+    """Return how many consecutive evaluations are needed to span at least `duration`."""
     return max(0, math.ceil(duration / step - TOLERANCE)) + 1
 
 
@@ -80,7 +80,7 @@ def in_trouble(values: Floats, trigger: Trigger) -> Flags:
 
 
 def ends_trouble(values: Floats, trigger: Trigger) -> Flags:
-    """Return which values end trouble, whatever came before them."""
+    """Return which values are high enough to end trouble, regardless of earlier values."""
     return above(values, max(trigger.clear_above, trigger.below))
 
 
@@ -93,7 +93,7 @@ def breaches_now(values: Floats, trigger: Trigger) -> Flags:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Departure:
-    """An evicted pod: from which node, when (Unix seconds, infinity while it is still ending), with which `R_i`."""
+    """An evicted pod's node, scores, and time of leaving (Unix seconds; infinity while it is terminating)."""
 
     node: str
     at: float
@@ -110,7 +110,7 @@ class ResourceArithmetic:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class DepartedLoad:
-    """The `R_i` at the newest evaluations of a pod that left a node without being evicted by Bayplan.
+    """The recent scores of a pod that left a node without being evicted by Bayplan.
 
     The scores are measured, so they fade with the pod's samples. Earlier evaluations take the first score.
     """
@@ -158,7 +158,7 @@ def _subtract_load(saturation: Saturation, taken: Floats) -> Saturation:
     left = np.where(taken != 0, np.maximum(use - taken, 0.0), use)
     eased = (taken != 0) & (below(left - saturation.gates[:, None, None], 0.0) | ~below(taken, NOTABLE_SHARE))
     pressure = np.where(eased, 0.0, saturation.pressure)
-    scores = np.where(taken != 0, left + pressure, saturation.scores)  # no rounding on nodes that nobody left
+    scores = np.where(taken != 0, left + pressure, saturation.scores)  # avoid rounding errors on nodes that no pod left
     return replace(saturation, scores=scores, pressure=pressure, whole=saturation.whole & np.isfinite(scores))
 
 
@@ -205,13 +205,13 @@ class NodeContention:
         return frozenset(self.saturation.nodes[at] for at in np.flatnonzero(self.trouble.any(axis=0)))
 
     def headroom_of(self, node: str) -> float | None:
-        """Return `O_n` of a node, None where it is unknown or the node is."""
+        """Return a node's headroom, or None if the node or its headroom is unknown."""
         at = self.saturation.row.get(node)
         room = np.nan if at is None else self.headroom[at]
         return None if np.isnan(room) else float(room)
 
     def contested_on(self, node: str) -> str | None:
-        """Name the contested resource of a node, None where nothing is known of it."""
+        """Return a node's contested resource, or None if the node has no scores."""
         at = self.saturation.row.get(node)
         return None if at is None or self.contested[at] < 0 else self.saturation.resources[self.contested[at]]
 

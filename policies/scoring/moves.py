@@ -24,8 +24,8 @@ UNCOUNTABLE_MARGIN: Final = 0.1
 class MoveScores:
     """A move of a pod from one node to another, in scores by resource.
 
-    `pod` are the pod's `R_i` against the source's capacity; `ratios` are capacity of the source by capacity of the
-    destination, 1 where not named. `contested` is the source's contested resource.
+    `pod` holds the pod's scores relative to the source's capacity. `ratios` are the source's capacity divided by the
+    destination's, 1 if absent. `contested` is the source's contested resource.
     """
 
     source: Mapping[str, float]
@@ -36,7 +36,7 @@ class MoveScores:
     ratios: Mapping[str, float] = field(default_factory=dict)
 
     def countable(self, resource: str) -> bool:
-        """Tell whether the pod's part of a resource can be subtracted here and added there."""
+        """Return whether the pod's usage of a resource can be subtracted from one node and added to another."""
         return resource in self.additive and resource in self.pod
 
 
@@ -56,12 +56,12 @@ class MoveEffect:
 
 
 def taken_off(score: float, pod: float) -> float:
-    """Return a node's score without a pod's part: `R_n - R_i`, never below 0."""
+    """Return a node's score without a pod: `R_n - R_i`, never below 0."""
     return max(0.0, score - pod)
 
 
 def put_on(score: float, pod: float, *, ratio: float = 1.0) -> float:
-    """Return a node's score with a pod's part: `R_m + R_i * capacity of n / capacity of m`."""
+    """Return a node's score with a pod added: `R_m + R_i * capacity of n / capacity of m`."""
     return score + pod * ratio
 
 
@@ -97,9 +97,9 @@ def _fits(move: MoveScores, name: str, score: float, *, keep: float) -> bool:
 
 
 def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mapping[str, float]) -> bool:
-    """Compare the larger of both nodes' scores before and after, over the resources that can be counted.
+    """Return whether the higher of both nodes' scores falls, considering the countable resources.
 
-    Where the contested one cannot, the destination must be strictly less contested there: all that can be said.
+    If the contested resource is not countable, the destination must have a strictly lower score for it.
     """
     if not move.countable(move.contested):
         return below(move.destination[move.contested], move.source[move.contested])
@@ -127,7 +127,7 @@ class BatchMoveScores:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class BatchMoveEffects:
-    """By node: the headroom `O_m` with the pod, whether that is enough, and whether the move is a net gain."""
+    """Per node: the headroom with the pod, whether that is enough, and whether the move is a net gain."""
 
     headroom: Floats
     fits: Flags
@@ -161,7 +161,7 @@ def _known(moves: BatchMoveScores, count: int) -> Flags:
 
 
 def _gains_by_node(moves: BatchMoveScores, after: Mapping[str, Floats], count: int) -> Flags:
-    """Compare the larger of both nodes' scores before and after, over what can be counted, else what is contested."""
+    """Return `_gains` for every destination at once."""
     if moves.contested not in moves.pod:
         contested = moves.destinations.get(moves.contested)
         if contested is None:

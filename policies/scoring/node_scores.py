@@ -19,18 +19,18 @@ from policies.values.signals import Confidence, Floats, Freshness, Grid, NodeSta
 
 IncludeSlack: TypeAlias = Literal["off", "score", "filter"]
 
-# kube-scheduler takes up to 10, and makes 40 points of each with the weight of 4 that clusters have in their saved
-# configurations. Users' soft preferences give 200 (spread, affinity) or 300 (taints), and must win: so 160 at most.
+# With the extender weight of 4 in existing configurations, kube-scheduler turns each point into 40. Users' soft
+# preferences give 200 (spread, affinity) or 300 (taints) and must win, so use at most 4 of the 10 points (160).
 HIGHEST_SCORE: Final = 4
 
 
 def filter_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
-    """Return `B_n` for the filter: the minimum with slack under `filter`, else headroom alone. NaN is unknown."""
+    """Return the buoyancy for the filter: the lower of headroom and slack under `filter`, else headroom."""
     return np.fmin(headroom, slack) if include == "filter" else headroom
 
 
 def score_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
-    """Return `B_n` for the score: headroom alone under `off`, else the minimum of what is known of both."""
+    """Return the buoyancy for scoring: headroom under `off`, else the lower known value of headroom and slack."""
     return headroom if include == "off" else np.fmin(headroom, slack)
 
 
@@ -45,7 +45,7 @@ def node_score(buoyancy: float) -> int:
 
 
 def node_scores(buoyancy: Floats) -> NDArray[np.int64]:
-    """Return `S_n` of many nodes, as `node_score` does for one."""
+    """Return the scores of many nodes, as `node_score` does for one."""
     within = np.clip(np.nan_to_num(buoyancy, nan=0.0), 0.0, 1.0)
     steps = np.maximum(1.0, np.ceil(within * HIGHEST_SCORE - TOLERANCE))
     return np.where(within > 0, steps, 0).astype(np.int64)
@@ -72,14 +72,14 @@ def median_of_counts(counts: list[int]) -> int:
 
 
 class SloCompliance(NamedTuple):
-    """An objective's least `s_bar` over its measured pods, and the share of pods with `s_bar >= 0`."""
+    """An objective's lowest average slack among its measured pods, and the share of pods that meet it."""
 
     slack: float
     compliance: float
 
 
 class WorkloadSlack(TypedDict):
-    """A workload under one objective: its least `s_bar` (None if unknown), and that of its lowest pods by name.
+    """A workload's lowest average slack under one objective (None if unknown), and that of its worst pods by name.
 
     Of its `subjects` (pods, or the workload itself), `measured` have an average and `below` are under `evictBelow`.
     """
@@ -95,7 +95,7 @@ class WorkloadSlack(TypedDict):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeSlacks:
-    """The least `s_bar` of each node's pods, by node name; `verified` leaves out indicators without an age.
+    """The lowest average slack of each node's pods; `verified` leaves out indicators without an age query.
 
     `objectives` and `workloads` have the same averages by objective and by workload, for reporting only.
     """
@@ -158,16 +158,16 @@ class Standings(Mapping[str, NodeStanding]):
         return len(self.nodes)
 
     def after(self, node: str, loads: Sequence[float]) -> NodeStanding:
-        """Return a node's standing under another assumed load: `dR` by resource, in the order of `resources`."""
+        """Return a node's standing under a different assumed load, given in the order of `resources`."""
         return _standing(self.newest, self.row[node], loads)
 
     def marked(self, threshold: float) -> frozenset[str]:
-        """Name the nodes whose `B_n` as the filter takes it is below a threshold, on verified values alone."""
+        """Return the nodes whose filter buoyancy is below a threshold, using only verified values."""
         return frozenset(self.nodes[at] for at in np.flatnonzero(below(self.filter_buoyancy, threshold)))
 
     @property
     def resources(self) -> tuple[str, ...]:
-        """Name the resources in the order of `loads`."""
+        """The resource names, in the order of `loads`."""
         return self.newest.resources
 
 
@@ -202,7 +202,7 @@ def score_nodes(
 def _newest(saturation: Saturation, slacks: NodeSlacks, include: IncludeSlack) -> _Newest:
     columns = saturation.scores.shape[2]
     if not columns:
-        raise ValueError("a saturation of 0 evaluation times has no newest one; allowed is at least 1")
+        raise ValueError("expected at least 1 evaluation time, got 0")
     return _Newest(
         nodes=saturation.nodes,
         row=saturation.row,
@@ -267,7 +267,7 @@ def _least(room: float | None, slack: float) -> float | None:
 
 
 def _contested(scores: Mapping[str, float]) -> str | None:
-    """Return the resource with the largest score; the first of equals, as the resources are in alphabetical order."""
+    """Return the resource with the largest score; ties go to the first, in alphabetical order."""
     if not scores:
         return None
     peak = max(scores.values())
@@ -305,7 +305,7 @@ class Rating:
 
 
 def rate_node(standing: NodeStanding, *, filter_below: float) -> Rating:
-    """Rate one node; what rests on an unverified value may score, but never refuse."""
+    """Rate one node. An unverified value can affect its score, but never gets it refused."""
     buoyancy = standing.filter_buoyancy
     low = buoyancy is not None and standing.refusable and below(buoyancy, filter_below)
     score = None if standing.score_buoyancy is None else node_score(standing.score_buoyancy)

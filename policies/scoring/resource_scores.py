@@ -30,7 +30,7 @@ def below(value: float, threshold: float) -> bool: ...
 @overload
 def below(value: Floats, threshold: float) -> Flags: ...
 def below(value: float | Floats, threshold: float) -> bool | Flags:
-    """Tell whether a value is below a threshold; NaN is never below anything."""
+    """Return whether a value is below a threshold; NaN is never below anything."""
     return value < threshold - TOLERANCE
 
 
@@ -39,12 +39,12 @@ def above(value: float, threshold: float) -> bool: ...
 @overload
 def above(value: Floats, threshold: float) -> Flags: ...
 def above(value: float | Floats, threshold: float) -> bool | Flags:
-    """Tell whether a value is above a threshold; NaN is never above anything."""
+    """Return whether a value is above a threshold; NaN is never above anything."""
     return value > threshold + TOLERANCE
 
 
 def round_to_tolerance(value: float) -> float:
-    """Return a number to sort by in which values closer than the tolerance are, as a rule, equal."""
+    """Round a sort key so that values closer than the tolerance usually compare equal."""
     return round(value, DIGITS)
 
 
@@ -54,7 +54,7 @@ def amount(resources: Resources, resource: str) -> float:
 
 
 def per_unit(resource: str) -> int:
-    """Return how many of Kubernetes' integers make one unit of a resource: a core is 1000 milli-cores."""
+    """Return the number of stored units per base unit of a resource: 1000 for CPU (millicores), otherwise 1."""
     return 1000 if resource == CPU else 1
 
 
@@ -65,9 +65,9 @@ def capacity(allocatable: Resources, resource: str) -> float:
 
 
 def capacity_ratio(source: Resources, destination: Resources, resource: str) -> float:
-    """Return the capacity of the source in units of the destination's.
+    """Return the source's capacity divided by the destination's.
 
-    A resource that nodes do not declare (memory bandwidth) is anchored alike on all of them: 1.
+    It is 1 for a resource that nodes do not declare, such as memory bandwidth.
     """
     ratio = capacity(source, resource) / capacity(destination, resource)
     return ratio if math.isfinite(ratio) else 1.0
@@ -97,8 +97,8 @@ def normalise(raw: Floats, anchors: Anchors) -> Floats:
 def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
     """Return `u + p` where the use `u` reaches the gate, else `u`: pressure on an idle node comes from limits.
 
-    With the gate reached and the pressure missing, `u` is what is left: a proven lower bound, which the caller
-    has to mark as such (`pressure_lacking`).
+    If the gate is reached but pressure is missing, the result is `u`. That is only a lower bound, which the caller must
+    mark (see `pressure_lacking`).
     """
     reached = ~below(use, gate) & np.isfinite(pressure)
     with np.errstate(over="ignore"):
@@ -106,14 +106,14 @@ def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
 
 
 def pressure_lacking(use: Floats, pressure: Floats, gate: float) -> Flags:
-    """Tell where a gated score is only a lower bound: the use reaches the gate and the pressure is not known."""
+    """Return where a gated score is only a lower bound: usage reaches the gate, but pressure is unknown."""
     return np.asarray(np.isfinite(use) & ~below(use, gate) & ~np.isfinite(pressure), dtype=np.bool_)
 
 
 def shares_of(use: Floats, capacity: Floats, anchors: Anchors) -> Floats:
-    """Return the pods' scores where use is shared out: `R_i = use / capacity / span`, on the scale of the node's score.
+    """Return pods' scores for an additive resource: `use / capacity / span`, on the scale of the node's score.
 
-    Use and capacity are in one unit (cores). `zero` is the node's own, not each pod's, so it is not taken off.
+    `use` and `capacity` have the same unit. `zero` is the node's baseline, so it is not subtracted for each pod.
     """
     with np.errstate(over="ignore", invalid="ignore", divide="ignore"):
         score = np.maximum(0.0, use / capacity / anchors.span)
@@ -123,7 +123,7 @@ def shares_of(use: Floats, capacity: Floats, anchors: Anchors) -> Floats:
 def trim_history(history: SignalHistory, *, span: float) -> SignalHistory:
     """Return a history without its evaluations older than `span` before the newest one.
 
-    A loop that keeps more than a single run can ask for would see trouble begin earlier, and decide differently.
+    Otherwise a loop, which keeps more history than a single run can query, would decide differently.
     """
     if not len(history.times):
         return history
@@ -262,7 +262,7 @@ def _aligned(grid: Grid, nodes: tuple[str, ...], *, times: Floats, what: str) ->
         missing = np.full(shape, Freshness.MISSING, dtype=np.uint8)
         return _Aligned(values=nothing, states=missing, newest_sample=np.full(shape[0], np.nan))
     if grid.values.shape[1] != shape[1]:
-        raise ValueError(f"{what} has {grid.values.shape[1]} columns, allowed are the {shape[1]} evaluation times")
+        raise ValueError(f"{what}: expected {shape[1]} columns, one per evaluation time, got {grid.values.shape[1]}")
     fresh = fresh_values(grid)
     if grid.objects == nodes:
         return _Aligned(values=fresh, states=grid.states, newest_sample=times[-1] - grid.ages[:, -1])

@@ -29,9 +29,9 @@ def slack_at_least(measured: Floats, objective: float) -> Floats:
 
 
 def _slack(measured: Floats, objective: float, *, sign: float) -> Floats:
-    """Divide and clip at 1; what does not come out finite is NaN: no sample.
+    """Return the slack, capped at 1. A result that is not finite becomes NaN, meaning no sample.
 
-    An objective that is not a positive number has no fraction, so that every sample of it is NaN.
+    If the objective is not a positive number, every result is NaN.
     """
     if not (math.isfinite(objective) and objective > 0):
         return np.full(np.shape(measured), np.nan)
@@ -46,7 +46,7 @@ def samples_kept(window: float, step: float) -> int:
 
 
 def average_slack(slack: Floats, *, wanted: int, kept: int) -> Floats:
-    """Return `s_bar` at every evaluation: the mean of the last `wanted` usable samples among the last `kept` columns.
+    """Return the average slack at each evaluation: the mean of the last `wanted` usable samples within `kept` columns.
 
     `slack` is N x T with NaN for a sample that is not usable; so is the answer where the average is unknown.
     """
@@ -67,7 +67,7 @@ def _over_gaps(slack: Floats, usable: Flags, *, wanted: int, kept: int) -> Float
     rank = np.cumsum(usable, axis=1)  # how many usable samples there are up to each column
     order = np.argsort(~usable, axis=1, kind="stable")  # columns of the usable samples first, oldest first
     packed = np.take_along_axis(np.where(usable, slack, 0.0), order, axis=1)
-    first = np.maximum(rank - wanted, 0)  # where in `packed` the oldest sample of the average stands
+    first = np.maximum(rank - wanted, 0)  # index in `packed` of the average's oldest sample
     oldest = np.take_along_axis(order, first, axis=1)
     in_reach = np.arange(slack.shape[1]) - oldest < kept
     means = _means(packed, wanted)
@@ -76,7 +76,7 @@ def _over_gaps(slack: Floats, usable: Flags, *, wanted: int, kept: int) -> Float
 
 
 def _means(packed: Floats, wanted: int) -> Floats:
-    """Return the mean of every run of `wanted` neighbours (of all, where there are fewer columns than that)."""
+    """Return the mean of every `wanted` consecutive columns, or of all columns if there are fewer."""
     width = min(wanted, packed.shape[1])
     runs = packed.shape[1] - width + 1
     sums = packed[:, :runs].copy()
@@ -113,9 +113,9 @@ class IndicatorSamples:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class SoftLimitResults:
-    """By row: `s_bar` at the newest evaluation (NaN unknown), whether its breach lasts, whether it breaches now.
+    """Per row: the newest average slack (NaN if unknown), whether its breach is sustained, and whether it is current.
 
-    `breaching` asks for a newest sample that is itself usable: an average of older samples is no proof for now.
+    `breaching` requires a usable newest sample: an average of older samples says nothing about the present.
     """
 
     average: Floats

@@ -33,7 +33,7 @@ RECORDS: Final = "evictionrecords"
 PLANS: Final = "placementplans"
 SLOTS: Final = "planslots"
 LEASES: Final = "leases"
-SCALE: Final = "/scale"  # after the kind of an owner that is read through this subresource: `CloneSet/scale`
+SCALE: Final = "/scale"  # suffix for an owner kind that is read through this subresource: `CloneSet/scale`
 
 # Owners that the rails know by the name of their kind.
 BUILT_IN: Final = frozenset({"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Node"})
@@ -105,7 +105,7 @@ def why_unusable(node: Node) -> str | None:
 
 
 def ready_for(node: Node, now: float) -> float:
-    """Return how long a Ready node has been so, in seconds; its age where the condition has no time.
+    """Return how many seconds a node has been Ready, or its age if the condition has no timestamp.
 
     The kubelet stamps the condition by its own clock, which may be behind or ahead.
     """
@@ -114,7 +114,7 @@ def ready_for(node: Node, now: float) -> float:
 
 @dataclass(frozen=True, slots=True, order=True)
 class WorkloadRef:
-    """Names an object that owns pods, controller or workload: `Deployment shop/web`."""
+    """A reference to a controller or workload that owns pods, such as `Deployment shop/web`."""
 
     kind: str
     namespace: str
@@ -199,12 +199,12 @@ class Cluster:
     enrolled: frozenset[str] = frozenset()
 
     def described(self, group: Group) -> Group:
-        """Return a group as its object describes it, or as its pods do where no object is known."""
+        """Return a group as its own object describes it, or as its pods do if there is no such object."""
         return self.groups.get(str(group), group)
 
 
 def newly_ready(cluster: Cluster, min_age: float) -> frozenset[str]:
-    """Name the nodes that have not been Ready long enough for a running pod to be moved there.
+    """Return the nodes that have not been Ready long enough to be the destination of a move.
 
     Such a node looks idle while its pods start, and may be flapping.
     """

@@ -19,10 +19,10 @@ class Pause:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Controls:
-    """The controls at one moment. The default halts nothing, as suits a snapshot or a dry run.
+    """The controls at one moment. The defaults halt nothing, which suits snapshots and dry runs.
 
-    `schedulers` are the scheduler names that a live extender replica serves; None if that is not known. `unreadable` is
-    why the Leases behind it and `pause` could not be read. `rejection` is what is wrong with the newest policy.
+    `schedulers` are the scheduler names that live extender replicas serve; None if unknown. `unreadable` is why the
+    Leases that hold `schedulers` and `pause` could not be read. `rejection` is the newest policy's error.
     """
 
     pause: Pause | None = None

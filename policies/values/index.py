@@ -32,7 +32,7 @@ class ClusterIndex:
         self._memos: dict[Hashable, Any] = {}
 
     def memo(self, key: Hashable, compute: Callable[[], Item]) -> Item:
-        """Compute something once for this snapshot and ledger; `key` must hold whatever else it depends on."""
+        """Compute a value once per snapshot and ledger; `key` must include everything else that it depends on."""
         if key not in self._memos:
             self._memos[key] = compute()
         return cast("Item", self._memos[key])
@@ -67,14 +67,14 @@ class ClusterIndex:
         return self._ready[ref]
 
     def pods_in(self, ref: WorkloadRef | None) -> Sequence[Pod]:
-        """Return one entry of `pods_of`, without looking at the pods of other workloads."""
+        """Return one workload's live pods, without indexing those of other workloads."""
         if ref is None:
             return self.pods_of.get(None, ())
         pods, refs = self.cluster.pods, self.cluster.workload_of
         return live_pods(pods[uid] for uid in self._uids_named(ref.name) if refs[uid] == ref and uid in pods)
 
     def _uids_named(self, workload: str) -> Sequence[str]:
-        """Scan for the first workload, as the check before an eviction asks for no other; index for the rest."""
+        """Return a workload's pod UIDs. The first call scans, as one is often enough; later calls use an index."""
         self._pod_lookups += 1
         if self._pod_lookups > 1:
             return self._uids_by_name.get(workload, ())
@@ -171,25 +171,25 @@ class ClusterIndex:
 
     @cached_property
     def record_that_made(self) -> Mapping[str, EvictionRecord]:
-        """The record whose eviction led to this pod (by UID of the replacement)."""
+        """The record of the eviction that each replacement pod resulted from, by the pod's UID."""
         made = {record.verification.replacement_uid: record for record in self.ledger}
         return {uid: record for uid, record in made.items() if uid is not None}
 
     def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
-        """Return one entry of `records_of_pod`."""
+        """Return the records of one pod, oldest first."""
         if self._worth_indexing():
             return self.records_of_pod.get(uid, ())
         return _oldest_first(record for record in self.records if record.pod_uid == uid)
 
     def workload_records(self, ref: WorkloadRef | None) -> tuple[EvictionRecord, ...]:
-        """Return one entry of `records_of`."""
+        """Return the records of one workload, oldest first."""
         if ref is None or self._worth_indexing():
             return self.records_of.get(ref, ())
         namesakes = (record for record in self.records if record.workload and record.workload.name == ref.name)
         return _oldest_first(record for record in namesakes if record.workload == ref)
 
     def origin_of(self, uid: str) -> EvictionRecord | None:
-        """Return one entry of `record_that_made`."""
+        """Return the record of the eviction that a replacement pod resulted from, if any."""
         if self._worth_indexing():
             return self.record_that_made.get(uid)
         found = _oldest_first(record for record in self.records if record.verification.replacement_uid == uid)

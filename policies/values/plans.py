@@ -16,7 +16,7 @@ from policies.values.resources import NOTHING, Resources
 RULE: Final = "plan"  # in the eviction records of a plan for pending pods
 RELIEF: Final = "relief"  # the trigger of a relief plan, and the rule in its eviction records
 KEEP_ROOM: Final = "keep-room"  # the trigger of a plan for room alone, and the rule in its eviction records
-BLOCKS_FOR: Final = 2.0  # default for how many seconds a blocking run may hold all pods
+BLOCKS_FOR: Final = 2.0  # default of plan.blockFor, in seconds
 
 
 class PlanPhase(StrEnum):
@@ -37,7 +37,7 @@ class PlanPhase(StrEnum):
 
 
 class PlanAction(StrEnum):
-    """What a plan does with one pod: a pending one gets a node, a running one another node, or none."""
+    """What a plan does with one pod: place a pending pod, or move or evict a running one."""
 
     PLACE = "place"
     MOVE = "move"
@@ -48,8 +48,8 @@ class PlanAction(StrEnum):
 class PlanEntry:
     """What happens to one pod, in the order of the plan's steps.
 
-    `source` is None for a placement, `target` None for an eviction. `controller` is the object that makes the pods
-    (its `ownerReferences` entry), None for a bare pod. `reason` is one sentence for people.
+    `source` is None for a placement, `target` None for an eviction. `controller` comes from the pod's `ownerReferences`
+    and is None for a bare pod. `reason` is a human-readable sentence.
     """
 
     action: PlanAction
@@ -71,7 +71,7 @@ class PlanEntry:
 
     @property
     def disrupts(self) -> bool:
-        """Whether the pod is evicted by it."""
+        """Whether this entry evicts its pod."""
         return self.action is not PlanAction.PLACE
 
 
@@ -79,7 +79,7 @@ class PlanEntry:
 class Quota:
     """The absolute number of live pods of one controller and request vector that the plan wants on a node.
 
-    What remains is `wanted` minus bound, derived from watches. `priority` is that of these pods.
+    The number still expected is `wanted` minus the bound pods. `priority` is the pods' priority.
     """
 
     controller: WorkloadRef
@@ -92,10 +92,10 @@ class Quota:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Headcount:
-    """How many pods of one controller and request vector there are in the plan, and how many of these get no node.
+    """The number of pods of one controller and request vector in the plan, and how many of them get no node.
 
     `replicas` is what the controller wanted when the plan was made, None where its kind has no such number.
-    `or_smaller` counts pods that request less too: `requests` is the most that a replacement may come with.
+    With `or_smaller`, smaller pods count too: `requests` is the most that a replacement may request.
     """
 
     controller: WorkloadRef
@@ -130,14 +130,15 @@ class PlanProgress:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Plan:
-    """A `PlacementPlan`. `revision` 0 is the empty one that a blocking run holds pods with; 1 has the entries.
+    """A `PlacementPlan`. Revision 0 is empty and holds pods during a blocking run; revision 1 has the entries.
 
-    Each repair adds one. `block_for` is how long (s) the hold may last.
+    Each repair adds a revision. `block_for` is the longest hold, in seconds.
 
-    Bare pending pods are pinned by UID (their entry has no controller), all others by quota. `abort` is what a person
-    wrote to stop it. `started_at` is the server's creationTimestamp. `vector` is what the solver reached, for people.
-    `ignored_resources` were left out when it was solved, so they are neither validated nor reserved. Pods with a
-    priority up to `preempts_up_to` are placeholders: their room counts as free, and planned pods may preempt them.
+    Bare pending pods are pinned by UID (their entry has no controller), all others by quota. `abort` is the reason that
+    a user gave for stopping the plan. `started_at` is its creationTimestamp. `vector` holds the solver's objective
+    values, for display. `ignored_resources` were left out of the solve, so they are neither validated nor reserved.
+    Pods with a priority up to `preempts_up_to` are placeholders: their room counts as free, and planned pods may
+    preempt them.
     """
 
     name: str
@@ -177,7 +178,7 @@ class Plan:
 
     @property
     def version(self) -> str:
-        """What a replica's Lease shows once it obeys this plan in this revision."""
+        """The value that a replica writes to its Lease to acknowledge this revision of the plan."""
         return f"{self.uid}/{self.revision}"
 
 

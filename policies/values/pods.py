@@ -39,7 +39,7 @@ _NO_ANNOTATIONS: Final[Mapping[str, str]] = {}
 
 DEFAULT_SCHEDULER: Final = "default-scheduler"
 GATED: Final = "SchedulingGated"  # the reason that PodScheduled has while scheduling gates hold a pod
-_SAME_MOMENT: Final = 1.0  # times of objects and conditions are cut to whole seconds
+_SAME_MOMENT: Final = 1.0  # object and condition timestamps are truncated to whole seconds
 
 
 def relevant_annotations(annotations: Mapping[str, str] | None) -> Mapping[str, str]:
@@ -278,7 +278,7 @@ class Pod:
 
     @property
     def ungated_untried(self) -> bool:
-        """Whether its scheduling gates are gone and kube-scheduler has not answered since."""
+        """Whether the pod's scheduling gates are removed and kube-scheduler has not tried it since."""
         return not self.gated and self.unscheduled.startswith(GATED)
 
     @property
@@ -288,5 +288,5 @@ class Pod:
 
 
 def live_pods(pods: Iterable[Pod]) -> list[Pod]:
-    """Return the pods that have not ended; for a whole cluster, this is quicker than asking each."""
+    """Return the pods that have not ended; faster than reading `Pod.ended` for a whole cluster."""
     return [pod for pod in pods if pod.phase not in _TERMINAL]

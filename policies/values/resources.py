@@ -26,7 +26,7 @@ PODS: Final = "pods"
 
 
 class QuantityError(ValueError):
-    """A text that is not a Kubernetes quantity."""
+    """A string is not a valid Kubernetes quantity."""
 
 
 def parse_quantity(text: str | float) -> Fraction:
@@ -37,7 +37,7 @@ def parse_quantity(text: str | float) -> Fraction:
     """
     match = _QUANTITY_PATTERN.match(str(text).strip())
     if match is None:
-        raise QuantityError(f"{text!r} is not a quantity; allowed is a number with m, k, M, Gi … or an exponent")
+        raise QuantityError(f"invalid quantity {text!r}: expected a number such as 2, 250m, 1.5Gi or 12e6")
     number, suffix, exponent = match.groups()
     scale = _SCALES[suffix] if suffix else Fraction(10) ** int(exponent or 0)
     return Fraction(number) * scale
@@ -67,8 +67,8 @@ class _Hashed:
 class Resources(_Hashed):
     """Amounts by resource name: `cpu` in milli-cores, every other resource in whole base units (bytes, pieces).
 
-    A resource that is not named is an amount of 0: requests and allocatable capacity are declarations, not
-    measurements, so absence means none here. `amounts` must not be changed once it is inside.
+    An absent resource counts as 0: requests and allocatable capacity are declarations, not measurements. Do not mutate
+    `amounts` after construction.
     """
 
     amounts: Mapping[str, int] = field(default_factory=dict)
@@ -104,7 +104,7 @@ class Resources(_Hashed):
         return Resources({name: amount for name, amount in self.amounts.items() if name not in names})
 
     def lacking(self, room: "Resources") -> tuple[str, ...]:
-        """Name the resources of which `room` has less than is requested here, in alphabetical order.
+        """Return the resources, in alphabetical order, of which `room` has less than is requested here.
 
         A request of 0 fits everywhere, also where a node is over its capacity.
         """
@@ -115,7 +115,7 @@ NOTHING: Final = Resources()
 
 
 def is_extended(name: str) -> bool:
-    """Tell whether a resource is an extended one: its name has a domain outside `kubernetes.io`."""
+    """Return whether a resource is an extended one: its name has a domain outside `kubernetes.io`."""
     return "/" in name and "kubernetes.io/" not in name
 
 
@@ -179,7 +179,7 @@ class Requirement:
     values: tuple[str, ...] = ()
 
     def matches(self, labels: Mapping[str, str]) -> bool:
-        """Tell whether the labels meet the requirement; an absent label meets `NotIn` and `DoesNotExist`."""
+        """Return whether the labels meet the requirement; an absent label meets `NotIn` and `DoesNotExist`."""
         value = labels.get(self.key)
         match self.operator:
             case Operator.IN:
@@ -205,14 +205,13 @@ class Requirement:
 class LabelSelector:
     """All requirements must hold; without any it matches everything, as an empty Kubernetes selector does.
 
-    Kubernetes tells an empty selector (everything) from an absent one (nothing): an absent one is None in the
-    value that carries it.
+    Kubernetes distinguishes an empty selector (everything) from an absent one (nothing), which is None here.
     """
 
     requirements: tuple[Requirement, ...] = ()
 
     def matches(self, labels: Mapping[str, str]) -> bool:
-        """Tell whether labels meet every requirement."""
+        """Return whether labels meet every requirement."""
         return all(requirement.matches(labels) for requirement in self.requirements)
 
     def needed(self) -> tuple[Label, ...]:
@@ -232,7 +231,7 @@ class NodeSelectorTerm:
     fields: tuple[Requirement, ...] = field(default=())
 
     def matches(self, labels: Mapping[str, str], name: str) -> bool:
-        """Tell whether a node with these labels and this name meets the term."""
+        """Return whether a node with these labels and this name meets the term."""
         if not self.expressions and not self.fields:
             return False
         fields = {"metadata.name": name}

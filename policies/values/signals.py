@@ -16,7 +16,7 @@ States: TypeAlias = NDArray[np.uint8]
 
 
 class Freshness(IntEnum):
-    """What may be done with a value: only a fresh one enters a formula. Missing is never 0."""
+    """Whether a value is usable. Only fresh values enter a formula, and a missing one is never 0."""
 
     FRESH = 0
     STALE = 1
@@ -43,14 +43,14 @@ class Grid:
 
     @staticmethod
     def of(objects: tuple[str, ...], *, values: Floats, states: States, ages: Floats, verified: bool) -> "Grid":
-        """Return a grid with its index of rows, values blanked wherever they are not fresh."""
+        """Build a grid with its row index; values that are not fresh become NaN."""
         fresh_only = np.where(states == Freshness.FRESH, values, np.nan)
         row = dict(zip(objects, range(len(objects)), strict=True))
         return Grid(objects=objects, values=fresh_only, states=states, ages=ages, verified=verified, row=row)
 
     @staticmethod
     def empty(columns: int = 1, *, verified: bool = False) -> "Grid":
-        """Return the grid of a query that gave nothing: every object is missing."""
+        """Return the grid of a query with no results: every object is missing."""
         nothing = np.empty((0, columns))
         return Grid(values=nothing, states=np.empty((0, columns), np.uint8), ages=nothing, verified=verified)
 
@@ -86,10 +86,10 @@ class ResourceReadings:
 class SignalHistory:
     """All readings up to `times[-1]`: `times` are evaluation times in Unix seconds, `step` apart, oldest first.
 
-    `resources` are keyed by the policy's resource names, `slos` by SLO names (the indicator's own unit).
-    `failures` names each query that gave nothing usable, with the cause in words; `lost` is the cause where that is
-    every query, as the source cannot be reached or refuses us. `rate_windows` tells how far (s) the rates of a query
-    looked back, where the policy leaves that to how often its series are sampled.
+    `resources` are keyed by the policy's resource names, `slos` by SLO name (in the indicator's own unit). `failures`
+    gives the cause for each query without a usable result. `lost` is set if all queries failed because the source is
+    unreachable or denies access. `rate_windows` holds the range, in seconds, of each query whose rate window follows
+    the scrape interval.
     """
 
     times: Floats
@@ -131,7 +131,7 @@ class Confidence(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeStanding:
-    """One node at one moment, after assumed load. Symbols as in docs/design/buoyancy.md.
+    """One node's scores at one moment, including assumed load. Symbols are those of docs/design/buoyancy.md.
 
     `scores` are `R_n` by resource, fresh values only, assumed load included; `headroom` is `O_n = 1 - max R`,
     `slack` the least `s_bar` of the node's pods. `filter_buoyancy` and `score_buoyancy` are `B_n` as the filter

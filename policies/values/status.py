@@ -10,7 +10,7 @@ STALE: Final = "stale"
 
 
 class State(StrEnum):
-    """What the descheduler is doing. Where several apply, the first is the state."""
+    """What the descheduler is doing. If several states apply, the first one listed is shown."""
 
     PAUSED = "paused"
     POLICY_REJECTED = "policy-rejected"
@@ -22,7 +22,7 @@ class State(StrEnum):
 
     @property
     def healthy(self) -> bool:
-        """Whether the descheduler does what its mode says."""
+        """Whether the descheduler is working as its mode specifies."""
         return self in {State.OBSERVING, State.ACTING}
 
 

@@ -6,14 +6,14 @@ from typing import Final
 
 from policies.values.resources import NodeSelectorTerm
 
-# What nodes of an older Kubernetes declare for a CSI driver's volumes: this and the driver's name.
+# Prefix of the allocatable resource in which older nodes declare a CSI driver's attach limit.
 ATTACHMENTS: Final = "attachable-volumes-csi-"
 _SHARED: Final = frozenset({"ReadWriteMany", "ReadOnlyMany"})
 
 
 @dataclass(frozen=True, slots=True)
 class Attachment:
-    """A volume that a driver has to attach; `volume` tells it apart from the driver's others."""
+    """A volume that a driver must attach; `volume` is unique within that driver."""
 
     driver: str
     volume: str
@@ -23,9 +23,9 @@ class Attachment:
 class Claim:
     """A PersistentVolumeClaim; `volume` is None while it is unbound.
 
-    `node` is where kube-scheduler last wanted the volume made: until that is given up, the pod can go nowhere else.
-    `owners` are the UIDs of the pods that own it: it is deleted with them. A `terminating` one is only kept until the
-    pods that use it are gone.
+    `node` is the node that kube-scheduler selected for provisioning; until that is cleared, the pod can go nowhere
+    else. `owners` are the UIDs of the pods that own the claim, which is deleted with them. A `terminating` claim lasts
+    only until the pods that use it are gone.
     """
 
     namespace: str
@@ -52,8 +52,8 @@ class Claim:
 class Volume:
     """A PersistentVolume. `node_terms` None means that it can be reached from every node.
 
-    `driver` is its CSI driver, None where it has none; of an in-tree volume the one that Kubernetes migrated it to.
-    `handle` is what the driver calls it, empty where that is not said: two volumes with one handle are one disk.
+    `driver` is its CSI driver, if any; for an in-tree volume, the driver that Kubernetes migrated it to. `handle` is
+    the driver's ID for it, or empty if unknown: two volumes with the same handle are one disk.
     `local` is true for `local` and `hostPath` volumes, and for any volume whose terms name a single node by
     `kubernetes.io/hostname` or by `metadata.name`: its pod can run nowhere else.
     """
@@ -93,9 +93,9 @@ class CsiNode:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CsiDriver:
-    """A CSIDriver. Where it is `needed`, no pod with its volumes is to go to a node where it is not registered.
+    """A CSIDriver. If it is `needed`, pods with its volumes can only go to nodes where it is registered.
 
-    Where it is `finite`, kube-scheduler makes a volume only where the driver reports capacity for it.
+    If it is `finite`, volumes are provisioned only where the driver reports capacity.
     """
 
     name: str

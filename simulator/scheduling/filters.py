@@ -103,8 +103,8 @@ _VOLUME_TEXTS: Final = {
     "volume node affinity": "node(s) didn't match PersistentVolume's node affinity",
     "volume zone": "node(s) didn't match PersistentVolume's node affinity",
     "claim unbound": "pod has unbound immediate PersistentVolumeClaims",
-    "claim not known": "persistentvolumeclaim not found",
-    "volume not known": "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
+    "claim not found": "persistentvolumeclaim not found",
+    "volume not found": "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
     "volume in use by another pod": "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode"
     " already in-use by another pod",
 }

@@ -59,7 +59,7 @@ def test_an_extra_pod_that_takes_the_quota_times_the_plan_out(plans: Planning) -
         controllers.resume()
 
     assert _ended(plans, plan, pair) == "TimedOut"
-    assert reason_of(plan).endswith("that wait for a node: 1, expected 0")
+    assert reason_of(plan).endswith("has 1 pending pod, expected 0")
 
 
 def _make_another(plans: Planning, owner: Object) -> None:

@@ -109,7 +109,7 @@ def test_metrics_server_counts_use_of_85_percent_as_full_and_names_the_deploymen
 
 
 def test_unknown_preset_names_those_that_are() -> None:
-    with pytest.raises(KeyError, match="no preset 'psi'; allowed is cadvisor-resctrl-perf, cautious"):
+    with pytest.raises(KeyError, match="no preset 'psi'; expected one of cadvisor-resctrl-perf, cautious"):
         preset_text("psi")
 
 

@@ -89,7 +89,7 @@ def test_next_leader_tells_of_the_end_of_a_plan_whose_leader_died(phase: PlanPha
 
     assert second.planner.ready()
 
-    assert site.plan().reason.startswith(f"its leader was gone in {phase}")
+    assert site.plan().reason.startswith(f"its leader was lost in phase {phase}")
     told(site, PlanPhase.ABORTED)
     assert second.count("plan_ends_total", reason="taken-over") == 1
     released(site)
@@ -115,7 +115,7 @@ def test_of_two_who_believe_to_lead_one_tells_of_the_end(phase: PlanPhase) -> No
     result = first.attempt()
 
     assert result.outcome == "Aborted"
-    assert site.plan().reason.startswith(f"its leader was gone in {phase}")
+    assert site.plan().reason.startswith(f"its leader was lost in phase {phase}")
     told(site, PlanPhase.ABORTED)
     assert second.count("plan_ends_total", reason="taken-over") == 1
     assert first.count("plan_ends_total", reason="lease") == 0

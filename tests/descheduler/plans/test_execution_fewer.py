@@ -157,7 +157,7 @@ def test_nobody_gives_his_place_to_a_less_important_one(*, elsewhere: bool) -> N
 
     assert "middle-0" not in site.evictions()
     assert result.outcome == "Aborted"
-    assert "middle-0 not evicted: plan-worth: pods of priority 50 that would lose their place" in result.detail
+    assert "middle-0 not evicted: plan-worth: the plan would evict 1 pod of priority 50" in result.detail
     released(site)
 
 

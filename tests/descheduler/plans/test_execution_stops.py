@@ -123,7 +123,7 @@ def test_pod_whose_place_was_taken_by_a_new_sibling_stays() -> None:
     result = process.attempt()
 
     assert (result.outcome, len(site.evictions())) == ("Aborted", 1)
-    assert "that are still to move: 1, places that are left for them: 0" in result.detail
+    assert "has 1 pod still to move, but 0 places left" in result.detail
     assert site.places()[other(site)] == "n1,n2"
     released(site)
 

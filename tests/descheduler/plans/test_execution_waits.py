@@ -31,7 +31,7 @@ def test_pods_that_are_not_bound_in_time_time_out() -> None:
     result = process.attempt()
 
     assert result.outcome == "TimedOut"
-    assert "pods of ReplicaSet default/pod4-rs on n2: 0 of 1" in result.detail
+    assert "n2 has 0 of 1 pod of ReplicaSet default/pod4-rs" in result.detail
     released(site)
 
 

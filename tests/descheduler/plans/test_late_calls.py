@@ -40,7 +40,7 @@ def test_what_a_dead_leader_left_behind_late_is_gone_within_a_minute(*, taken: b
         site.wait(2)
         assert process.planner.ready()
 
-    assert site.plan().reason == "its leader was gone in Installing, before anything was decided"
+    assert site.plan().reason == "its leader was lost in phase Installing, before anything was decided"
     assert site.evictions() == []
     released(site)
 

@@ -85,9 +85,7 @@ class Event:
 EVENTS = {
     "policy observes": Event(observe, "Aborted", "the policy has changed"),
     "plans are switched off": Event(switch_off, "Aborted", "the policy has changed"),
-    "a victim is made again under its name": Event(
-        made_again, "Aborted", "on nodes where the plan does not want them: 1"
-    ),
+    "a victim is made again under its name": Event(made_again, "Aborted", "has 1 pod on unplanned nodes"),
     "a victim's owner is made again": Event(owner_made_again, "Aborted", "is being rolled out"),
     "the namespace is deleted": Event(namespace_deleted, "Completed", "every wanted pod is bound"),
     "who is placed is deleted with its owner": Event(without_big, "Completed", "every wanted pod is bound"),

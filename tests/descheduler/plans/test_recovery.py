@@ -33,7 +33,7 @@ def test_new_leader_closes_what_is_open_and_resumes_nothing(phase: PlanPhase) ->
     assert process.planner.ready()
 
     assert site.plan().phase is PlanPhase.ABORTED
-    assert "its leader was gone" in site.plan().reason
+    assert "its leader was lost" in site.plan().reason
     assert site.evictions() == []
     released(site)
 

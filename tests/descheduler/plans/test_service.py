@@ -416,4 +416,4 @@ def test_new_leader_closes_what_is_open_without_any_request() -> None:
     process.queue.wake()
     thread.join(20)
     assert site.plan().phase is PlanPhase.ABORTED
-    assert "its leader was gone" in site.plan().reason
+    assert "its leader was lost" in site.plan().reason

@@ -110,7 +110,7 @@ def test_progress_does_not_open_a_plan_that_somebody_closed(
     plan = store.create(Plan(name="p", phase=PlanPhase.INSTALLING))
     leader = PlanStore(server.connect("b"), namespace=OWN, clock=clock)
     (seen,) = leader.all()
-    assert leader.write(closed(seen, PlanPhase.ABORTED, "its leader was gone", at=clock.now()))
+    assert leader.write(closed(seen, PlanPhase.ABORTED, "its leader was lost", at=clock.now()))
 
     assert not store.write(replace(plan, phase=PlanPhase.EVICTING))
 

@@ -53,22 +53,22 @@ def allowing(**changes: Any) -> Policy:
 @pytest.mark.parametrize(
     ("changes", "said"),
     [
-        ({"victims_per_workload": 1}, "plan.eviction.victimsPerWorkload is 1, 2 would do"),
-        ({"ready_floor": 1}, "plan.eviction.minReadyReplicas is 1, 0 would do"),
-        ({"age": 7200.0}, "plan.eviction.minPodAge is 2h, 1h would do"),
-        ({"price": 1}, "plan.price is 1, 2 would do"),
-        ({"max_disruptions": 1}, "plan.maxDisruptions is 1, 2 would do"),
-        ({"max_grace": 20.0}, "plan.maxGrace is 20s, 30s would do"),
+        ({"victims_per_workload": 1}, "plan.eviction.victimsPerWorkload is 1, 2 would be enough"),
+        ({"ready_floor": 1}, "plan.eviction.minReadyReplicas is 1, 0 would be enough"),
+        ({"age": 7200.0}, "plan.eviction.minPodAge is 2h, 1h would be enough"),
+        ({"price": 1}, "plan.price is 1, 2 would be enough"),
+        ({"max_disruptions": 1}, "plan.maxDisruptions is 1, 2 would be enough"),
+        ({"max_grace": 20.0}, "plan.maxGrace is 20s, 30s would be enough"),
         *(
             (
                 {"limits": (Limit(scope=scope, max=1, window=600.0),)},
-                f"plan.eviction.limits allow 1 eviction {where} in 10m, 2 would do",
+                f"plan.eviction.limits allow 1 eviction {where} in 10m, 2 would be enough",
             )
             for scope, where in (
-                ("workload", "a workload"),
-                ("node", "a node"),
-                ("namespace", "a namespace"),
-                ("cluster", "in all"),
+                ("workload", "per workload"),
+                ("node", "per node"),
+                ("namespace", "per namespace"),
+                ("cluster", "in total"),
             )
         ),
     ],
@@ -88,8 +88,8 @@ def test_a_budget_is_named_and_what_forbids_nothing_is_not() -> None:
     verdict = bench.explain(computed, NEVER)
 
     assert str(verdict) == (
-        "2 moves would place default/big, but PDB default/web allows 1 disruption, 2 would do; and "
-        "plan.eviction.victimsPerWorkload is 1, 2 would do"
+        "2 moves would place default/big, but PDB default/web allows 1 disruption, 2 would be enough; and "
+        "plan.eviction.victimsPerWorkload is 1, 2 would be enough"
     )
 
 
@@ -104,7 +104,7 @@ def test_the_cause_is_named_after_a_solve_that_used_all_its_time() -> None:
     bench, computed = solved(crowded(), allowing(ready_floor=1))
     late = replace(computed, seconds=5.0, solution=replace(computed.solution, timings={"all": 5.0}))
 
-    assert str(bench.explain(late, NEVER)).endswith("plan.eviction.minReadyReplicas is 1, 0 would do")
+    assert str(bench.explain(late, NEVER)).endswith("plan.eviction.minReadyReplicas is 1, 0 would be enough")
 
 
 def test_the_solver_is_not_asked_once_the_search_is_stopped() -> None:
@@ -129,7 +129,7 @@ def test_absence_of_a_plan_is_told_in_status_event_and_log(caplog: pytest.LogCap
     site.node("n2", cpu=850)
     site.workload("web", "n1", "n1", cpu=400)
     site.workload("big", None, cpu=900)
-    why = "2 moves would place default/big-0, but plan.eviction.victimsPerWorkload is 1, 2 would do"
+    why = "2 moves would place default/big-0, but plan.eviction.victimsPerWorkload is 1, 2 would be enough"
     process = started(site)
 
     with caplog.at_level("INFO"):

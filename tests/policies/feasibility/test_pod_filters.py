@@ -46,8 +46,8 @@ def test_fc_017_volume_that_every_node_reaches() -> None:
 
 
 def test_claim_and_volume_that_were_not_read_fit_nowhere() -> None:
-    assert set(_closed(None).values()) == {"volumes: claim not known"}
-    assert set(_closed(_claim()).values()) == {"volumes: volume not known"}
+    assert set(_closed(None).values()) == {"volumes: claim not found"}
+    assert set(_closed(_claim()).values()) == {"volumes: volume not found"}
 
 
 def test_claim_that_is_being_deleted_fits_nowhere() -> None:
@@ -76,7 +76,7 @@ def test_a_volume_that_is_being_made_for_a_node_keeps_its_pod_there() -> None:
     fast = StorageClass(name="fast", waits_for_first_consumer=True)
     begun = _claim(volume=None, storage_class="fast", node="n3")
 
-    shut = dict.fromkeys(("n2", "n4"), "volumes: volume being made for another node")
+    shut = dict.fromkeys(("n2", "n4"), "volumes: volume being provisioned for another node")
     assert _closed(begun, storage_classes={"fast": fast}) == shut
 
 
@@ -85,7 +85,7 @@ def test_unbound_claim_fits_nowhere_where_volumes_are_made_by_hand() -> None:
 
     shut = _closed(_claim(volume=None, storage_class="disks"), storage_classes={"disks": disks})
 
-    assert shut == dict.fromkeys(("n2", "n3", "n4"), "volumes: claim waits for a volume made by hand")
+    assert shut == dict.fromkeys(("n2", "n3", "n4"), "volumes: claim waits for a statically provisioned volume")
 
 
 @pytest.mark.parametrize("finite", [True, False])
@@ -95,7 +95,7 @@ def test_unbound_claim_fits_nowhere_where_its_driver_may_be_full(*, finite: bool
 
     shut = _closed(_claim(volume=None, storage_class="disks"), storage_classes={"disks": disks}, csi_drivers=drivers)
 
-    assert set(shut.values()) == ({"volumes: capacity for a new volume not known"} if finite else set())
+    assert set(shut.values()) == ({"volumes: capacity for a new volume unknown"} if finite else set())
 
 
 def test_unshared_volume_stays_where_another_pod_uses_it() -> None:
@@ -173,7 +173,7 @@ def test_a_volume_that_is_still_to_be_made_needs_the_driver_of_its_class() -> No
 def test_drivers_that_were_not_read_close_every_node_to_pods_with_volumes() -> None:
     blind = occupancy(needed={}, unreadable={cluster.CSI_DRIVERS: "403 Forbidden"})
 
-    assert closed(POD, blind) == dict.fromkeys(("n1", "n2", "n3"), "attach-limits: attach limits not known")
+    assert closed(POD, blind) == dict.fromkeys(("n1", "n2", "n3"), "attach-limits: attach limits unknown")
 
 
 SHUT = "topology-spread: topology spread"

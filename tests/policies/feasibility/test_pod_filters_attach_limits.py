@@ -130,7 +130,7 @@ def test_limits_that_were_not_read_close_every_node_to_pods_with_volumes() -> No
     pod, other = make_pod("web-0", claims=("a",)), make_pod("web-1")
     blind = occupancy([pod, other], {}, unreadable={cluster.CSI_NODES: "403 Forbidden"})
 
-    assert closed(pod, blind) == dict.fromkeys(("n1", "n2", "n3"), "attach-limits: attach limits not known")
+    assert closed(pod, blind) == dict.fromkeys(("n1", "n2", "n3"), "attach-limits: attach limits unknown")
     assert closed(other, blind) == {}
 
 

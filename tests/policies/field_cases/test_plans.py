@@ -44,7 +44,7 @@ def test_fc_018_the_moves_of_a_plan_are_deducted_from_each_other() -> None:
 
     assert said(make_plan(cluster, move={"app0-0": "n3", "app1-0": "n3"}), cluster) is None
     assert said(make_plan(cluster, move={pod.name: "n3" for pod in pods}), cluster) == (
-        "plan-room: n3 would lack 500 of cpu with default/app0-0 on it"
+        "plan-room: n3 would lack 500m of cpu with default/app0-0 on it"
     )
 
 
@@ -150,6 +150,6 @@ def test_fc_080_a_new_leader_finishes_nobody_elses_plan() -> None:
 
     assert phase is PlanPhase.ABORTED
     assert reason == (
-        "its leader was gone in Evicting; pods of ReplicaSet default/web-rs on n1: 0 of 1; "
-        "pods of ReplicaSet default/big-rs on n2: 0 of 1"
+        "its leader was lost in phase Evicting; n1 has 0 of 1 pod of ReplicaSet default/web-rs; "
+        "n2 has 0 of 1 pod of ReplicaSet default/big-rs"
     )

@@ -90,7 +90,7 @@ def test_without_any_pod_of_the_kind_the_entry_itself_is_counted() -> None:
     (stand_in,) = end_state(make_plan(before, move={"web-0": "n2"}), gone).coming
 
     assert (stand_in.name, stand_in.node, stand_in.requests) == ("web-0", "n2", before.pods["uid-web-0"].requests)
-    assert said(before, gone, move={"web-0": "n2"}) == "plan-room: n2 would lack 300 of cpu with default/web-0 on it"
+    assert said(before, gone, move={"web-0": "n2"}) == "plan-room: n2 would lack 300m of cpu with default/web-0 on it"
 
 
 def test_bare_pods_are_counted_until_they_are_bound() -> None:
@@ -108,21 +108,21 @@ def test_room_that_others_took_is_missed() -> None:
 
     refusal = check_end_state(the_papers_plan(), now)
 
-    assert str(refusal) == "plan-room: n2 would lack 100 of cpu with default/big-0 on it"
+    assert str(refusal) == "plan-room: n2 would lack 100m of cpu with default/big-0 on it"
 
 
 @pytest.mark.parametrize("changes", [{"node": None, "nominated_node": "n2"}, {"node": "n2", "terminating": True}])
 def test_nominated_and_terminating_pods_take_their_room(changes: dict[str, Any]) -> None:
     now = with_pods(the_paper(), make_pod("late", workload="late", cpu=1, **changes))
 
-    assert str(check_end_state(the_papers_plan(), now)) == "plan-room: n2 would lack 1 of cpu with default/big-0 on it"
+    assert str(check_end_state(the_papers_plan(), now)) == "plan-room: n2 would lack 1m of cpu with default/big-0 on it"
 
 
 def test_a_node_that_shrank_has_no_room() -> None:
     before = the_paper()
     now = with_node(before, make_node("n2", cpu=999))
 
-    assert str(check_end_state(the_papers_plan(), now)) == "plan-room: n2 would lack 1 of cpu with default/big-0 on it"
+    assert str(check_end_state(the_papers_plan(), now)) == "plan-room: n2 would lack 1m of cpu with default/big-0 on it"
 
 
 def test_a_node_over_its_capacity_where_nobody_goes_is_no_reason() -> None:
@@ -136,7 +136,9 @@ def test_a_node_that_is_gone_takes_nobody() -> None:
     before = the_paper()
     now = replace(before, nodes={name: node for name, node in before.nodes.items() if name != "n1"})
 
-    assert str(check_end_state(the_papers_plan(), now)) == "plan-node: n1, where default/web-2 is to go, is gone"
+    assert (
+        str(check_end_state(the_papers_plan(), now)) == "plan-node: n1, the target of default/web-2, no longer exists"
+    )
 
 
 @pytest.mark.parametrize(
@@ -226,7 +228,7 @@ def disks(**cluster: Any) -> Cluster:
     return make_cluster(nodes, pods, claims=claims, volumes=volumes, csi_nodes=csi_nodes, **cluster)
 
 
-TOO_MANY = "attach-limits: n2 would have 1 volumes of fast more than it can attach, with default/db-0 on it"
+TOO_MANY = "attach-limits: n2 would exceed its attach limit for fast by 1 with default/db-0 on it"
 
 
 def test_a_node_attaches_no_more_volumes_than_it_can() -> None:

@@ -50,7 +50,7 @@ def test_nobody_is_evicted_for_one_who_is_gone_while_another_waits() -> None:
     plan, before = paired()
     now = without(before, "a")
 
-    assert step(plan, now, 0) == ("no-gain: nobody waits any more for what default/moved-a makes room for on full-a")
+    assert step(plan, now, 0) == ("no-gain: no pod still needs the room that default/moved-a would free on full-a")
     assert step(plan, now, 1) is None
 
 
@@ -153,7 +153,7 @@ def test_of_two_that_are_as_good_the_first_step_is_for_the_one_who_is_left() -> 
     now = only(before, "b")
 
     assert why_step_is_needless(plan, plan.disruptions[0], now) is None
-    assert step(plan, now, 1) == "no-gain: nobody waits any more for what default/moved-b makes room for on full-b"
+    assert step(plan, now, 1) == "no-gain: no pod still needs the room that default/moved-b would free on full-b"
 
 
 def test_room_that_has_been_made_is_for_the_one_who_is_left() -> None:
@@ -329,7 +329,7 @@ def test_a_relief_goes_on_when_all_who_waited_have_arrived() -> None:
     assert why_step_is_needless(replace(plan, trigger="relief"), plan.disruptions[0], arrived(before, *PAIRS)) is None
 
 
-GONE: Final = "plan-absent: pods of ReplicaSet default/big-rs that the plan was made for and that do not exist: 1"
+GONE: Final = "plan-absent: ReplicaSet default/big-rs has 1 pod fewer than the plan expected"
 
 
 def said(cluster: Cluster, **plan: Any) -> str | None:

@@ -35,14 +35,14 @@ def ended(phase: PlanPhase = PlanPhase.ABORTED, *, ago: float = 0.0, number: int
 def test_an_orphan_whose_pods_are_all_bound_is_completed(phase: PlanPhase) -> None:
     assert orphaned_plan_outcome(the_papers_plan(phase=phase), ALL_BOUND) == (
         PlanPhase.COMPLETED,
-        "every wanted pod was bound when the next leader looked",
+        "the next leader found all planned pods bound",
     )
 
 
 def test_an_orphan_with_anything_left_is_aborted() -> None:
     assert orphaned_plan_outcome(the_papers_plan(phase=PlanPhase.REALISING), BIG_BOUND) == (
         PlanPhase.ABORTED,
-        "its leader was gone in Realising; pods of ReplicaSet default/web-rs on n1: 0 of 1",
+        "its leader was lost in phase Realising; n1 has 0 of 1 pod of ReplicaSet default/web-rs",
     )
 
 
@@ -56,7 +56,7 @@ def test_an_orphan_without_entries_was_decided_by_nobody() -> None:
 
     assert orphaned_plan_outcome(empty, the_paper()) == (
         PlanPhase.ABORTED,
-        "its leader was gone in Computing, before anything was decided",
+        "its leader was lost in phase Computing, before anything was decided",
     )
 
 

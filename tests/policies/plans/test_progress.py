@@ -98,9 +98,7 @@ def test_a_pod_that_grew_is_named() -> None:
 
 
 def test_a_node_that_shrank_is_named() -> None:
-    assert said(with_node(GONE, make_node("n2", cpu=999))) == (
-        "node n2 shrank: 999 of cpu can be allocated, 1000 before"
-    )
+    assert said(with_node(GONE, make_node("n2", cpu=999))) == ("node n2 shrank: allocatable cpu fell from 1 to 999m")
 
 
 def test_a_node_that_is_gone_has_nothing() -> None:
@@ -112,9 +110,9 @@ def test_a_node_that_is_gone_has_nothing() -> None:
 def test_what_was_missing_before_has_no_culprit() -> None:
     short = with_node(GONE, make_node("n2", cpu=999))
 
-    assert said(short, short) == "node n2 has too little cpu left for what the plan wants there"
+    assert said(short, short) == "node n2 has too little cpu left for its planned pods"
     unknown = replace(GONE, nodes={name: node for name, node in GONE.nodes.items() if name != "n2"})
-    assert said(short, unknown) == "node n2 has too little cpu left for what the plan wants there"
+    assert said(short, unknown) == "node n2 has too little cpu left for its planned pods"
 
 
 def test_a_node_over_its_capacity_where_nobody_is_awaited_is_no_concern() -> None:
@@ -185,30 +183,30 @@ def test_a_plan_loses_nothing_exactly_while_its_pods_still_fit(cpu: int, taken: 
             PlanProgress(),
             (
                 "default/web-2 still runs on n2",
-                "pods of ReplicaSet default/web-rs on n1: 0 of 1",
-                "pods of ReplicaSet default/big-rs on n2: 0 of 1",
+                "n1 has 0 of 1 pod of ReplicaSet default/web-rs",
+                "n2 has 0 of 1 pod of ReplicaSet default/big-rs",
             ),
         ),
         (
             ENDING,
             PlanProgress(),
             (
-                "pods of ReplicaSet default/web-rs on n1: 0 of 1",
-                "pods of ReplicaSet default/big-rs on n2: 0 of 1",
+                "n1 has 0 of 1 pod of ReplicaSet default/web-rs",
+                "n2 has 0 of 1 pod of ReplicaSet default/big-rs",
             ),
         ),
         (
             GONE,  # nobody of web waits yet: its replacement is to be created
             PlanProgress(),
             (
-                "pods of ReplicaSet default/web-rs on n1: 0 of 1",
-                "pods of ReplicaSet default/big-rs on n2: 0 of 1",
+                "n1 has 0 of 1 pod of ReplicaSet default/web-rs",
+                "n2 has 0 of 1 pod of ReplicaSet default/big-rs",
             ),
         ),
         (
             BIG_BOUND,
             PlanProgress(placed=1),
-            ("pods of ReplicaSet default/web-rs on n1: 0 of 1",),
+            ("n1 has 0 of 1 pod of ReplicaSet default/web-rs",),
         ),
         (ALL_BOUND, PlanProgress(placed=1, moved=1), ()),
     ],
@@ -302,7 +300,7 @@ def test_pods_that_the_plan_leaves_out_may_wait() -> None:
 def test_a_pod_beyond_those_left_out_must_not_wait() -> None:
     extra = with_pods(ALL_BOUND, make_pod("web-extra", node=None, cpu=400))
 
-    assert seen(extra).waiting == ("pods of ReplicaSet default/web-rs that wait for a node: 1, expected 0",)
+    assert seen(extra).waiting == ("ReplicaSet default/web-rs has 1 pending pod, expected 0",)
     assert seen(extra).abort is None
     assert seen(scaled(extra, "web", 4)).done  # somebody scaled it up: the new pod is not the plan's
 
@@ -319,7 +317,7 @@ def test_pods_of_a_job_may_be_done_before_the_plan_is() -> None:
     both = with_pods(one, job("sums-1", "n1"))
 
     # whoever is done comes no more, so that one is awaited of what were two
-    assert progress(plan, replace(one, workloads={})).waiting == ("pods of Job default/sums on n1: 0 of 1",)
+    assert progress(plan, replace(one, workloads={})).waiting == ("n1 has 0 of 1 pod of Job default/sums",)
     assert progress(plan, replace(both, workloads={})).done
 
 

@@ -13,8 +13,8 @@ from tests.policies.plans.under_way import ALL_BOUND, BEFORE, BIG_BOUND, GONE, W
 
 
 def test_a_person_ends_it() -> None:
-    assert seen(BEFORE, the_papers_plan(abort="release day")).abort == "aborted by a person: release day"
-    assert seen(BEFORE, the_papers_plan(abort="")).abort == "aborted by a person: no reason given"
+    assert seen(BEFORE, the_papers_plan(abort="release day")).abort == "aborted by a user: release day"
+    assert seen(BEFORE, the_papers_plan(abort="")).abort == "aborted by a user: no reason given"
 
 
 def test_a_rollout_ends_it_also_where_pods_are_missing_for_it() -> None:
@@ -70,7 +70,7 @@ def test_a_bare_pod_on_another_node_ends_it() -> None:
 def test_pods_where_the_plan_does_not_want_them_end_it() -> None:
     stray = with_pods(GONE, make_pod("web-x", node="n3", cpu=400))
 
-    assert seen(stray).abort == "pods of ReplicaSet default/web-rs on nodes where the plan does not want them: 1"
+    assert seen(stray).abort == "ReplicaSet default/web-rs has 1 pod on unplanned nodes"
 
 
 def test_capacity_that_somebody_took_ends_it() -> None:
@@ -89,5 +89,5 @@ def test_what_could_not_be_read_is_no_end_and_no_progress(kind: str) -> None:
     assert (found.waiting, found.abort) == ((f"could not be read: {kind}: timeout",), None)
     assert [str(entry) for entry in found.standing] == ["default/web-2"]
     assert found.counts == PlanProgress(moved=1)
-    assert seen(blind, the_papers_plan(abort="enough")).abort == "aborted by a person: enough"
+    assert seen(blind, the_papers_plan(abort="enough")).abort == "aborted by a user: enough"
     assert seen(replace(ALL_BOUND, unreadable={"persistentvolumes": "403"})).done

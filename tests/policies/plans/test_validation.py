@@ -21,28 +21,22 @@ def test_the_papers_plan_is_valid() -> None:
 DRIFTED: Mapping[str, Cluster] = {
     "default/web-2 on n2 is gone": GONE,
     "default/web-2 on n2 is gone ": changed("web-2", phase=Phase.FAILED),
-    "default/web-2 is on n1, the plan takes it off n2": changed("web-2", node="n1"),
+    "default/web-2 is on n1, the plan expected it on n2": changed("web-2", node="n1"),
     "default/web-2 on n2 is already terminating": changed("web-2", terminating=True),
-    "default/web-2 on n2 has other requests than the plan knows": changed("web-2", requests=make_resources(cpu=1)),
-    "such pods of ReplicaSet default/big-rs that stay on n3: 1, the plan was made for 0": changed("big-0", node="n3"),
-    "such pods of ReplicaSet default/big-rs that stay on n3: 1, the plan was made for 0 ": changed(
-        "big-0", nominated_node="n3"
+    "default/web-2 on n2 has different requests than the plan expected": changed(
+        "web-2", requests=make_resources(cpu=1)
     ),
-    "such pods of ReplicaSet default/big-rs that wait for a node: 1, the plan was made for 0": with_pods(
+    "n3 has 1 pod of ReplicaSet default/big-rs; the plan expected 0": changed("big-0", node="n3"),
+    "n3 has 1 pod of ReplicaSet default/big-rs; the plan expected 0 ": changed("big-0", nominated_node="n3"),
+    "ReplicaSet default/big-rs has 1 pending pod; the plan expected 0": with_pods(
         the_paper(), make_pod("big-1", node="n2", workload="big", cpu=500)
     ),
-    "such pods of ReplicaSet default/big-rs that wait for a node: 0, the plan was made for 1": with_pods(
-        the_paper(), without=("big-0",)
-    ),
-    "such pods of ReplicaSet default/big-rs that wait for a node: 0, the plan was made for 1 ": changed(
-        "big-0", terminating=True
-    ),
-    "such pods of ReplicaSet default/big-rs that wait for a node: 2, the plan was made for 1": with_pods(
+    "ReplicaSet default/big-rs has 0 pending pods; the plan expected 1": with_pods(the_paper(), without=("big-0",)),
+    "ReplicaSet default/big-rs has 0 pending pods; the plan expected 1 ": changed("big-0", terminating=True),
+    "ReplicaSet default/big-rs has 2 pending pods; the plan expected 1": with_pods(
         the_paper(), make_pod("big-1", node=None, workload="big", cpu=500)
     ),
-    "such pods of ReplicaSet default/web-rs that stay on n3: 1, the plan was made for 2": with_pods(
-        the_paper(), without=("web-1",)
-    ),
+    "n3 has 1 pod of ReplicaSet default/web-rs; the plan expected 2": with_pods(the_paper(), without=("web-1",)),
 }
 
 
@@ -90,12 +84,8 @@ def test_who_needed_no_eviction_may_have_arrived_already() -> None:
 
     assert said(plan, there) is None
     assert said(plan, with_pods(there, replace(late, node="n1"))) is None
-    assert said(plan, elsewhere) == (
-        "plan-drift: such pods of ReplicaSet default/early-rs that stay on n3: 1, the plan was made for 0"
-    )
-    assert said(plan, doubled) == (
-        "plan-drift: such pods of ReplicaSet default/early-rs that wait for a node: 2, the plan was made for 1"
-    )
+    assert said(plan, elsewhere) == ("plan-drift: n3 has 1 pod of ReplicaSet default/early-rs; the plan expected 0")
+    assert said(plan, doubled) == ("plan-drift: ReplicaSet default/early-rs has 2 pending pods; the plan expected 1")
 
 
 def test_pods_that_wait_for_a_preemption_are_counted_where_they_are_nominated() -> None:

@@ -42,7 +42,7 @@ def test_nobody_is_evicted_for_pods_that_were_scaled_away_or_deleted() -> None:
     bare = with_pods(the_paper(), BARE, without=("big-0",))
     pinned = make_plan(bare, move={"web-2": "n1"}, place={"bare": "n2"})
 
-    assert step(plan, away) == "no-gain: nobody waits any more for what the plan makes room for"
+    assert step(plan, away) == "no-gain: the pods that the plan makes room for are no longer waiting"
     assert step(pinned, with_pods(bare, without=("bare",))) == step(plan, away)
     assert step(pinned, bare) is None
     assert step(plan, with_pods(the_paper(), without=("big-0",))) is None  # its successor is about to come
@@ -63,7 +63,7 @@ def test_room_that_is_gone_stops_the_next_step() -> None:
     plan = make_plan(two_moves(), move=BOTH)
     later, known = after_the_first(with_node(two_moves(), make_node("n2", cpu=250)))
 
-    assert step(plan, later, 1, **known) == "plan-room: n2 would lack 50 of cpu with default/web-0 on it"
+    assert step(plan, later, 1, **known) == "plan-room: n2 would lack 50m of cpu with default/web-0 on it"
 
 
 def test_a_step_looks_at_nothing_that_could_not_be_read() -> None:

@@ -28,16 +28,18 @@ def test_pods_go_for_a_more_important_one() -> None:
 
 
 def test_pods_do_not_go_for_one_of_their_own_priority() -> None:
-    reason = "no-gain: pods of priority 0 that would lose their place for no more important gain: 1"
+    reason = "no-gain: the plan would evict 1 pod of priority 0 without a gain at a higher priority"
 
     assert contest(high_priority=0) == reason
     assert contest(high_priority=-1) == reason
 
 
 def test_with_the_switch_a_count_decides_within_a_priority() -> None:
-    assert contest(high_priority=0, evict_for_count=True) == "no-gain: pods that would lose their place for as many: 1"
+    assert (
+        contest(high_priority=0, evict_for_count=True) == "no-gain: the plan would evict 1 pod to place the same number"
+    )
     assert contest(high_priority=0, low=2, evict_for_count=True) == (
-        "no-gain: pods of priority 0 that would lose their place for no more important gain: 2"
+        "no-gain: the plan would evict 2 pods of priority 0 without a gain at a higher priority"
     )
 
 
@@ -59,4 +61,4 @@ def test_a_count_within_one_priority_must_grow_and_only_with_the_switch(
 def test_a_plan_has_no_more_disruptions_than_allowed() -> None:
     reason = said(the_papers_plan(), the_paper(), make_plan_policy(max_disruptions=0))
 
-    assert reason == "plan-size: disruptions: 1, plan.maxDisruptions is 0"
+    assert reason == "plan-size: the plan has 1 disruption, plan.maxDisruptions is 0"

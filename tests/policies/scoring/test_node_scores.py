@@ -181,7 +181,7 @@ def test_standings_are_a_mapping_in_row_order() -> None:
 def test_without_an_evaluation_there_is_no_newest_one() -> None:
     saturation = compute_saturation(make_history({}, columns=0), make_signals("cpu"), nodes=("n",))
 
-    with pytest.raises(ValueError, match="0 evaluation times has no newest one; allowed is at least 1"):
+    with pytest.raises(ValueError, match="expected at least 1 evaluation time, got 0"):
         score_nodes(saturation, include_slack="off")
 
 

@@ -234,7 +234,7 @@ def test_without_evaluations_nothing_is_known() -> None:
 def test_a_grid_that_does_not_cover_the_evaluations_is_refused() -> None:
     history = make_history({"cpu": make_grid({"n": [0.5]})}, columns=3)
 
-    with pytest.raises(ValueError, match=r"cpu\.node has 1 columns, allowed are the 3 evaluation times"):
+    with pytest.raises(ValueError, match=r"cpu\.node: expected 3 columns, one per evaluation time, got 1"):
         compute_saturation(history, make_signals("cpu"), nodes=("n",))
 
 

@@ -101,7 +101,7 @@ def test_other_forms_are_refused_with_what_was_seen(text: str) -> None:
         parse_quantity(text)
 
     assert repr(text) in str(refused.value)
-    assert "allowed is a number" in str(refused.value)
+    assert "expected a number" in str(refused.value)
 
 
 def test_requests_are_rounded_up() -> None:

@@ -229,7 +229,7 @@ def test_pods_that_may_start_singly_are_no_gang() -> None:
 @pytest.mark.parametrize(
     ("second", "known", "reason"),
     [
-        ({}, {}, "belongs to PodGroup default/train, and what that needs to start is not known"),
+        ({}, {}, "belongs to PodGroup default/train, whose minimum size is unknown"),
         ({}, {"minimum": 3}, "PodGroup default/train needs 3 more pods at once to start, and 2 can be placed"),
         ({"gated": True}, {"minimum": 2}, "needs 2 more pods at once to start, and 1 can be placed"),
         ({"cpu": 9000}, {"minimum": 2}, "needs 2 more pods at once to start, and 1 can be placed"),
