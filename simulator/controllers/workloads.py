@@ -1,6 +1,7 @@
 """The ReplicaSet, Deployment and StatefulSet controllers, and the garbage collector."""
 
 import hashlib
+import math
 from collections.abc import Iterable
 
 import orjson
@@ -148,7 +149,7 @@ class ReplicaSets:
             status["conditions"] = _failures(replica_set) or first["conditions"]
         changed = writer.store.replace(REPLICA_SETS, replica_set | {"status": status}) is not replica_set
         if waits and changed:
-            writer.later(min(waits), lambda: self._reconcile(replica_set, writer))
+            writer.later(math.ceil(min(waits)), lambda: self._reconcile(replica_set, writer))
         if refusal is not None and not _failures(replica_set):
             self._retry(replica_set, writer)
 

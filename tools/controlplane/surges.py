@@ -42,11 +42,11 @@ class SurgeReplay:
 
     def pod_changed(self, before: Object, change: ObjectRevision) -> None:
         """Judge a change of a pod; `state` does not have it yet."""
-        after, workload = change.body, self.state.workload(before)
+        after, uid = change.body, before["metadata"]["uid"]
+        surge = next((one for one in self.surges if one.uid == uid and not one.end), None)
+        workload = surge.workload if surge else self.state.workload(before)
         if workload is None or workload[0] != "Deployment" or not is_active_pod(before):
             return
-        uid = before["metadata"]["uid"]
-        surge = next((one for one in self.surges if one.uid == uid and not one.end), None)
         if change.gone or not is_active_pod(after):
             reason = condition(after, "DisruptionTarget").get("reason")
             evicted = reason == "EvictionByEvictionAPI" and uid not in self.excused
