@@ -14,6 +14,7 @@ from typing import Final, Protocol
 
 from descheduler import decisions, evicting, evictor, ledger, metrics, observing, verifying
 from descheduler.controls import ControlsReader
+from descheduler.cycle_moves import CycleMoves
 from descheduler.cycle_signals import CycleSignals
 from descheduler.decisions import CycleResult
 from descheduler.enrolment import EnrolmentKeeper
@@ -160,6 +161,7 @@ class Cycle:
     """Runs descheduling cycles. Between cycles it keeps only caches and a record of what it has logged."""
 
     def __init__(self, deps: CycleDependencies) -> None:
+        self.moves = CycleMoves(deps)
         self._deps = deps
         self._scales = ScaleReader(deps.api, deps.clock)
         self.enrolment = EnrolmentKeeper(
@@ -174,10 +176,11 @@ class Cycle:
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
-    def run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
+    def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
         """Run one cycle under this policy and return what it did.
 
         `patience` caps the seconds spent retrying temporarily refused evictions, so that a loop gets to its next cycle.
+        A single run waits up to `surge_wait` seconds for its surges to end.
         """
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
@@ -186,8 +189,13 @@ class Cycle:
             with self._timed("verify"):
                 state, landed = self._verify(state)
             state, outcomes = self._decide(state, loaded)
+        self.moves.troubled = state.troubled
         with self._timed("act"):
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
+        self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
+        if surge_wait:
+            self.moves.finish(surge_wait)
+        ended = self.moves.take_ended()
         with self._timed("plans"):
             self._serve_plans(outcomes, state, loaded, at=began)
         result = CycleResult(
@@ -197,7 +205,8 @@ class Cycle:
             leading=self._deps.leads(),
             duration=self._deps.clock.monotonic() - began,
             decisions=decisions.decisions_of(outcomes, attempts),
-            landed=landed,
+            landed=(*landed, *((record, record.verification) for record in ended if record.counts)),
+            moves=ended,
             troubles=state.troubles,
             status=self._status(state, outcomes, acted=bool(attempts)),
         )
@@ -211,8 +220,14 @@ class Cycle:
         deps = self._deps
         with self._timed("ledger"):
             ledger = self.settle()
+            # Before anything that may fail: open moves need neither the snapshot nor signals.
+            if isinstance(ledger, Ledger):
+                ledger = self.moves.advance(ledger)
+            else:
+                self.moves.lose_track()
         with self._timed("snapshot"):
             cluster, known = observing.on_one_clock(deps.clusters.snapshot(), ledger)
+            self.moves.sweep(cluster)
             cluster = self._scales.add_to(self.enrolment.add_to(cluster, loaded.policy), loaded.policy)
             controls = deps.controls.read(loaded.policy)
         return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
@@ -257,6 +272,7 @@ class Cycle:
 
     def _check(self, proposals: tuple[Proposal, ...], state: CycleState) -> tuple[Outcome, ...]:
         context = state.context(own_namespace=self._deps.own_namespace)
+        context = replace(context, surge_obstacle=self.moves.mover.obstacle)
         return choosing.choose(proposals, context, state.standings, state.troubled)
 
     def _act(
@@ -280,6 +296,7 @@ class Cycle:
             retry_for=min(state.policy.eviction.retry_for, patience),
             good_for=state.policy.signals.stale_after,
             draft=lambda victim: evicting.draft_record(victim, policy_hash=loaded.hash),
+            mover=self.moves.mover,
         )
         eviction_deps = EvictionDependencies(
             keeper=deps.keeper,
@@ -346,6 +363,7 @@ class Cycle:
         deps.metrics.show_state(status.state)
         if deps.leads():
             deps.reporter.write_status(status)
+            self.moves.rescue(cause)
 
     def _report(self, result: CycleResult, state: CycleState) -> None:
         deps = self._deps

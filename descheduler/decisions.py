@@ -10,6 +10,7 @@ from typing import Final
 from descheduler import events
 from descheduler.events import Notice
 from descheduler.evicting import EvictionAttempt
+from policies.eviction.moves import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
     Candidate,
@@ -23,6 +24,7 @@ from policies.values.evictions import (
 )
 from policies.values.pods import Pod
 from policies.values.status import State, Status
+from policies.values.surges import SurgePhase
 
 _LOG: Final = logging.getLogger("descheduler.telling")
 
@@ -40,12 +42,14 @@ class DecisionKind(StrEnum):
 
     EVICTED = "evicted"
     OBSERVED = "observed"
+    SURGING = "surging"
     UNKNOWN = "unknown"
     REFUSED = "refused"
 
 
 _KINDS: Final = {
     RecordState.ACCEPTED: DecisionKind.EVICTED,
+    RecordState.INTENT: DecisionKind.SURGING,
     RecordState.OBSERVED: DecisionKind.OBSERVED,
     RecordState.UNKNOWN: DecisionKind.UNKNOWN,
     RecordState.DENIED: DecisionKind.UNKNOWN,
@@ -72,6 +76,7 @@ class EvictionDecision:
     message: str = ""
     answer: str = ""
     evidence: Mapping[str, float] = field(default_factory=dict)
+    surge: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -87,6 +92,7 @@ class CycleResult:
     landed: tuple[tuple[EvictionRecord, Verification], ...] = ()
     troubles: Mapping[str, str] = field(default_factory=dict)
     status: Status | None = None
+    moves: tuple[EvictionRecord, ...] = ()  # the surges that have ended since the last cycle
 
     def refusals(self) -> Counter[str]:
         """Count the refusals by rail."""
@@ -104,7 +110,7 @@ class CycleResult:
     @property
     def evictable(self) -> int:
         """The number of candidates that passed every rail."""
-        return self.counted(DecisionKind.EVICTED, DecisionKind.OBSERVED, DecisionKind.UNKNOWN)
+        return self.counted(DecisionKind.EVICTED, DecisionKind.OBSERVED, DecisionKind.SURGING, DecisionKind.UNKNOWN)
 
     def summary(self) -> str:
         """Return one line with the number of evictable candidates and the most frequent refusal."""
@@ -166,14 +172,21 @@ def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision
         message="" if refusal is None else refusal.message,
         answer="" if answer is None else str(answer),
         evidence=candidate.evidence,
+        surge=candidate.surge,
     )
 
 
 _EVENT_REASONS: Final = {
     DecisionKind.EVICTED: "Evicted",
     DecisionKind.OBSERVED: "WouldEvict",
+    DecisionKind.SURGING: "SurgeStarted",
     DecisionKind.UNKNOWN: "EvictionUnknown",
     DecisionKind.REFUSED: "EvictionRefused",
+}
+_VERBS: Final = {
+    DecisionKind.EVICTED: "evicted",
+    DecisionKind.OBSERVED: "would be evicted",
+    DecisionKind.SURGING: "is moving",
 }
 
 
@@ -182,6 +195,8 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
     for line in result.decisions:
         if line.kind is not DecisionKind.REFUSED:
             yield from _eviction_events(line, result.policy_hash, cluster.workloads)
+    for record in result.moves:
+        yield from _surge_events(record, cluster.workloads)
     for record, seen in result.landed:
         yield from _landing_events(record, seen, cluster.workloads)
     for line in result.decisions:
@@ -210,13 +225,28 @@ def _eviction_events(
 ) -> Iterator[Notice]:
     if line.pod is None:
         return
-    verb = {DecisionKind.EVICTED: "evicted", DecisionKind.OBSERVED: "would be evicted"}.get(
-        line.kind, f"may have been evicted ({line.answer})"
-    )
+    verb = _VERBS.get(line.kind, f"may have been evicted ({line.answer})")
     route = f"from {line.node} to {line.destination or 'wherever it fits'}"
+    route += ", replacement first" if line.surge else ""
     message = f"{line.pod} {verb} {route}. {_why(line, policy_hash)}"
     yield events.about_pod(line.pod, reason=_EVENT_REASONS[line.kind], message=message)
     yield from _to_workload(line.workload, workloads, _EVENT_REASONS[line.kind], message, line.pod.uid)
+
+
+def describe_surge(record: EvictionRecord) -> str:
+    """Say how a surge ended."""
+    pod, surge, seen = f"{record.namespace}/{record.pod}", surge_of(record), record.verification
+    if surge.phase is SurgePhase.DONE:
+        return f"{pod} evicted from {record.node} after its replacement {seen.replacement} was Ready on {seen.node}"
+    verb = "was not evicted" if surge.phase is SurgePhase.ABANDONED else f"stays on {record.node}"
+    return f"{pod} {verb} ({surge.cause}): {surge.message}"
+
+
+def _surge_events(record: EvictionRecord, workloads: Mapping[WorkloadRef, Workload]) -> Iterator[Notice]:
+    reason, message = "Evicted" if record.counts else "SurgeUndone", describe_surge(record)
+    pod = Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid)
+    yield events.about_pod(pod, reason=reason, message=message)
+    yield from _to_workload(record.workload, workloads, reason, message, record.name)
 
 
 def _why(line: EvictionDecision, policy_hash: str) -> str:
@@ -256,6 +286,8 @@ class DecisionLogger:
         for line in result.decisions:
             known = (_subject_key(line), line.rail) in self._said
             _LOG.log(_level(line, known=known), "%s", _log_message(line), extra=_log_fields(line))
+        for record in result.moves:
+            _LOG.info("%s", describe_surge(record))
         for record, seen in result.landed:
             _LOG.info("eviction %s of %s/%s: %s", record.name, record.namespace, record.pod, seen.landing)
         for step, text in result.troubles.items():

@@ -15,7 +15,10 @@ from typing import Final, Protocol
 
 from descheduler.evictor import AnswerKind, EvictionAnswer, Evictor
 from descheduler.ledger import Ledger, LedgerKeeper, LedgerUnreadable, name_for
+from descheduler.moving import Mover
+from policies.eviction import moves
 from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.rules.departures import DESTINATION, GRACE, requests_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, RecordState, Refusal, Scope, Verification, Victim
@@ -32,7 +35,7 @@ POLICY: Final = "policy-changed"
 # The values that a move should improve; verification measures them again afterwards.
 _BEFORE: Final = ("headroom", "slack")
 
-PLAN_ACTIVE: Final = "plan-active"
+PLAN_ACTIVE: Final = moves.PLAN_ACTIVE
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -83,7 +86,7 @@ class EvictionOptions:
 
     `draft` builds a victim's record except for its name and state. `good_for` is how long (s) the decision stays valid;
     a victim not yet tried by then is refused. `waited_for` names the rails whose refusals are temporary and are
-    retried.
+    retried. `mover` starts the victims that surge, on behalf of `plan` if that names one.
     """
 
     observing: bool
@@ -92,6 +95,8 @@ class EvictionOptions:
     good_for: float
     draft: Callable[[Victim], EvictionRecord]
     waited_for: Collection[str] = frozenset({PDB})
+    mover: Mover | None = None
+    plan: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -223,6 +228,9 @@ class _PendingEviction:
         self._record = written
         return checked
 
+    def _surges(self) -> bool:
+        return self._victim.candidate.surge and not self._options.observing
+
     def _writes(self) -> bool:
         """Return whether this run writes records; only an observing run without the lease does not."""
         return not self._options.observing or self._deps.leads()
@@ -233,14 +241,29 @@ class _PendingEviction:
         if isinstance(name, Refusal):
             return name
         state = RecordState.OBSERVED if observing else RecordState.INTENT
+        draft = self._draft(victim)
+        if isinstance(draft, Refusal):
+            return draft
         try:
-            return self._deps.keeper.write(self._options.draft(victim), name=name, state=state)
+            return self._deps.keeper.write(draft, name=name, state=state)
         except api.AlreadyExists:
             return Refusal(LEDGER, f"another process already wrote record {name}; a pod is never evicted twice")
         except api.ApiError as error:
             return Refusal(LEDGER, f"failed to write record {name}, so the pod is not evicted: {error}")
 
+    def _draft(self, victim: Victim) -> EvictionRecord | Refusal:
+        draft, mover = self._options.draft(victim), self._options.mover
+        if not victim.candidate.surge:
+            return draft
+        # The rails that a surge waives must never be waived for a plain eviction.
+        if mover is None:
+            return Refusal(NO_SURGE, "this run cannot detach pods")
+        return mover.prepare(draft, victim.candidate, plan=self._options.plan)
+
     def _call(self) -> EvictionAnswer | Refusal:
+        if self._surges() and self._options.mover is not None and self._record is not None:
+            self._record, answer = self._options.mover.start(self._record, self._victim.candidate, barred=self._barred)
+            return answer
         barred = self._barred()
         if barred is not None:
             return replace(barred, message=f"{barred.message}; detected after the record was written")
@@ -256,7 +279,9 @@ class _PendingEviction:
         return EvictionAttempt(victim=self._victim, record=record, answer=answer, refusal=refusal)
 
     def _concluded(self, answer: EvictionAnswer) -> EvictionAttempt:
-        record = None if self._record is None else self._deps.keeper.conclude(self._record, answer)
+        record = self._record
+        if record is not None and not self._surges():
+            record = self._deps.keeper.conclude(record, answer)
         return EvictionAttempt(victim=self._victim, record=record, answer=answer)
 
 
@@ -293,6 +318,11 @@ class EvictionGate:
         self._lock = threading.Lock()
         self._plan = ""
         self._wanted = False  # true while a cycle is waiting
+
+    @property
+    def plan(self) -> str:
+        """The name of the plan that holds the gate; empty if none does."""
+        return self._plan
 
     @contextmanager
     def single(self, *, wait: Callable[[], bool] = lambda: False) -> Iterator[Refusal | None]:

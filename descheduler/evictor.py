@@ -14,8 +14,11 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import veto_since_decision
 from policies.values.evictions import EvictionRecord, RecordState, Refusal
 from policies.values.pods import Phase, Pod
+from policies.values.surges import DETACHED
 from sources.kube import api
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerError, TooManyRequests, Unanswered, Unreachable
+from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.decode_pods import decode_lean_pod
 
 BUDGET_CAUSE: Final = "DisruptionBudget"
 # The values of `details.kind` for a budget: the resource name in the singular (403) or plural (404, 409).
@@ -40,6 +43,7 @@ class AnswerKind(StrEnum):
     ACCEPTED = "201 accepted"
     BACKGROUND = "429 begun in the background"
     OBSERVED = "observed, not called"
+    DETACHED = "detached, not called yet"
     NOT_CALLED = "not called"
     NOT_REACHED = "not reached"
     GIVEN_UP = "given up: timeout"
@@ -63,6 +67,7 @@ _STATES: Final = {
     AnswerKind.ACCEPTED: RecordState.ACCEPTED,
     AnswerKind.BACKGROUND: RecordState.ACCEPTED,
     AnswerKind.OBSERVED: RecordState.OBSERVED,
+    AnswerKind.DETACHED: RecordState.INTENT,
     AnswerKind.DENIED: RecordState.DENIED,
     AnswerKind.UNKNOWN: RecordState.UNKNOWN,
 }
@@ -188,6 +193,20 @@ class ApiEvictor:
         """Read the pod, then evict it if it is still the pod that was chosen."""
         return recheck_pod(self._api, pod) or self._check_controls(pod) or self._too_late() or self._call(pod)
 
+    def evict_detached(self, pod: Pod, *, replacement: Pod) -> EvictionAnswer:
+        """Evict a detached pod if its replacement is still Ready.
+
+        The call is conditional on the pod's resourceVersion, so it fails once the pod has been given back.
+        """
+        answer = self._check_controls(pod) or _check_replacement(self._api, replacement)
+        if answer is not None:
+            return answer
+        seen = _read(self._api, pod)
+        if isinstance(seen, EvictionAnswer):
+            return seen
+        version = seen["metadata"]["resourceVersion"]
+        return check_unchanged(seen, pod) or self._too_late() or self._call(pod, resourceVersion=version)
+
     def _check_controls(self, pod: Pod) -> EvictionAnswer | None:
         refusal = self._halted(pod)
         if refusal is None:
@@ -203,12 +222,12 @@ class ApiEvictor:
             None if why is None else EvictionAnswer(AnswerKind.NOT_CALLED, f"{why} (detected after the pod was read)")
         )
 
-    def _call(self, pod: Pod) -> EvictionAnswer:
+    def _call(self, pod: Pod, **preconditions: str) -> EvictionAnswer:
         body = {
             "apiVersion": "policy/v1",
             "kind": "Eviction",
             "metadata": {"name": pod.name, "namespace": pod.namespace},
-            "deleteOptions": {"preconditions": {"uid": pod.uid}},
+            "deleteOptions": {"preconditions": {"uid": pod.uid, **preconditions}},
         }
         try:
             answer = self._api.request("POST", f"{pod_path(pod)}/eviction", body=body, timeout=CALL_SECONDS)
@@ -254,8 +273,26 @@ def recheck_pod(api: KubeApi, pod: Pod) -> EvictionAnswer | None:
     The API server rejects an outdated UID only after it has decremented the budget, which wastes a disruption. A pod
     that cannot be read is not evicted.
     """
+    seen = _read(api, pod)
+    return seen if isinstance(seen, EvictionAnswer) else check_unchanged(seen, pod)
+
+
+def _check_replacement(api: KubeApi, replacement: Pod) -> EvictionAnswer | None:
+    seen = _read(api, replacement)
+    if isinstance(seen, EvictionAnswer):
+        return EvictionAnswer(AnswerKind.BARRED, f"the replacement {replacement}: {seen}")
     try:
-        seen = api.request("GET", pod_path(pod), timeout=READ_SECONDS).body
+        now = decode_checked(decode_lean_pod, seen)
+    except MalformedObject as error:
+        return EvictionAnswer(AnswerKind.BARRED, str(error))
+    if now.ready and not now.terminating and (now.uid, now.ready_since) == (replacement.uid, replacement.ready_since):
+        return None
+    return EvictionAnswer(AnswerKind.BARRED, f"the replacement {replacement} did not stay Ready")
+
+
+def _read(api: KubeApi, pod: Pod) -> Mapping[str, Any] | EvictionAnswer:
+    try:
+        return api.request("GET", pod_path(pod), timeout=READ_SECONDS).body
     except NotFound as error:
         return EvictionAnswer(AnswerKind.GONE, error.message)
     except TooManyRequests as error:
@@ -264,10 +301,10 @@ def recheck_pod(api: KubeApi, pod: Pod) -> EvictionAnswer | None:
         passing = isinstance(error, Unreachable | Unanswered | ServerError)
         kind = AnswerKind.NOT_REACHED if passing else AnswerKind.NOT_CALLED
         return EvictionAnswer(kind, f"the pod could not be read before the call: {error}")
-    return _changed(seen, pod)
 
 
-def _changed(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
+def check_unchanged(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
+    """Return why a pod, as it was just read, is no longer the one that was decided on."""
     metadata = seen.get("metadata", {})
     phase = seen.get("status", {}).get("phase")
     if metadata.get("uid") != pod.uid:
@@ -276,6 +313,8 @@ def _changed(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
         return EvictionAnswer(AnswerKind.TERMINATING, f"{pod} is already being deleted")
     if phase in {Phase.SUCCEEDED, Phase.FAILED}:
         return EvictionAnswer(AnswerKind.GONE, f"{pod} has ended ({phase})")
+    if (DETACHED in (metadata.get("labels") or {})) != (pod.detached is not None):
+        return EvictionAnswer(AnswerKind.VETOED, f"{pod} was {'given back' if pod.detached else 'detached'}")
     veto = veto_since_decision(pod.annotations, metadata.get("annotations") or {})
     return None if veto is None else EvictionAnswer(AnswerKind.VETOED, f"{pod} {veto}")
 

@@ -128,6 +128,11 @@ def is_open(record: EvictionRecord) -> bool:
     return record.counts and record.verification.landing is Landing.PENDING
 
 
+def _dated(record: EvictionRecord, now: float) -> EvictionRecord:
+    """Date an open surge to the present: its eviction is still to come, so it must not age out of a limit."""
+    return replace(record, at=max(record.at, now)) if record.surging else record
+
+
 class LedgerUnreadable(Exception):  # noqa: N818  # named after the condition
     """The records could not all be read; nothing may be evicted."""
 
@@ -180,7 +185,8 @@ class LedgerKeeper:
                 raise malformed[0]
         except (api.ApiError, MalformedObject) as error:
             raise LedgerUnreadable(f"the eviction records of {self._namespace} cannot be read: {error}") from error
-        return Ledger(records=tuple(records), now=self._clock.now() if page.date is None else page.date)
+        now = self._clock.now() if page.date is None else page.date
+        return Ledger(records=tuple(_dated(record, now) for record in records), now=now)
 
     def write(self, draft: EvictionRecord, *, name: str, state: RecordState) -> EvictionRecord:
         """Create a record and return it with the server's timestamp. From now on it counts against the limits.
@@ -196,8 +202,24 @@ class LedgerKeeper:
         written = custom_resources.decode_record(
             self._api.request("POST", path, body=body, timeout=_WRITE_SECONDS).body
         )
-        self._written[name] = written.at, self._clock.monotonic()
+        if not written.surging:
+            self._written[name] = written.at, self._clock.monotonic()
         return written
+
+    def update(self, record: EvictionRecord) -> EvictionRecord:
+        """Write a surge's status unless the record has changed since it was read, and return it as stored.
+
+        Raises:
+            Conflict: another process has changed it.
+            ApiError: it may or may not have been written.
+        """
+        body = {
+            "metadata": {"resourceVersion": record.resource_version},
+            "status": custom_resources.encode_record_status(record),
+        }
+        path = custom_resources.records_path(self._namespace, record.name)
+        answer = self._api.request("PATCH", path, body=body, content_type=_MERGE, timeout=_WRITE_SECONDS)
+        return _dated(custom_resources.decode_record(answer.body), record.at if answer.date is None else answer.date)
 
     def calling(self, record: EvictionRecord) -> None:
         """Note that a record's eviction call is starting, so the pod may be evicted from now on."""
@@ -241,7 +263,7 @@ class LedgerKeeper:
         return replace(ledger, records=tuple(self._settle(record, runs) for record in ledger.records))
 
     def _settle(self, record: EvictionRecord, runs: StillRuns) -> EvictionRecord:
-        if record.writer != self.writer:
+        if record.writer != self.writer or record.surging:
             return record
         if record.name in self._unwritten:
             return self.conclude(record, self._unwritten.pop(record.name))

@@ -13,9 +13,11 @@ from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 from prometheus_client.exposition import generate_latest
 
 from descheduler.decisions import CycleResult, DecisionKind
+from descheduler.evictor import AnswerKind
 from descheduler.observing import CycleState
 from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import limit_usage
+from policies.eviction.moves import surge_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.signals import Freshness, Grid, SignalHistory
@@ -49,6 +51,8 @@ class Metrics:
             "outcomes", "Accepted evictions by the outcome for the replacement pod.", "rule", "outcome"
         )
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
+        self.surges = counter("surges", "Surges that ended: done, or why not.", "rule", "outcome")
+        self.strays = counter("stray_pods", "Detached pods that were given back because they had no open move.")
         self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
         self.events_failed = counter("events_failed", "Events that could not be written.")
 
@@ -69,6 +73,7 @@ class Metrics:
         )
         self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
         self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
+        self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
         self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for a kind that could not be listed.", "kind")
         self.policy_changes = gauge("policy_changes", "Changes of the policy file since the start.", "result")
@@ -123,10 +128,15 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
         metrics.decisions.labels(line.rule, line.kind).inc()
         if line.kind is DecisionKind.REFUSED:
             metrics.refusals.labels(line.rail, line.rule).inc()
-        if line.answer:
+        if line.answer and line.kind is not DecisionKind.SURGING:
             metrics.evictions.labels(line.rule, line.answer.split(":")[0], result.mode).inc()
         if line.kind in _EVICTIONS:
             metrics.workload_evicted(line.workload)
+    for record in result.moves:
+        metrics.surges.labels(record.rule, surge_of(record).cause or "done").inc()
+        if record.counts:
+            metrics.evictions.labels(record.rule, AnswerKind.ACCEPTED, "enforce").inc()
+            metrics.workload_evicted(record.workload)
     for record, seen in result.landed:
         metrics.outcomes.labels(record.rule, seen.landing).inc()
     for step in result.troubles:
@@ -171,7 +181,7 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """Export each limit's highest usage within its scope, so the series do not grow with the cluster."""
     metrics.budget_used.clear()
     metrics.budget_max.clear()
-    counted = [record for record in context.records if context.counts(record)]
+    counted = [record for record in context.records if context.uses_limits(record)]
     for limit in context.policy.eviction.limits:
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"

@@ -9,15 +9,18 @@ from rich.console import Console
 from rich.table import Column, Table
 from rich.text import Text
 
-from descheduler.decisions import CycleResult, DecisionKind, EvictionDecision
+from descheduler.decisions import CycleResult, DecisionKind, EvictionDecision, describe_surge
+from policies.eviction.moves import surge_of
 from sources.kube.decode_fields import rfc3339
 
 if TYPE_CHECKING:
     from descheduler.plans.solving import PlanningResult
+    from policies.values.evictions import EvictionRecord
 
 _STYLES: Final = {
     DecisionKind.EVICTED: "bold red",
     DecisionKind.OBSERVED: "bold yellow",
+    DecisionKind.SURGING: "bold green",
     DecisionKind.UNKNOWN: "magenta",
     DecisionKind.REFUSED: "dim",
 }
@@ -42,6 +45,7 @@ def as_json(result: CycleResult, planned: PlanningResult | None = None) -> str:
             }
             for record, seen in result.landed
         ],
+        "surges": [_surge(record) for record in result.moves],
         "troubles": dict(result.troubles),
     }
     if result.status is not None:
@@ -68,6 +72,18 @@ def _row(line: EvictionDecision) -> dict[str, Any]:
         "message": line.message or None,
         "answer": line.answer or None,
         "evidence": dict(line.evidence),
+        "surge": line.surge,
+    }
+
+
+def _surge(record: EvictionRecord) -> dict[str, Any]:
+    surge = surge_of(record)
+    return {
+        "record": record.name,
+        "pod": f"{record.namespace}/{record.pod}",
+        "phase": surge.phase,
+        "cause": surge.cause,
+        "message": surge.message or None,
     }
 
 
@@ -75,6 +91,8 @@ def print_table(result: CycleResult, console: Console) -> None:
     """Print a cycle's victims and refusals with their reasons, then landings, errors and the summary."""
     if result.decisions:
         console.print(_decisions(result))
+    for record in result.moves:
+        console.print(Text(describe_surge(record)))
     for record, seen in result.landed:
         where = f" on {seen.node}" if seen.node else ""
         console.print(Text(f"{record.namespace}/{record.pod} from {record.node}: {seen.landing}{where}"))
@@ -107,6 +125,7 @@ def _decisions(result: CycleResult) -> Table:
     )
     for line in result.decisions:
         why = f"{line.rail}: {line.message}" if line.rail else line.reason
+        why += "; replacement first" if line.surge and not line.rail else ""
         cells = (line.kind, line.rule, str(line.pod or "-"), line.node or "-", line.destination or "-", why)
         table.add_row(*(Text(cell) for cell in cells), style=_STYLES[line.kind])
     return table

@@ -28,6 +28,7 @@ from descheduler.plans.requests import PlanRequestQueue
 from descheduler.probes import ProbeCallbacks, ProbeServer
 from descheduler.reporting import Reporter
 from descheduler.snapshots import ListedClusters, WatchedClusters
+from descheduler.undoing import Undoer
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values import cluster
@@ -50,6 +51,9 @@ _LOG: Final = logging.getLogger("descheduler.running")
 # Retries may hold up the loop for one interval or this many seconds, whichever is longer. That covers the Eviction
 # API's Retry-After (10 s) and is short compared with how long a node must be in trouble.
 _RETRY_SECONDS: Final = 30.0
+
+# Seconds that a single run waits for its surges: half of the CronJob's deadline, since a plan may follow.
+_SURGE_WAIT: Final = 150.0
 
 _JOIN_SECONDS: Final = 10.0
 _UNSYNCED_EVERY: Final = 30.0  # seconds between reports of a loop that cannot list the cluster
@@ -84,6 +88,7 @@ class CycleRunner:
             loaded = self.policy()
             self.step(loaded)
             wanted = self._interval(loaded)
+            self.cycle.moves.poll(wanted - (self.clock.monotonic() - began))
             self.stop.wait(max(0.0, wanted - (self.clock.monotonic() - began)))
 
     def _interval(self, loaded: LoadedPolicy) -> float:
@@ -108,9 +113,9 @@ class CycleRunner:
             listener(result)
         return result
 
-    def _run(self, loaded: LoadedPolicy, *, patience: float = math.inf) -> CycleResult:
+    def _run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
         try:
-            return self.cycle.run(loaded, patience=patience)
+            return self.cycle.run(loaded, patience=patience, surge_wait=surge_wait)
         except Exception as error:
             self.cycle.report_blind(f"the cycle failed: {type(error).__name__}: {error}")
             raise
@@ -129,7 +134,7 @@ class CycleRunner:
             raise NotLeading(
                 f"the lease {self.elector.terms.name} is held by {self.elector.other or 'an unknown process'}"
             )
-        result = self._run(loaded)
+        result = self._run(loaded, surge_wait=_SURGE_WAIT)
         self.keeper.see_settled(self.cycle.settle, stop=self.stop)
         return result
 
@@ -145,6 +150,9 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
     try:
         if elector.take(threading.Event().wait):
             Reporter(api, namespace=namespace).write_status(Status({State.POLICY_REJECTED: cause}))
+            keeper = LedgerKeeper(api, namespace=namespace, writer=holder, clock=SystemClock())
+            undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=elector.leads)
+            undoer.give_back_all("the policy was rejected")
             # The Lease is not renewed here, but nothing that failing open does needs a single writer.
             clock, wait = SystemClock(), threading.Event().wait
             EnrolmentKeeper(api=api, namespace=namespace, clock=clock, leads=lambda: True, wait=wait).fail_open()

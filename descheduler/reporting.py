@@ -217,6 +217,8 @@ def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, 
             new[f"refusals/{line.rail}"] += 1
         else:
             new[f"evictions/{line.rule}/{line.kind}"] += 1
+    for record in result.moves:
+        new[f"evictions/{record.rule}/{DecisionKind.EVICTED if record.counts else 'undone'}"] += 1
     for record, seen in result.landed:
         new[f"outcomes/{record.rule}/{seen.landing}"] += 1
     for step in result.troubles:

@@ -26,6 +26,8 @@ def verify(
     view = ClusterIndex(cluster, tuple(records))
     found = []
     for record in records:
+        if record.surging:
+            continue
         if ledger.is_open(record):
             verification = _verify_record(record, search, patience)
             if verification != record.verification:
@@ -81,7 +83,7 @@ def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: 
         and seen.before
         and not seen.after
         and seen.ready_at is not None
-        and now - seen.ready_at >= settled_after
+        and now - max(seen.ready_at, record.at if record.surge else 0.0) >= settled_after
     )
 
 

@@ -13,6 +13,7 @@ from policies.eviction.bystanders import check_relief
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import (
     NO_DESTINATION,
+    NO_USEFUL_MOVE,
     ClusterForecast,
     Destination,
     forecast_cluster,
@@ -22,6 +23,7 @@ from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.rules.departures import DESTINATION, requests_in
+from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.scope import PodScope
 from policies.values.evictions import (
     ONLY_IF,
@@ -84,7 +86,7 @@ def recheck(
     counted = tuple(each for each in context.victims if chosen.hypothetical or not each.candidate.hypothetical)
     context = replace(context, hypothetical=chosen.hypothetical, victims=counted)
     refusal = first_refusal(candidate, context)
-    if refusal is not None or context.policy.eviction.destination == "off":
+    if refusal is not None or (context.policy.eviction.destination == "off" and not candidate.surge):
         return refusal
     if victim.destination is None or victim.destination not in context.cluster.nodes:
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
@@ -150,19 +152,46 @@ def _check_candidate(
     stopped = next((stops[key] for key in _scopes(candidate, context) if key in stops), None)
     if stopped is not None:
         return stopped
-    refusal = first_refusal(candidate, context)
-    if refusal is None:
-        return _pick_destination(candidate, forecast)
-    if refusal.scope is not Scope.POD:
-        key = next(key for key in _scopes(candidate, context) if key[0] is refusal.scope)
-        stops[key] = refusal
-    return refusal
+    answer = (
+        _surge_or_evict(candidate, forecast)
+        if context.policy.eviction.surge.enabled
+        else _check_move(candidate, forecast)
+    )
+    if isinstance(answer, Refusal) and answer.scope is not Scope.POD:
+        key = next(key for key in _scopes(candidate, context) if key[0] is answer.scope)
+        stops[key] = answer
+    return answer
+
+
+def _surge_or_evict(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    """Prefer a surge. Where none is possible, judge a plain eviction and say why."""
+    why, surged = why_no_surge(candidate, forecast.context), None
+    if why is None:
+        surged = _check_move(replace(candidate, surge=True), forecast)
+        if isinstance(surged, Refusal) and surged.rail not in {NO_DESTINATION, NO_USEFUL_MOVE}:
+            return surged
+        why = (
+            "no node fits beside the old pod"
+            if isinstance(surged, Refusal)
+            else forecast.context.surge_obstacle(candidate.pod)
+        )
+        if why is None:
+            return surged
+    plain = _check_move(candidate, forecast)
+    if isinstance(plain, Victim):
+        return replace(plain, candidate=replace(plain.candidate, reason=f"{plain.candidate.reason}; no surge: {why}"))
+    # A missing destination is what a plan can mend, and the rails have let the surge pass.
+    return surged if isinstance(surged, Refusal) else explain_no_surge(plain, why)
+
+
+def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    return first_refusal(candidate, forecast.context) or _pick_destination(candidate, forecast)
 
 
 def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
     found = search_destinations(candidate, forecast)
     refusal = found.refusal()
-    if refusal is not None and forecast.context.policy.eviction.destination == "required":
+    if refusal is not None and (candidate.surge or forecast.context.policy.eviction.destination == "required"):
         return refusal
     ranked = promising_destinations(candidate, forecast.context, found.ranked)
     if isinstance(ranked, Refusal):

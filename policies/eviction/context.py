@@ -1,6 +1,6 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Callable, Container, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse
 
@@ -28,6 +28,7 @@ class EvictionContext:
     `measured` holds the nodes known to have series; without that, nodes of the unmeasurable kinds are left out.
     `controls` are the pause, the live extenders and a rejected policy, as last read.
     `idle` names the workloads (`namespace/name`) that were measured to use next to no CPU.
+    `surge_obstacle` says what prevents a pod's surge but is in no snapshot; it is asked only about would-be victims.
     """
 
     cluster: Cluster
@@ -43,6 +44,7 @@ class EvictionContext:
     controls: Controls = field(default_factory=Controls)
     measured: Container[str] = field(default=(), repr=False, compare=False)
     idle: frozenset[str] = frozenset()
+    surge_obstacle: Callable[[Pod], str | None] = field(default=lambda _: None, repr=False, compare=False)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
 
     def __post_init__(self) -> None:
@@ -94,6 +96,10 @@ class EvictionContext:
         if record.hypothetical and not self.hypothetical:
             return False
         return record.counts or (self.observing and record.state is RecordState.OBSERVED)
+
+    def uses_limits(self, record: EvictionRecord) -> bool:
+        """Return whether a record counts against rolling limits, as a surge does even if it was undone."""
+        return record.uses_limits or self.counts(record)
 
     def unrecorded_victims(self) -> tuple[Victim, ...]:
         """Return this cycle's victims that have no record yet, so that none counts twice."""

@@ -22,7 +22,7 @@ from policies.eviction.rules.departures import pod_scores_in
 from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
-from policies.feasibility.replacement import Replacements
+from policies.feasibility.replacement import Replacements, beside_original
 from policies.scope import steered_nodes, workload_of
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
@@ -319,7 +319,12 @@ def _search(
 ) -> DestinationSearch:
     rows = forecast.occupancy.rows
     among = ~rows.named([candidate.node]) if only is None else rows.named([only]) & ~rows.named([candidate.node])
-    can_take = run_predicates(forecast.replacements.of(candidate.pod), occupancy, among=among)
+    replacement = forecast.replacements.of(candidate.pod)
+    can_take = run_predicates(replacement, occupancy, among=among)
+    if candidate.surge:
+        beside = run_predicates(beside_original(replacement), occupancy, among=can_take.open)
+        can_take.open = beside.open
+        can_take.reasons.update({f"{why} while the old pod runs": count for why, count in beside.reasons.items()})
     useful = RemainingNodes.over(can_take.open)
     for closure in _unfit(candidate, forecast):
         useful.close(closure.rows, closure.reason)

@@ -22,6 +22,7 @@ from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
 from policies.eviction.rules.registry import RULES, RuleInput
+from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.model.fields import duration_text
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
@@ -86,6 +87,7 @@ class EvictionVerdict:
     declined: tuple[Proposal, ...]
     refusals: tuple[Refusal, ...]
     destination: str | None
+    no_surge: str | None = None  # why its replacement would not start first
 
     @property
     def obstacles(self) -> frozenset[str]:
@@ -121,6 +123,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         declined=() if wanted else tuple(one for one in near if one.refusal is not None),
         refusals=refusals,
         destination=destination,
+        no_surge=_why_no_surge(candidate, context),
     )
 
 
@@ -128,7 +131,14 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     """Yield the refusal of every rail whose inputs were read."""
     unknown = candidate.pod.uid in case.siblings_unknown
     skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
-    return filter(None, (rail.check(candidate, context) for rail in RAILS if rail.name not in skipped))
+    enabled, why = context.policy.eviction.surge.enabled, _why_no_surge(candidate, context)
+    candidate = replace(candidate, surge=why is None)
+    refusals = filter(None, (rail.check(candidate, context) for rail in RAILS if rail.name not in skipped))
+    return (explain_no_surge(refusal, why) if enabled and why else refusal for refusal in refusals)
+
+
+def _why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
+    return why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod)
 
 
 def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:

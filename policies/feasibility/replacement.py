@@ -26,6 +26,7 @@ from policies.values.resources import (
     Resources,
     is_extended,
 )
+from policies.values.surges import TEMPLATE_HASH
 from policies.values.templates import PodTemplate
 
 T = TypeVar("T")
@@ -64,6 +65,24 @@ def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
         claims=claims,
         soft_spread=soft_spread,
     )
+
+
+def beside_original(replacement: Pod) -> Pod:
+    """Return a replacement that the filters count its original against, as kube-scheduler does during a surge.
+
+    A spread constraint or anti-affinity term on the template hash is left out: the detached original has none.
+    """
+
+    def sees_original(selector: LabelSelector | None) -> bool:
+        return selector is None or all(one.key != TEMPLATE_HASH for one in selector.requirements)
+
+    own = replacement.constraints
+    constraints = replace(
+        own,
+        spread=tuple(one for one in own.spread if sees_original(one.selector)),
+        anti_affinity=tuple(one for one in own.anti_affinity if sees_original(one.selector)),
+    )
+    return replace(replacement, uid=f"{replacement.uid}+surge", node=None, constraints=constraints)
 
 
 def replacement_scheduler(pod: Pod, template: PodTemplate) -> str:

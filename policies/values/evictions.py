@@ -58,7 +58,7 @@ class Candidate:
     capacity, for the arithmetic about moves; a resource that was not measured is left out. `hypothetical` marks
     another scheduler's pod that an observing run judges as if it were in scope. `needs_extender` is False if its rule
     needs no signals, so that kube-scheduler alone places the replacement well. `surge` means that the replacement is to
-    start before the pod is evicted.
+    start before the pod is evicted; `replacement` is its UID once it has.
     """
 
     pod: Pod
@@ -72,6 +72,7 @@ class Candidate:
     gain: PlacementGain | None = None  # its rule's; None: measured headroom
     needs_extender: bool = True
     surge: bool = False
+    replacement: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

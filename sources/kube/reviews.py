@@ -21,7 +21,17 @@ def who_am_i(api: KubeApi) -> str | None:
 
 def may_evict(api: KubeApi, namespace: str) -> bool | None:
     """Return whether the caller may evict pods in a namespace ("" for all), or None if the server does not tell."""
-    attributes = {"namespace": namespace, "verb": "create", "group": "", "resource": "pods", "subresource": "eviction"}
+    return _may(
+        api, {"namespace": namespace, "verb": "create", "group": "", "resource": "pods", "subresource": "eviction"}
+    )
+
+
+def may_patch_pods(api: KubeApi, namespace: str) -> bool | None:
+    """Return whether the caller may patch pods in a namespace, or None if the server does not tell."""
+    return _may(api, {"namespace": namespace, "verb": "patch", "group": "", "resource": "pods"})
+
+
+def _may(api: KubeApi, attributes: dict[str, str]) -> bool | None:
     review = {
         "apiVersion": "authorization.k8s.io/v1",
         "kind": "SelfSubjectAccessReview",

@@ -4,6 +4,7 @@ from collections.abc import Collection
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.failed_surges import find_unstarted, recently_unstarted
 from policies.eviction.replacement_health import LandingTimes, has_failed, is_overdue, never_ready
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope
@@ -17,6 +18,8 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
     A replacement fails if it is not Ready within `eviction.landingTimeout`, or later becomes unready. The new pod must
     stay Ready for `eviction.readyFor` (5 minutes if it lost readiness before). Waiting, restarting Bayplan or scaling
     down does not lift this.
+
+    The failed replacement of a surge has cost no pod, so it stops only plain evictions.
     """
     ref, view, times = context.ref(candidate), context.view, LandingTimes.of(context.policy)
 
@@ -24,6 +27,8 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
         return next((one for one in reversed(view.workload_records(ref)) if has_failed(one, view, times)), None)
 
     record = view.memo((FAILED_REPLACEMENT, ref, times), find)
+    if record is None and not candidate.surge:
+        record = find_unstarted(ref, context)
     if record is None:
         return None
     what = "did not become Ready" if record.verification.ready_at is None else "did not stay Ready"
@@ -43,13 +48,14 @@ def check_pods_not_starting(_candidate: Candidate, context: EvictionContext) -> 
     The cause is probably shared, such as a registry or webhook. Evictions resume when those workloads recover or are
     deleted, or when newer pods are Ready in more workloads than they are stuck in (ignoring Job, DaemonSet and bare
     pods). In a quiet cluster, restart any healthy Deployment.
+    A surge whose replacement did not start counts while its workload is in cool-down.
     """
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
     return context.view.memo((PODS_NOT_STARTING, most, times), lambda: _cluster_stop(context, most, times))
 
 
 def _cluster_stop(context: EvictionContext, most: int, times: LandingTimes) -> Refusal | None:
-    evicted_at: dict[WorkloadRef, float] = {}
+    evicted_at = recently_unstarted(context)
     for record in overdue_records(context):
         if record.workload and has_failed(record, context.view, times) and _is_short(record.workload, context):
             evicted_at[record.workload] = max(record.at, evicted_at.get(record.workload, record.at))

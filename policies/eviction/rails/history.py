@@ -73,7 +73,9 @@ def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str
         if context.ref(victim.candidate) == ref and not context.is_recorded(victim):
             yield f"{victim.candidate.pod} of {ref} was chosen in this cycle"
     for record in context.view.workload_records(ref):
-        if is_in_flight(record, context):
+        if record.surging:
+            yield f"{record.pod} of {ref} is surging"
+        elif is_in_flight(record, context):
             ago = format_duration(context.now - record.at)
             yield f"{record.pod} of {ref} was evicted {ago} ago; waiting for its replacement"
 
@@ -81,6 +83,8 @@ def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str
 def is_in_flight(record: EvictionRecord, context: EvictionContext) -> bool:
     """Return whether an eviction is still waiting for its replacement. An observed eviction never is."""
     eviction = context.policy.eviction
+    if record.surging:
+        return True
     if not record.counts or context.now - record.at >= eviction.landing_timeout:
         return False
     if record.verification.landing in {Landing.SCALED_DOWN, Landing.TIMED_OUT}:

@@ -34,7 +34,7 @@ def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionCon
     key = limit_key_of(candidate, limit, context)
     begin = context.now - limit.window
     recent = takewhile(lambda record: record.at > begin, reversed(_records(candidate, limit.scope, context)))
-    at = limit_usage(limit, filter(context.counts, recent), now=context.now).get(key, [])
+    at = limit_usage(limit, filter(context.uses_limits, recent), now=context.now).get(key, [])
     chosen = (victim.candidate for victim in context.unrecorded_victims())
     at += [context.now for other in chosen if limit_key_of(other, limit, context) == key]
     return sorted(at)
@@ -98,6 +98,8 @@ def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     A budget refuses if its status is unknown or its controller failed (`SyncFailed`). A pod under two budgets cannot be
     evicted. An unready pod does not use the budget if that has `unhealthyPodEvictionPolicy: AlwaysAllow` or enough
     healthy pods.
+
+    A surge needs no allowance to start, because its replacement adds one before the eviction.
     """
     budgets = budgets_of(candidate.pod, context)
     if not budgets:
@@ -108,9 +110,10 @@ def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     if pdb.disruptions_allowed is None:
         why = f"its controller failed: {pdb.failure}" if pdb.failure else "its status is missing or out of date"
         return Refusal(PDB, f"cannot tell what PDB {pdb} allows: {why}")
-    if exempt_from_pdb(candidate.pod, pdb):
+    if candidate.surge or exempt_from_pdb(candidate.pod, pdb):
         return None
-    used = sum(1 for victim in context.victims if _draws_on(pdb, victim.candidate.pod, context))
+    evicted = (victim.candidate.pod for victim in context.victims if not victim.candidate.surge)
+    used = sum(1 for pod in evicted if _draws_on(pdb, pod, context))
     if pdb.disruptions_allowed > used:
         return None
     chosen = f", {used} used by this cycle" if used else ""

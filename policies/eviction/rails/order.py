@@ -86,6 +86,14 @@ from policies.eviction.rails.storage import (
     check_local_storage,
     check_node_bound_volume,
 )
+from policies.eviction.rails.surge import (
+    DETACHED,
+    FAILED_SURGE,
+    NO_SURGE,
+    check_detached,
+    check_failed_surge,
+    check_no_surge,
+)
 from policies.eviction.rails.template import TEMPLATE, check_template
 from policies.eviction.rails.workload import (
     MIN_AGE,
@@ -145,6 +153,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(COMPLETED, check_completed),
     _rail(TERMINATING, check_terminating),
     _rail(PENDING, check_pending),
+    _rail(DETACHED, check_detached),
     # Annotations.
     _rail(VETOES, check_vetoes),
     # Storage and devices.
@@ -158,10 +167,12 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(REVISION, check_revision),
     _rail(TEMPLATE, check_template),
     _rail(STATEFUL_SET_ORDER, check_stateful_set_order),
+    _rail(NO_SURGE, check_no_surge),
     _rail(READY_FLOOR, check_ready_floor),
     _rail(MIN_AGE, check_min_age),
     # Recent evictions.
     _rail(RECORDED, check_recorded),
+    _rail(FAILED_SURGE, check_failed_surge),
     _rail(REFUSED_LATELY, check_refused_lately),
     _rail(IN_FLIGHT, check_in_flight),
     _rail(FAILED_REPLACEMENT, check_failed_replacement),

@@ -107,10 +107,11 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     """An eviction must leave `eviction.minReadyReplicas` Ready replicas, excluding terminating pods and victims.
 
     The default of 2 protects single replicas and pairs.
+    A surge takes no replica away, so it passes.
     """
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
-    if left >= floor:
+    if left >= floor or candidate.surge:
         return None
     ref = context.ref(candidate)
     setting = f"{context.section}.minReadyReplicas"

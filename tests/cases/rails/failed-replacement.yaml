@@ -63,3 +63,12 @@
   records: [{pod: web-9, ago: 700, state: Observed}]
 - name: another workload's replacement
   records: [{pod: api-9, workload: api, ago: 700, landing: TimedOut}]
+- name: no plain eviction after the replacement of a surge did not start
+  records: &unstarted [{ago: 3000, state: Refused, surge: {phase: Undone, cause: not-ready}}]
+  refused: did not become Ready
+  scope: workload
+- name: another surge may try
+  surge: true
+  records: *unstarted
+- name: a pod has started since that surge
+  records: [{ago: 4000, state: Refused, surge: {phase: Undone, cause: not-ready}}]

@@ -38,3 +38,7 @@
   victims: [web-1]
   refused: default/web-1 of Deployment default/web was chosen in this cycle
   scope: workload
+- name: an open surge, however old
+  records: [{ago: 900, state: Intent, surge: {phase: Landed}}]
+  refused: is surging
+  scope: workload

@@ -62,3 +62,9 @@
   records: [{pod: a, ago: 100, state: Accepted}]
   refused: cluster limit
   scope: cluster
+- name: a surge that was undone has used the limit
+  records: [{ago: 100, state: Refused, surge: {phase: Undone, cause: halted}}]
+  refused: node limit
+  scope: node
+- name: a surge that never detached its pod has not
+  records: [{ago: 100, state: Refused, surge: {phase: Undone, cause: not-detached}}]

@@ -46,3 +46,6 @@
 - name: a negative number counts as 0
   pdbs: [{name: web, allowed: -1}]
   refused: PDB default/web allows 0
+- name: a surge needs no allowance to start
+  surge: true
+  pdbs: [{name: web, allowed: 0}]

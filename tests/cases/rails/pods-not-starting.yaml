@@ -41,3 +41,13 @@
   - {pod: api-9, workload: api, ago: 700, landing: TimedOut, replacement: api-0}
   - {pod: db-9, workload: db, ago: 5100, landing: TimedOut, replacement: db-0}
   others: [*api, *db]
+- name: the replacements of two surges did not start
+  records:
+  - {pod: a-0, workload: a, ago: 100, state: Refused, surge: &unstarted {phase: Undone, cause: not-ready}}
+  - {pod: b-0, workload: b, ago: 100, state: Refused, surge: *unstarted}
+  refused: replacements did not start in Deployment default/a, Deployment default/b
+  scope: cluster
+- name: failed surges count only during their cool-down
+  records:
+  - {pod: a-0, workload: a, ago: 700, state: Refused, surge: *unstarted}
+  - {pod: b-0, workload: b, ago: 100, state: Refused, surge: *unstarted}

@@ -22,3 +22,9 @@
 - name: a pod that is not Ready takes no Ready replica away
   pod: {ready: false}
   others: [{name: web-1}, {name: web-2}]
+- name: a single replica that surges
+  surge: true
+  others: []
+- name: a detached pod is no replica
+  others: [{name: web-1}, {name: web-2, detached: abc}]
+  refused: 1 Ready replica

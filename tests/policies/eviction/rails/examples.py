@@ -18,6 +18,7 @@ from policies.values.controls import Controls, Pause
 from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Victim
 from policies.values.pods import Group, Owner, Phase, Pod
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.surges import Cause, Detachment, Strategy, Surge, SurgePhase
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, Volume
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
@@ -47,6 +48,7 @@ KEYS = frozenset(
         "groups",
         "unreadable",
         "controls",
+        "surge",
         "refused",
         "scope",
     ]
@@ -85,7 +87,7 @@ class Example:
             victims=tuple(_victim(named[name]) for name in given.get("victims", [])),
             proposed=frozenset(f"uid-{name}" for name in given.get("proposed", [])),
         )
-        return make_candidate(subject, node=subject.node or "n1"), situation
+        return make_candidate(subject, node=subject.node or "n1", surge=given.get("surge", False)), situation
 
 
 def read_examples() -> list[Example]:
@@ -137,6 +139,8 @@ def _pod(data: Mapping[str, Any]) -> Pod:
         changes["owner"] = None if owner is None else Owner(**owner)
     if "groups" in changes:
         changes["groups"] = tuple(map(_group, changes["groups"]))
+    if "detached" in changes:
+        changes["detached"] = Detachment(template_hash=changes["detached"])
     if "phase" in changes:
         changes["phase"] = Phase(changes["phase"])
     if "age" in changes:
@@ -168,7 +172,8 @@ def _volume(data: Mapping[str, Any]) -> Volume:
 
 
 def _workload(data: Mapping[str, Any]) -> Workload:
-    return make_workload(**_snake(data))
+    strategy = {"strategy": Strategy(**_snake(data["strategy"]))} if "strategy" in data else {}
+    return make_workload(**(_snake(data) | strategy))
 
 
 def _pdb(data: Mapping[str, Any]) -> Pdb:
@@ -188,6 +193,10 @@ def _record(data: Mapping[str, Any]) -> EvictionRecord:
         changes["state"] = RecordState(changes["state"])
     if "landing" in changes:
         changes["landing"] = Landing(changes["landing"])
+    if "surge" in changes:
+        cause = changes["surge"].get("cause")
+        phase, began = SurgePhase(changes["surge"]["phase"]), NOW - changes.get("ago", 0)
+        changes["surge"] = Surge(phase=phase, cause=cause and Cause(cause), message=cause or "", started_at=began)
     return make_record(**changes)
 
 

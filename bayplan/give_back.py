@@ -1,0 +1,37 @@
+"""`bayplan give-back`: undo every surge. It reads no policy and takes no Lease."""
+
+import sys
+from pathlib import Path
+
+import click
+
+from bayplan.common import kubeconfig_option, namespace_option
+from bayplan.live import cluster_connection
+from descheduler import detaching
+from descheduler.ledger import LedgerKeeper
+from descheduler.undoing import Undoer
+from sources.runtime import SystemClock
+
+
+@click.command("give-back")
+@click.option("--dry-run", is_flag=True, help="Only list the detached pods.")
+@kubeconfig_option
+@namespace_option
+def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str) -> None:
+    """Return all detached pods to their ReplicaSets, which then delete their surplus pods.
+
+    Needs the rights to list, get and patch pods. A running descheduler may start new surges: `bayplan pause` prevents
+    that. Exits with status 1 if a pod is still detached.
+    """
+    with cluster_connection(kubeconfig) as api:
+        if dry_run:
+            lines = [f"{pod} would be given back" for pod in detaching.list_detached(api)]
+            click.echo("\n".join(lines) or "No pod is detached")
+            return
+        keeper = LedgerKeeper(api, namespace=namespace, writer="", clock=SystemClock())
+        undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
+        given_back, left = undoer.give_back_all("`bayplan give-back` was run")
+    lines = [*(f"{pod} was given back" for pod in given_back), *(f"{pod} is still detached" for pod in left)]
+    click.echo("\n".join(lines) or "No pod is detached")
+    if left:
+        sys.exit(1)

@@ -1,0 +1,154 @@
+"""The cycle's part in surges: it advances the open ones, whoever began them, and gives back stray pods."""
+
+from __future__ import annotations
+
+import logging
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from descheduler import detaching, observing
+from descheduler.ledger import Ledger, LedgerUnreadable
+from descheduler.moving import LastCheck, Mover
+from policies.eviction import moves
+from policies.eviction.context import EvictionContext
+from policies.eviction.moves import surge_of
+from policies.eviction.rails.cluster import READABLE
+from policies.values.cluster import PODS, Cluster
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
+from policies.values.surges import Cause
+from sources.kube.api import ApiError
+from sources.kube.enrolment import EnrolmentReader
+
+if TYPE_CHECKING:
+    from collections.abc import Container, Iterable
+
+    from descheduler.cycle import CycleDependencies
+
+_LOG: Final = logging.getLogger(__name__)
+POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replacement should go before it is Ready
+
+
+class CycleMoves:
+    """Drives the surges that no running plan does. `troubled` holds the nodes in trouble as the last cycle saw them."""
+
+    def __init__(self, deps: CycleDependencies) -> None:
+        self.mover = Mover(
+            deps.api,
+            keeper=deps.keeper,
+            clock=deps.clock,
+            controls=deps.controls,
+            policy=deps.policy,
+            leads=deps.leads,
+            stopping=deps.stopping,
+        )
+        self.troubled: Container[str] = ()
+        self._deps = deps
+        self._open: dict[str, EvictionRecord] = {}
+        self._ended: list[EvictionRecord] = []
+
+    def advance(self, ledger: Ledger, *, recheck: LastCheck | None = None) -> Ledger:
+        """Take a step of every open move, and return the ledger with the results."""
+        self._open = {record.name: record for record in ledger.records if record.surging}
+        if not self._open:
+            return ledger
+        stepped = self._step_all(recheck)
+        return replace(ledger, records=tuple(stepped.get(record.name, record) for record in ledger.records))
+
+    def follow(self, records: Iterable[EvictionRecord]) -> None:
+        """Add the moves that a cycle has just begun."""
+        self._open |= {record.name: record for record in records if record.surging}
+
+    def poll(self, seconds: float) -> None:
+        """Advance the open moves until none is left, so many seconds have passed, or the process is stopping."""
+        deps = self._deps
+        ends = deps.clock.monotonic() + seconds
+        while self._open and deps.leads() and deps.clock.monotonic() + POLL_SECONDS < ends:
+            if deps.pause(POLL_SECONDS):
+                return
+            self._step_all(None)
+
+    def finish(self, seconds: float) -> None:
+        """End a single run: moves that need longer are left to the next one, unless this one is told to stop."""
+        self.poll(seconds)
+        if self._deps.stopping() and self._deps.leads():
+            for record in list(self._open.values()):
+                self._note(self.mover.give_back(record, Cause.HALTED, "the run was terminated"))
+
+    def take_ended(self) -> tuple[EvictionRecord, ...]:
+        """Return the moves that have ended since the last call."""
+        ended, self._ended = tuple(self._ended), []
+        return ended
+
+    def sweep(self, cluster: Cluster | None) -> None:
+        """Give back the detached pods that have no open move. Without a snapshot of the pods, list them."""
+        if not self._deps.leads():
+            return
+        try:
+            known = cluster is not None and PODS not in cluster.unreadable
+            pods = cluster.pods.values() if cluster and known else detaching.list_detached(self._deps.api)
+        except ApiError as error:
+            _LOG.debug("failed to list the detached pods: %s", error)
+            return
+        detached = [pod for pod in pods if pod.detached is not None and not pod.terminating]
+        self._deps.metrics.detached.set(len(detached))
+        for _ in self.mover.sweep(pod for pod in detached if not self._is_followed(pod.uid)):
+            self._deps.metrics.strays.inc()
+
+    def rescue(self, cause: str) -> None:
+        """Look after detached pods when no cycle can run; none is evicted."""
+        try:
+            self.advance(self._deps.keeper.read(), recheck=lambda *_: Refusal(READABLE, cause))
+        except LedgerUnreadable:
+            self._open = {}
+        self.sweep(None)
+
+    def lose_track(self) -> None:
+        """Forget the open moves when the ledger cannot be read, so that their pods' deadlines decide."""
+        self._open = {}
+
+    def _is_followed(self, uid: str) -> bool:
+        return any(record.pod_uid == uid for record in self._open.values())
+
+    def _step_all(self, recheck: LastCheck | None) -> dict[str, EvictionRecord]:
+        stepped = {}
+        for record in list(self._open.values()) if self._deps.leads() else ():
+            stepped[record.name] = self._step(record, recheck)
+        return stepped
+
+    def _step(self, record: EvictionRecord, recheck: LastCheck | None) -> EvictionRecord:
+        gate, plan = self._deps.gate, surge_of(record).plan
+        if plan and plan == gate.plan:
+            del self._open[record.name]
+            return record
+        if plan:
+            return self._note(self.mover.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
+        with gate.single() as refusal:
+            check = recheck or (self._recheck if refusal is None else lambda *_: refusal)
+            others = tuple(self._open.values())
+            return self._note(self.mover.advance(record, recheck=check, troubled=self.troubled, records=others))
+
+    def _note(self, record: EvictionRecord) -> EvictionRecord:
+        if record.surging:
+            self._open[record.name] = record
+        else:
+            del self._open[record.name]
+            self._ended.append(record)
+        return record
+
+    def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
+        deps, policy = self._deps, self._deps.policy().policy
+        try:
+            fresh = deps.clusters.fresh(Victim(candidate=candidate, destination=None))
+        except ApiError as error:
+            return Refusal(READABLE, f"the cluster could not be read again: {error}")
+        fresh = EnrolmentReader(deps.api, deps.own_namespace, deps.clock).add_to(fresh, policy)
+        cluster, ledger = observing.on_one_clock(fresh, ledger)
+        context = EvictionContext(
+            cluster=cluster,
+            policy=policy,
+            observing=False,
+            records=ledger.records,
+            own_namespace=deps.own_namespace,
+            controls=deps.controls.read(policy),
+        )
+        return moves.last_refusal(candidate, context)

@@ -1,0 +1,316 @@
+"""The transitions of a surge: from its record and the present state, the record as it should be next.
+
+Nothing here acts. `descheduler/moving.py` stores each step, evicts a Landed pod and gives back one that is GivingBack.
+"""
+
+from collections.abc import Container, Iterator
+from dataclasses import dataclass, replace
+from typing import Any, Final, TypeAlias
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails import cluster as cluster_rails
+from policies.eviction.rails import failed_starts, history, limits
+from policies.eviction.rails import surge as surge_rails
+from policies.eviction.rails import workload as workload_rails
+from policies.eviction.rails.order import RAILS
+from policies.eviction.rails.pod import VETOES, check_vetoes
+from policies.eviction.replacement_health import CLOCKS_APART
+from policies.eviction.surge import why_opted_out, why_unavailable
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import SPREAD, filter_spread
+from policies.feasibility.replacement import Replacements
+from policies.values.cluster import Workload, why_unusable
+from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Refusal
+from policies.values.pods import Pod
+from policies.values.surges import Cause, Detachment, Surge, SurgePhase
+
+# Seconds; arbitrary: long enough for a hold of the extender, too short for an autoscaler to add a node for nothing.
+UNSCHEDULABLE_FOR: Final = 30.0
+# These decide whether a move may begin. Once the replacement is Ready, the eviction costs nothing that they protect.
+_ONLY_AT_START: Final = frozenset(
+    {
+        surge_rails.DETACHED,
+        surge_rails.FAILED_SURGE,
+        workload_rails.SOURCE_NODE,
+        workload_rails.READY_FLOOR,
+        workload_rails.MIN_AGE,
+        history.REFUSED_LATELY,
+        history.IN_FLIGHT,
+        history.STARTING,
+        history.COOL_DOWN,
+        history.JUST_MOVED,
+        failed_starts.FAILED_REPLACEMENT,
+        limits.PER_CYCLE,
+    }
+)
+EVICTION_API: Final = "eviction-api"
+PLAN_ACTIVE: Final = "plan-active"
+_TEMPORARY: Final = frozenset(
+    {limits.PDB, limits.LIMITS, cluster_rails.READABLE, workload_rails.ROLLOUT, EVICTION_API, PLAN_ACTIVE}
+)
+
+_Reason: TypeAlias = tuple[Cause, str]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class MoveState:
+    """What one step is decided on. The context's cluster needs only the workload, its pods and their nodes.
+
+    `failure` is why the ReplicaSet cannot create a pod. `troubled` holds the nodes that are no destinations.
+    """
+
+    context: EvictionContext
+    failure: str | None = None
+    troubled: Container[str] = ()
+
+
+def surge_of(record: EvictionRecord) -> Surge:
+    """Return the surge of a record that has one."""
+    assert record.surge is not None  # noqa: S101  # narrows the type
+    return record.surge
+
+
+def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> Surge:
+    """Return the surge for a candidate's record."""
+    workload, eviction = context.workload(candidate), context.policy.eviction
+    strategy = None if workload is None else workload.strategy
+    steady_after = max(eviction.ready_for, strategy.min_ready_seconds if strategy else 0.0)
+    replacement = Replacements(context.cluster, context.policy.scheduler).of(candidate.pod)
+    return Surge(
+        phase=SurgePhase.OBSERVED if context.observing else SurgePhase.RECORDED,
+        started_at=context.now,
+        deadline=context.now + eviction.landing_timeout + steady_after,
+        generation=strategy.generation if strategy else 0,
+        plan=plan,
+        confined=bool(replacement.constraints.spread),
+    )
+
+
+def in_phase(record: EvictionRecord, phase: SurgePhase, **changes: Any) -> EvictionRecord:  # noqa: ANN401  # of Surge
+    """Return a record with its surge in another phase."""
+    return replace(record, surge=replace(surge_of(record), phase=phase, **changes))
+
+
+def giving_back(record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
+    """Return a record whose pod is to be given back."""
+    return in_phase(record, SurgePhase.GIVING_BACK, cause=cause, message=message)
+
+
+def ended(record: EvictionRecord, phase: SurgePhase, *, now: float) -> EvictionRecord:
+    """Return a record in a final phase. Only Done counts as an eviction."""
+    record = replace(record, at=now, ended_at=now)
+    if phase is not SurgePhase.DONE:
+        return replace(in_phase(record, phase), state=RecordState.REFUSED)
+    seen = replace(record.verification, landing=Landing.MOVED)
+    return replace(in_phase(record, phase, cause=None, message=""), state=RecordState.ACCEPTED, verification=seen)
+
+
+def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
+    """Return an open surge's record as it should be now. In the phases Landed and Evicting, the pod may be evicted."""
+    surge, context = surge_of(record), state.context
+    pod = context.cluster.pods.get(record.pod_uid)
+    if context.cluster.unreadable:
+        return _while_blind(record, context)
+    if pod is None or pod.ended or pod.terminating:
+        if surge.phase is SurgePhase.EVICTING:
+            return ended(record, SurgePhase.DONE, now=context.now)
+        gone = giving_back(record, Cause.POD_ENDED, "the pod ended or was deleted")
+        return ended(gone, SurgePhase.ABANDONED, now=context.now)
+    if surge.phase is SurgePhase.GIVING_BACK:
+        return record
+    if pod.detached is None:
+        never, removed = (Cause.NOT_DETACHED, "the pod was never detached"), (Cause.HALTED, "its marks were removed")
+        return giving_back(record, *(never if surge.phase is SurgePhase.RECORDED else removed))
+    return _while_detached(record, pod, state)
+
+
+def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) -> EvictionRecord:
+    """Return a Landed record after its eviction was refused: it waits if the refusal may pass, or is given back."""
+    surge, context = surge_of(record), state.context
+    if (drain := _drain(record, context)) is not None:
+        return giving_back(record, *drain)
+    if refusal.rail in _TEMPORARY and context.now < surge.deadline:
+        return in_phase(record, surge.phase, message=f"waiting for {refusal}")
+    return giving_back(record, Cause.REFUSED, f"the eviction was refused by {refusal}")
+
+
+def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """Return why a detached pod must not be evicted now. The context is fresh, and lacks the move's own record."""
+    pod = context.cluster.pods.get(candidate.pod.uid)
+    if pod is None or pod.detached is None:
+        return Refusal(cluster_rails.READABLE, f"the cluster does not show {candidate.pod} as detached")
+    candidate = replace(candidate, pod=pod, surge=False, needs_extender=False)
+    refusals = (rail.check(candidate, context) for rail in RAILS if rail.name not in _ONLY_AT_START)
+    vetoes = (
+        Refusal(VETOES, f"PDB {pdb} never allows an eviction") for pdb in context.view.pdbs_of(pod) if pdb.never_allows
+    )
+    return next(vetoes, None) or next(filter(None, refusals), None) or _check_spread(candidate, context)
+
+
+def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """Refuse a replacement whose node breaks its topology spread once the old pod, which counted, is gone."""
+    new = context.cluster.pods.get(candidate.replacement or "")
+    placed = None if new is None else Replacements(context.cluster, context.policy.scheduler).of(new)
+    if placed is None or not placed.constraints.spread:
+        return None
+    occupancy = Occupancy(context.view)
+    occupancy.leave(candidate.pod)
+    there = occupancy.rows.named([placed.node or ""])
+    if not any((rejected.rows & there).any() for rejected in filter_spread(placed, occupancy)):
+        return None
+    return Refusal(SPREAD.name, f"the replacement on {placed.node} would exceed maxSkew without {candidate.pod}")
+
+
+def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str, now: float) -> bool:
+    """Tell whether a detached pod has no open move. `moving` names this installation's, and is None if unknown.
+
+    Where the move cannot be looked up, as that of another installation, it has until its deadline.
+    """
+    if moving is not None and marks.move.rpartition("/")[0] in {namespace, ""}:
+        return marks.move not in moving
+    return now >= marks.deadline
+
+
+def candidate_of(record: EvictionRecord, pod: Pod) -> Candidate:
+    """Return the candidate that a record was written for."""
+    return Candidate(
+        pod=pod,
+        node=record.node,
+        rule=record.rule,
+        reason=record.reason,
+        workload=record.workload,
+        replacement=record.verification.replacement_uid,
+    )
+
+
+def _while_blind(record: EvictionRecord, context: EvictionContext) -> EvictionRecord:
+    surge = surge_of(record)
+    if surge.phase is SurgePhase.GIVING_BACK:
+        return record
+    kind, why = next(iter(context.cluster.unreadable.items()))
+    late = (Cause.HALTED, f"{kind} could not be read: {why}") if context.now >= surge.deadline else None
+    reason = next(_halts(context), late)
+    # Landed would allow the eviction. Evicting is kept, since the call may have succeeded.
+    phase = SurgePhase.DETACHED if surge.phase is SurgePhase.LANDED else surge.phase
+    return in_phase(record, phase) if reason is None else giving_back(record, *reason)
+
+
+def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> EvictionRecord:
+    context = state.context
+    candidate = candidate_of(record, pod)
+    workload = context.workload(candidate)
+    if workload is None or pod.uid not in context.cluster.workload_of:
+        return giving_back(record, Cause.WORKLOAD_CHANGED, f"{record.workload} or its ReplicaSet was deleted")
+    new = _find_replacement(record, pod, context)
+    reason = (
+        next(_halts(context), None)
+        or next(_objections(record, candidate, workload, context), None)
+        or _bad_landing(record, new, state)
+    )
+    record = _with_replacement(record, new)
+    if reason is not None:
+        return giving_back(record, *reason)
+    waiting = _why_waiting(new, workload, state)
+    if waiting is None and pod.ready:
+        evicting = surge_of(record).phase is SurgePhase.EVICTING
+        return in_phase(record, SurgePhase.EVICTING if evicting else SurgePhase.LANDED, message="")
+    if waiting is None:
+        # The ReplicaSet deletes its unready pod first, so the replacement stays.
+        return giving_back(record, Cause.POD_ENDED, "the pod is no longer Ready, and its replacement is")
+    # An unready pod that is given back would outrank a replacement that is still starting.
+    reason = (_drain(record, context) or _hopeless(new, state)) if pod.ready else None
+    if reason is None and context.now >= surge_of(record).deadline:
+        reason = waiting[0], f"timed out: {waiting[1]}"
+    return in_phase(record, SurgePhase.DETACHED, message=waiting[1]) if reason is None else giving_back(record, *reason)
+
+
+def _halts(context: EvictionContext) -> Iterator[_Reason]:
+    """Yield what stops every move."""
+    eviction, controls = context.policy.eviction, context.controls
+    if controls.pause is not None or eviction.paused:
+        yield Cause.HALTED, "evictions are paused"
+    if controls.rejection is not None:
+        yield Cause.HALTED, "the newest policy was rejected"
+    if context.observing:
+        yield Cause.HALTED, "eviction.mode is observe"
+    if not eviction.surge.enabled:
+        yield Cause.HALTED, "eviction.surge.enabled is false"
+
+
+def _objections(
+    record: EvictionRecord, candidate: Candidate, workload: Workload, context: EvictionContext
+) -> Iterator[_Reason]:
+    if workload.strategy is None or workload.strategy.generation != surge_of(record).generation:
+        yield Cause.WORKLOAD_CHANGED, f"{workload.ref} was scaled, rolled out or edited"
+    if (veto := check_vetoes(candidate, context)) is not None:
+        yield Cause.HALTED, veto.message
+    if (why := why_opted_out(candidate.pod, workload)) is not None:
+        yield Cause.HALTED, why
+
+
+def _find_replacement(record: EvictionRecord, old: Pod, context: EvictionContext) -> Pod | None:
+    """Return the pod that the ReplicaSet made for this move: the one known already, or else the first new one."""
+    known, since = record.verification.replacement_uid, surge_of(record).started_at
+    taken = {other.verification.replacement_uid for other in context.records if other.name != record.name}
+    new = (
+        pod
+        for pod in context.view.pods_in(record.workload)
+        if pod.owner == old.owner and pod.detached is None and not pod.terminating
+        if pod.uid == known or (pod.uid not in taken and pod.created_at >= since - CLOCKS_APART)
+    )
+    return min(new, key=lambda pod: (pod.uid != known, pod.created_at < since, pod.created_at, pod.name), default=None)
+
+
+def _with_replacement(record: EvictionRecord, new: Pod | None) -> EvictionRecord:
+    if new is None:
+        return record
+    ready_at = new.ready_since if new.ready else None
+    seen = replace(record.verification, replacement=new.name, replacement_uid=new.uid, node=new.node, ready_at=ready_at)
+    return replace(record, verification=seen)
+
+
+def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _Reason | None:
+    name = None if new is None else new.node or new.nominated_node
+    if name is None:
+        return None
+    if name == record.node:
+        return Cause.BAD_NODE, f"the replacement landed on the same node, {name}"
+    node = state.context.cluster.nodes.get(name)
+    if why := ("gone" if node is None else why_unusable(node)):
+        return Cause.BAD_NODE, f"the replacement landed on {name}, which is {why}"
+    # Only on arrival: later, the replacement's own start-up may be what troubles the node.
+    if name != record.verification.node and name in state.troubled and name not in record.alternatives:
+        return Cause.BAD_NODE, f"the replacement landed on {name}, which is overloaded"
+    return None
+
+
+def _why_waiting(new: Pod | None, workload: Workload, state: MoveState) -> _Reason | None:
+    """Return what the move waits for, with the cause that it has if that never comes."""
+    context = state.context
+    if new is None:
+        return Cause.NOT_CREATED, "the ReplicaSet has not created a replacement"
+    if new.node is None:
+        return Cause.UNSCHEDULABLE, f"{new.name} is not scheduled"
+    if not new.ready or new.ready_since is None:
+        return Cause.NOT_READY, f"{new.name} is not Ready"
+    if (ready_for := context.policy.eviction.ready_for) > max(0.0, context.now - new.ready_since):
+        return Cause.NOT_READY, f"{new.name} has not been Ready for {ready_for:.0f} s"
+    why = why_unavailable(workload, context.view)
+    return None if why is None else (Cause.REFUSED, why)
+
+
+def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
+    """Return why waiting for the deadline is pointless."""
+    if new is None:
+        failure = state.failure
+        return None if failure is None else (Cause.NOT_CREATED, f"the ReplicaSet cannot create a pod: {failure}")
+    stuck_since = None if new.node or new.nominated_node else new.unschedulable_since
+    if stuck_since is None or state.context.now - stuck_since < UNSCHEDULABLE_FOR:
+        return None
+    return Cause.UNSCHEDULABLE, f"{new.name} is not scheduled: {new.unscheduled}"
+
+
+def _drain(record: EvictionRecord, context: EvictionContext) -> _Reason | None:
+    """Return a reason if the source is being drained: a pod without a controller would block that."""
+    why = context.view.unusable.get(record.node)
+    return None if why is None else (Cause.DRAIN, f"node {record.node} is {why}")

@@ -1,0 +1,45 @@
+"""Rails about surges: those under way, those that failed, and the one that is about to start."""
+
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.failed_surges import find_rest
+from policies.eviction.surge import why_no_surge
+from policies.values.evictions import Candidate, Refusal, Scope
+
+DETACHED: Final = "detached"
+
+
+def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
+    """A pod that a surge has detached is left to that move, which evicts it or gives it back."""
+    if candidate.pod.detached is None:
+        return None
+    return Refusal(DETACHED, f"{candidate.pod} is detached while its replacement starts")
+
+
+NO_SURGE: Final = "no-surge"
+
+
+def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """A surge is not started if something has come to [prevent it](../surge.md#when-a-pod-cannot-surge).
+
+    This shows only between the decision and the start. A pod that cannot surge beforehand is judged as a plain
+    eviction, and `ready-floor` and `pdb` then say why no surge was possible.
+    """
+    why = why_no_surge(candidate, context) if candidate.surge else None
+    return None if why is None else Refusal(NO_SURGE, why)
+
+
+FAILED_SURGE: Final = "failed-surge"
+
+
+def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """A workload is left alone for `eviction.coolDown` after a surge failed; the time grows with each failure in a row.
+
+    A surge has failed if its replacement did not start or landed badly, or if the eviction was refused.
+    """
+    rest = find_rest(context.ref(candidate), context)
+    if rest is None:
+        return None
+    message = f"{rest.record.pod} was given back: {rest.message}; in cool-down for another {rest.left:.0f} s"
+    return Refusal(FAILED_SURGE, message, Scope.WORKLOAD)

@@ -1,0 +1,124 @@
+"""Whether a pod may surge: be detached from its ReplicaSet, so that its replacement starts before it is evicted.
+
+A refusal here protects nothing by itself. The rails then decide about a plain eviction.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.workload import READY_FLOOR
+from policies.values.cluster import Workload
+from policies.values.evictions import Candidate, Refusal
+from policies.values.index import ClusterIndex
+from policies.values.pods import Pod
+from policies.values.resources import LabelSelector
+from policies.values.surges import DETACHED, SURGE, TEMPLATE_HASH, Strategy
+
+_WAIVED: Final = frozenset({READY_FLOOR, PDB})
+
+
+def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return why a pod cannot surge, as far as a snapshot shows; None if it can."""
+    if not context.policy.eviction.surge.enabled:
+        return "eviction.surge.enabled is false"
+    pod, workload = candidate.pod, context.workload(candidate)
+    if workload is None or workload.strategy is None:
+        return f"{context.ref(candidate) or pod} is not a Deployment"
+    return (
+        why_opted_out(pod, workload)
+        or next(_strategy_objections(workload, workload.strategy), None)
+        or next(_pod_objections(pod, context), None)
+        or next(_budget_objections(pod, context.view), None)
+        or next(_state_objections(workload, context.view), None)
+    )
+
+
+def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
+    """Add why no surge was possible to a refusal that a surge would have got past."""
+    return replace(refusal, message=f"{refusal.message}; no surge: {why}") if refusal.rail in _WAIVED else refusal
+
+
+def why_opted_out(pod: Pod, workload: Workload) -> str | None:
+    """Describe the annotation by which a pod or its workload opts out. Any value but `true` does."""
+    for where, annotations in (("the pod", pod.annotations), (workload.ref, workload.annotations)):
+        if annotations.get(SURGE, "true") != "true":
+            return f"annotation {SURGE}={annotations[SURGE]!r} on {where}"
+    return None
+
+
+def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
+    """Say how many pods a Deployment has available if that is fewer than it wants. Detached pods do not count."""
+    ready_before = view.cluster.now - (workload.strategy.min_ready_seconds if workload.strategy else 0.0)
+    ready = (view.cluster.pods[uid] for uid in view.ready_in(workload.ref))
+    # A kubelet's clock may be ahead, which must not matter without minReadySeconds.
+    available = sum(min(pod.ready_since or 0.0, view.cluster.now) <= ready_before for pod in ready)
+    if workload.wanted is not None and available >= workload.wanted:
+        return None
+    return f"{workload.ref} has {available} of {workload.wanted} pods available"
+
+
+def detached_labels(pod: Pod) -> Mapping[str, str]:
+    """Return the labels that a pod has while it is detached."""
+    return {DETACHED if key == TEMPLATE_HASH else key: value for key, value in pod.labels.items()}
+
+
+def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
+    """Name the first of some objects that would gain or lose a pod when it is detached."""
+    detached = detached_labels(pod)
+    for name, selector in selectors.items():
+        if selector.matches(pod.labels) != selector.matches(detached):
+            return f"{name} selects on {TEMPLATE_HASH}"
+    return None
+
+
+def why_adopted(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
+    """Name the first of some controllers that would adopt a detached pod, and then delete a pod as surplus."""
+    detached = detached_labels(pod)
+    return next((f"{name} would adopt the pod" for name, one in selectors.items() if one.matches(detached)), None)
+
+
+def _strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str]:
+    if strategy.recreate:
+        yield f"{workload.ref} has the strategy Recreate"
+    if strategy.max_surge < 1:
+        yield f"{workload.ref} has maxSurge 0"
+    if strategy.paused:
+        yield f"{workload.ref} is paused"
+
+
+def _pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
+    template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
+    if template is None or TEMPLATE_HASH not in pod.labels:
+        yield "its ReplicaSet is not known"
+    elif not template.probed and not context.policy.eviction.surge.without_probe:
+        yield "it has no readiness probe, and eviction.surge.withoutProbe is false"
+    yield from (f"it belongs to {group}" for group in pod.groups)
+    yield from (f"its volume {disk.volume} attaches to one node" for disk in pod.disks)
+    for name in pod.claims:
+        claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
+        # The replacement gets an ephemeral volume of its own.
+        if claim is None or not (claim.shared or pod.uid in claim.owners):
+            yield f"PVC {name} cannot be used on two nodes"
+
+
+def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
+    budgets = (pdb for pdb in view.cluster.pdbs if pdb.namespace == pod.namespace)
+    if why := why_selection_changes(pod, {f"PDB {pdb}": pdb.selector for pdb in budgets if pdb.selector is not None}):
+        yield why
+    for pdb in view.pdbs_of(pod):
+        if pdb.never_allows:
+            yield f"PDB {pdb} never allows an eviction"
+        if pdb.healthy < pdb.desired_healthy:
+            yield f"PDB {pdb} wants {pdb.desired_healthy} healthy pods and has {pdb.healthy}"
+
+
+def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
+    """Yield what could make a ReplicaSet delete another pod than the replacement when the old one is given back."""
+    if workload.rollout is not None:
+        yield f"{workload.ref} is in a rollout"
+    if why := why_unavailable(workload, view):
+        yield why
+    yield from (f"{pod} is detached" for pod in view.pods_in(workload.ref) if pod.detached and not pod.terminating)

@@ -1,0 +1,113 @@
+"""Read what a surge depends on, for one pod or workload at a time. Nothing here is watched or written."""
+
+import math
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from policies.eviction.replacement_health import CLOCKS_APART
+from policies.values.cluster import PODS, Cluster, WorkloadRef
+from policies.values.evictions import EvictionRecord
+from policies.values.resources import LabelSelector
+from sources.kube import listing
+from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
+from sources.kube.decode_fields import decode_checked, label_selector
+from sources.kube.quotas import quota_shortfall
+from sources.kube.refreshing import selector_query
+from sources.kube.related import ObjectQuery, named
+from sources.kube.workloads import PodController, assemble_cluster
+
+_Raw = Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Surroundings:
+    """A pod's namespace: the selectors of Services and NetworkPolicies, those of ReplicaSets, and a full quota."""
+
+    selectors: Mapping[str, LabelSelector]
+    controllers: Mapping[str, LabelSelector]
+    full_quota: str | None
+
+
+def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
+    """Read what could object to detaching a pod.
+
+    Raises:
+        ApiError, MalformedObject: something could not be read.
+    """
+    namespace = pod["metadata"]["namespace"]
+
+    def items(group: str, plural: str) -> list[Any]:
+        return listing.list_raw(api, f"{group}/namespaces/{namespace}/{plural}").items
+
+    selectors: dict[str, LabelSelector] = {}
+    for raw in items("/api/v1", "services"):
+        selectors |= decode_checked(_service_selector, raw)
+    for raw in items("/apis/networking.k8s.io/v1", "networkpolicies"):
+        selectors |= decode_checked(lambda policy: dict(_network_selectors(policy)), raw)
+    sets = listing.list_kind(api, listing.REPLICA_SETS, path=ObjectQuery(listing.REPLICA_SETS, namespace).path)
+    quotas = items("/api/v1", "resourcequotas")
+    shortfalls = (decode_checked(lambda quota: quota_shortfall(quota, pod), raw) for raw in quotas)
+    return Surroundings(
+        selectors=selectors,
+        controllers={str(one.workload.ref): one.selector for one in sets.values.values() if one.selector is not None},
+        full_quota=next(filter(None, shortfalls), None),
+    )
+
+
+def _service_selector(raw: _Raw) -> dict[str, LabelSelector]:
+    selector = label_selector({"matchLabels": (raw.get("spec") or {}).get("selector") or {}})
+    return {} if selector is None else {f"Service {raw['metadata']['name']}": selector}
+
+
+def _network_selectors(raw: _Raw) -> Iterator[tuple[str, LabelSelector]]:
+    """Yield the selector of the pods that a NetworkPolicy protects, and those of its peers."""
+    spec, name = raw.get("spec") or {}, f"NetworkPolicy {raw['metadata']['name']}"
+    sides = (("ingress", "from"), ("egress", "to"))
+    peers = [peer for rules, side in sides for rule in spec.get(rules) or () for peer in rule.get(side) or ()]
+    for number, part in enumerate((spec, *peers)):
+        if (selector := label_selector(part.get("podSelector"))) is not None:
+            yield f"peer {number} of {name}" if number else name, selector
+
+
+class MoveReader:
+    """Reads the few objects that one move depends on, so that it goes on whatever the state of the watches."""
+
+    def __init__(self, api: KubeApi, server_time: ServerTime) -> None:
+        self._api = TimedApi(api, server_time)
+        self._server_time = server_time
+
+    def read(self, record: EvictionRecord) -> tuple[Cluster, str | None]:
+        """Return a cluster of the move's workload, pods and nodes, and why its ReplicaSet cannot create a pod."""
+        stores: dict[str, dict[str, Any]] = {}
+        unreadable: dict[str, str] = {}
+        for query in self._queries(record, stores):
+            select = {"fieldSelector": query.fields} if query.fields else {"labelSelector": query.labels}
+            try:
+                listed = listing.list_kind(self._api, query.kind, path=query.path, select=select)
+            except ApiError as error:
+                unreadable[query.kind.name] = str(error)
+                break
+            stores.setdefault(query.kind.name, {}).update(listed.values)
+            if listed.skipped:
+                unreadable[query.kind.name] = f"malformed: {'; '.join(listed.skipped.values())}"
+        replica_set = _controller(stores, listing.REPLICA_SETS.name, record.controller)
+        cluster = assemble_cluster(stores, now=self._server_time.now(), unreadable=unreadable, skipped={})
+        return cluster, None if replica_set is None else replica_set.failure
+
+    def _queries(self, record: EvictionRecord, stores: Mapping[str, Mapping[str, Any]]) -> Iterator[ObjectQuery]:
+        """Yield the lists to request. Lazy, because later ones depend on the results of earlier ones in `stores`."""
+        for kind, ref in ((listing.DEPLOYMENTS, record.workload), (listing.REPLICA_SETS, record.controller)):
+            if ref is not None:
+                yield named(kind, ref.name, ref.namespace)
+        replica_set = _controller(stores, listing.REPLICA_SETS.name, record.controller)
+        if replica_set is not None and replica_set.selector is not None:
+            yield ObjectQuery(listing.PODS, record.namespace, labels=selector_query(replica_set.selector))
+        yield named(listing.PODS, record.pod, record.namespace)
+        since = math.inf if record.surge is None else record.surge.started_at - CLOCKS_APART
+        new = (pod.node or pod.nominated_node for pod in stores[PODS].values() if pod.created_at >= since)
+        yield from (named(listing.NODES, name) for name in sorted({record.node, *filter(None, new)}))
+
+
+def _controller(stores: Mapping[str, Mapping[str, Any]], kind: str, ref: WorkloadRef | None) -> PodController | None:
+    return None if ref is None else stores.get(kind, {}).get(f"{ref.namespace}/{ref.name}")

@@ -1,0 +1,57 @@
+"""A cluster in which a single replica overloads n1, and a descheduler that may surge it."""
+
+from typing import Any
+
+from policies.values.surges import DETACHED
+from simulator.cluster import deployment
+from simulator.kube.objects import Raw, merged
+from simulator.kube.rbac import Grant, Rights
+from simulator.kube.writes import is_ready
+from tests.descheduler.site import Site, policy
+from tests.manifests import rights
+
+PROBE = {"readinessProbe": {"tcpSocket": {"port": 80}}}
+
+
+def surge_rights() -> Rights:
+    def grant(group: str, resources: set[str], verb: str) -> Grant:
+        return Grant(groups=frozenset({group}), resources=frozenset(resources), verbs=frozenset({verb}))
+
+    reads = grant("", {"services", "resourcequotas"}, "list"), grant("networking.k8s.io", {"networkpolicies"}, "list")
+    return Rights((*rights("descheduler").grants, grant("", {"pods"}, "patch"), *reads))
+
+
+def single(*, replicas: int = 1, spec: Raw | None = None, **eviction: Any) -> Site:
+    """Return the cluster; the first pod of `web` runs on n1, its siblings on `rest`, and new pods go to n2."""
+    settings = {"surge": {"enabled": True}, "coolDown": {"initial": "10m"}} | eviction
+    site = Site(policy=policy(**settings), demands={"web": 1.5}, others={"n1": 3.1, "rest": -3.0})
+    site.rights = surge_rights()
+    nodes = ["rest"] * (replicas - 1) + ["n1"]
+    site.place = lambda _: nodes.pop() if nodes else "n2"
+    raw = deployment("web", namespace="default", replicas=replicas, cores=0.1)
+    pod = raw["spec"]["template"]["spec"]
+    pod["schedulerName"] = "bayplan-scheduler"
+    pod["containers"][0] |= PROBE
+    site.server.put(merged(raw, {"spec": spec or {}}))
+    site.clock.advance(3600)
+    return site
+
+
+def pods(site: Site) -> list[Raw]:
+    """Return the pods that are not terminating, oldest first."""
+    staying = (raw for raw in site.server.all("pods") if "deletionTimestamp" not in raw["metadata"])
+    return sorted(staying, key=lambda raw: raw["metadata"]["creationTimestamp"])
+
+
+def layout(site: Site) -> list[str]:
+    """Describe the pods as `n1`, `n1 detached` or `n2 unready`."""
+    return [
+        f"{raw['spec'].get('nodeName')}{' detached' * (DETACHED in raw['metadata']['labels'])}"
+        + " unready" * (not is_ready(raw))
+        for raw in pods(site)
+    ]
+
+
+def surge(site: Site) -> Raw:
+    """Return the `status.surge` of the newest record."""
+    return list(site.records().values())[-1]["surge"]
