@@ -52,7 +52,7 @@ def read_frame(pipe: IO[bytes]) -> Any:  # noqa: ANN401  # whatever JSON the oth
     try:
         return orjson.loads(_exactly(pipe, length))
     except orjson.JSONDecodeError as problem:
-        raise WorkerError(f"the other side sent no message: {problem}") from problem
+        raise WorkerError(f"the peer sent an invalid message: {problem}") from problem
 
 
 def _exactly(pipe: IO[bytes], size: int) -> bytes:
@@ -66,7 +66,7 @@ def _exactly(pipe: IO[bytes], size: int) -> bytes:
 
 
 def serve(folder: SlackAggregator, incoming: IO[bytes], outgoing: IO[bytes]) -> None:
-    """Answer until the parent is gone."""
+    """Serve requests until the parent process exits."""
     while True:
         try:
             message = read_frame(incoming)

@@ -18,7 +18,7 @@ from urllib3.exceptions import HTTPError
 
 
 class NotConnectedError(HTTPError):
-    """No connection, so nothing was sent. The cause is the library's own error."""
+    """The connection failed, so nothing was sent. `__cause__` is the library's error."""
 
 
 class _BoundedReader(io.RawIOBase):
@@ -36,7 +36,7 @@ class _BoundedReader(io.RawIOBase):
     def readinto(self, buffer: Any) -> int | None:  # noqa: ANN401  # typeshed's buffer type has no public name in 3.11
         left = self._until - time.monotonic()
         if left <= 0:
-            raise TimeoutError("the answer was not whole in time")
+            raise TimeoutError("the response did not complete in time")
         self._sock.settimeout(left)
         return self._raw.readinto(buffer)
 

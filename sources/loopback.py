@@ -1,4 +1,4 @@
-"""Tells requests through a forwarded port from those of other pods, for the routes that name pods.
+"""Distinguish port-forwarded requests from other pods' requests, to protect the routes that reveal pod names.
 
 A forwarded port arrives on the pod's loopback interface, and the API server has checked the caller's right to it.
 """
@@ -6,7 +6,7 @@ A forwarded port arrives on the pod's loopback interface, and the API server has
 import re
 from typing import Final
 
-# What `/readyz` tells other pods in place of its remarks.
+# What `/readyz` returns to other pods instead of its remarks.
 REMARKS_WITHHELD: Final = "remarks may name pods and are served only on loopback; run `bayplan doctor`"
 # Not all of 127/8: a service mesh's sidecar may pass on remote requests from 127.0.0.6.
 _PEERS: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})

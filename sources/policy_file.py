@@ -16,7 +16,7 @@ from sources.runtime import Clock, SystemClock
 from sources.text_files import read_utf8
 
 _LOG = logging.getLogger(__name__)
-POLL_EVERY: Final = 5.0  # seconds; the kubelet itself takes up to a minute to bring a changed ConfigMap
+POLL_EVERY: Final = 5.0  # seconds; the kubelet itself takes up to a minute to sync a changed ConfigMap
 _LOGGED: Final = 50  # errors of one rejected file; 1 MiB can hold fifty thousand
 LARGEST: Final = 1024 * 1024  # bytes; the API server allows a ConfigMap of 1 MiB
 
@@ -25,7 +25,7 @@ class PolicyListener(Protocol):
     """Callback for a new policy, called in the polling thread."""
 
     def __call__(self, loaded: LoadedPolicy) -> None:
-        """Take the new policy into use."""
+        """Start using the new policy."""
         ...
 
 
@@ -33,16 +33,16 @@ def read_policy(path: Path) -> LoadedPolicy:
     """Read and validate a policy file.
 
     Raises:
-        PolicyErrors: the file cannot be read or holds no valid policy; all errors are in it.
+        PolicyErrors: the file cannot be read or is invalid; lists all errors.
     """
     return _parse(_read(path), path)
 
 
 class PolicyFile:
-    """The policy in force. An invalid change keeps the old one and shows in `trouble`."""
+    """The active policy. If the file becomes invalid, the old policy stays active and `trouble` has the error."""
 
     def __init__(self, path: Path, *, listener: PolicyListener | None = None, clock: Clock | None = None) -> None:
-        """Read the file; raise `PolicyErrors` where there is no valid policy to begin with."""
+        """Read the file; raise `PolicyErrors` if it is not a valid policy."""
         self._path = path
         self._listener = listener
         self._clock = clock or SystemClock()
@@ -56,12 +56,12 @@ class PolicyFile:
 
     @property
     def current(self) -> LoadedPolicy:
-        """The policy in force."""
+        """The active policy."""
         return self._current
 
     @property
     def trouble(self) -> str | None:
-        """Why the file's current content was rejected, or None if it is the policy in force."""
+        """Why the file's current content was rejected, or None if it is the active policy."""
         return self._trouble
 
     def listen(self, listener: PolicyListener) -> None:
@@ -77,7 +77,7 @@ class PolicyFile:
             return False
         digest = _digest(content)
         if digest == self._in_force:
-            self._seen, self._trouble = digest, None  # a bad change was taken back
+            self._seen, self._trouble = digest, None  # an invalid change was reverted
             return False
         if digest == self._seen:
             return False
@@ -89,12 +89,12 @@ class PolicyFile:
         return self._accept(digest, loaded)
 
     def run(self, stop: threading.Event, *, every: float = POLL_EVERY) -> None:
-        """Poll until told to stop."""
+        """Poll until `stop` is set."""
         while not stop.wait(every):
             self.poll()
 
     def _accept(self, digest: str, loaded: LoadedPolicy) -> bool:
-        changed = loaded.hash != self._current.hash  # comments and order say nothing new
+        changed = loaded.hash != self._current.hash  # the hash ignores comments and key order
         if changed and self._listener is not None:
             self._listener(loaded)  # first: if it fails, the next poll tries again
         if changed:
@@ -118,7 +118,8 @@ class PolicyFile:
             _LOG.error("policy rejected: %s", problem)
         if len(errors.problems) > _LOGGED:
             _LOG.error(
-                "policy rejected: %d more errors; `bayplan policy check` prints all", len(errors.problems) - _LOGGED
+                "policy rejected: %d more errors; `bayplan policy check` prints them all",
+                len(errors.problems) - _LOGGED,
             )
 
 
@@ -151,7 +152,7 @@ def _decode(content: bytes, path: Path) -> str:
     except UnicodeDecodeError as cause:
         line = content.count(b"\n", 0, cause.start) + 1
         raise _unreadable(
-            path, f"byte {content[cause.start]:#x} is not UTF-8; allowed is YAML in UTF-8", line=line
+            path, f"byte {content[cause.start]:#x} is not UTF-8; expected YAML in UTF-8", line=line
         ) from cause
 
 

@@ -14,13 +14,13 @@ from typing import Final, Protocol
 
 _LOG = logging.getLogger("sources.supervising")
 
-# Linux's monotonic clock stands still while the machine sleeps or its VM is suspended: a leader would wake up and
-# believe that its lease is a moment old. This one counts on.
+# Linux's monotonic clock stops while the machine or VM is suspended, so a leader could wake up believing that its
+# expired Lease is still valid. This clock keeps counting.
 _STEADY: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 
 _FIRST_PAUSE: Final = 0.5  # arbitrary: short enough that one hiccup goes unnoticed
 _LONGEST_PAUSE: Final = 30.0
-_SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure starts the back-off anew
+_SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure resets the back-off
 
 _M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3  # glibc's malloc.h
 
@@ -44,7 +44,7 @@ class SystemClock:
     """The machine's own clocks."""
 
     def now(self) -> float:
-        """Return Unix seconds of the machine."""
+        """Return the machine's time in Unix seconds."""
         return time.time()
 
     def monotonic(self) -> float:
@@ -89,7 +89,7 @@ class Health:
             self._tasks[name] = TaskHealth(state=TaskState.FAILING, restarts=restarts, detail=detail)
 
     def tasks(self) -> Mapping[str, TaskHealth]:
-        """Return every task by name, as known now."""
+        """Return the current health of each task, by name."""
         with self._lock:
             return dict(self._tasks)
 
@@ -131,15 +131,15 @@ def supervise(
 def _run_once(name: str, run: Callable[[], None]) -> str:
     try:
         run()
-    except Exception as problem:  # noqa: BLE001  # the boundary of every task: nothing may end one silently
-        _LOG.exception("task %s failed, it will be started again", name)
+    except Exception as problem:  # noqa: BLE001  # no task may die silently
+        _LOG.exception("task %s failed and will be restarted", name)
         return f"{type(problem).__name__}: {problem}"
-    return "it returned although nobody stopped it"
+    return "the task returned unexpectedly"
 
 
 def _pause(failures: int) -> float:
     longest = min(_LONGEST_PAUSE, _FIRST_PAUSE * 2.0 ** min(failures - 1, 10))
-    return longest * random.uniform(0.5, 1.0)  # noqa: S311  # jitter against restarts in step, not a secret
+    return longest * random.uniform(0.5, 1.0)  # noqa: S311  # jitter, not cryptography
 
 
 class GcControl:

@@ -38,11 +38,11 @@ def read_secret(path: Path) -> str:
     try:
         secret = read_utf8(path).decode().strip()
     except UnicodeDecodeError:  # its message would reveal a byte of the secret
-        raise ValueError(f"the credentials in {path} are no text in UTF-8") from None
+        raise ValueError(f"the credentials in {path} are not UTF-8 text") from None
     if not secret:
         raise ValueError(f"the credentials in {path} are empty")
     if not secret.isprintable():
-        raise ValueError(f"the credentials in {path} have several lines or control characters; allowed is one line")
+        raise ValueError(f"the credentials in {path} contain several lines or control characters; expected one line")
     return secret
 
 
@@ -50,7 +50,7 @@ def read_token(path: Path) -> str:
     """Read a bearer token like `read_secret`, and require ASCII without spaces."""
     token = read_secret(path)
     if not token.isascii() or " " in token:
-        raise ValueError(f"the token in {path} has spaces or letters that no token has; allowed is the bare token")
+        raise ValueError(f"the token in {path} contains spaces or non-ASCII characters; expected only the token")
     return token
 
 
@@ -79,4 +79,4 @@ def reject_bom(file: Path) -> None:
     for mark, encoding in _BOMS:
         if beginning.startswith(mark):
             name = encoding.upper().removesuffix("-LE").removesuffix("-BE")
-            raise ValueError(f"{file}: begins with a byte order mark ({name}); allowed is PEM in UTF-8 without one")
+            raise ValueError(f"{file}: begins with a byte order mark ({name}); expected PEM in UTF-8 without one")

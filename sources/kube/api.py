@@ -4,9 +4,9 @@ ApiError
 ├── Unreachable           no connection: the request never left
 ├── Misconfigured         no usable credentials
 ├── Unanswered            it may or may not have been carried out
-│   ├── TimedOut          no whole answer in time
+│   ├── TimedOut          no complete response in time
 │   └── Interrupted       the connection broke after the request was on its way
-├── Undecodable           an answer that is not what the API promises
+├── Undecodable           the response has an unexpected shape
 └── StatusError           the server responded with an error status
     ├── Unauthorized 401, Forbidden 403, NotFound 404, Gone 410, TooManyRequests 429
     ├── Conflict 409
@@ -15,7 +15,7 @@ ApiError
         └── GatewayTimeout 504: it may or may not have been carried out
 """
 
-# ruff: noqa: N818  # the names are HTTP's own, and each says what happened without an "Error" behind it
+# ruff: noqa: N818  # the names are HTTP's own, and are clear without an "Error" suffix
 import math
 import threading
 from collections.abc import Iterator, Mapping
@@ -29,11 +29,11 @@ _DRIFT: Final = 0.0005  # how fast bounds widen with age, in seconds per second:
 
 
 class ApiError(Exception):
-    """Anything that keeps a call to the Kubernetes API from succeeding."""
+    """Base class for all failures of a Kubernetes API call."""
 
 
 class Unreachable(ApiError):
-    """No connection could be made, so nothing was asked of the server."""
+    """No connection could be made, so the request was never sent."""
 
 
 class Unanswered(ApiError):
@@ -41,19 +41,19 @@ class Unanswered(ApiError):
 
 
 class TimedOut(Unanswered):
-    """No whole answer came within the call's time."""
+    """No complete response arrived before the timeout."""
 
 
 class Interrupted(Unanswered):
-    """The connection broke before the answer was whole."""
+    """The connection broke before the response was complete."""
 
 
 class Misconfigured(ApiError):
-    """No kubeconfig, service account or token that could be used."""
+    """There is no usable kubeconfig, ServiceAccount or token."""
 
 
 class Undecodable(ApiError):
-    """The answer is not what the API promises (for a list: no `items`)."""
+    """The response has an unexpected shape, such as a list without `items`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,14 +96,14 @@ class Unauthorized(StatusError):
 
 
 class Forbidden(StatusError):
-    """403: a right is missing, or admission or a PDB (`causes` names it) forbids it."""
+    """403: a permission is missing, or admission or a PDB (`causes` names it) forbids it."""
 
 
 class NotFound(StatusError):
     """404: no such object, or no such kind."""
 
     def names(self, name: str) -> bool:
-        """Return whether the named object is missing, not its kind, which a server may not know just after starting."""
+        """Return whether the 404 is about the named object; a server that has just started may not know the kind."""
         return f'"{name}"' in self.message
 
 
@@ -192,7 +192,7 @@ class KubeApi(Protocol):
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Make one call that ends within `timeout` seconds in all, whatever the server does; nothing is retried.
+        """Make one request, without retries. `timeout` bounds its total duration in seconds.
 
         Raises:
             ApiError: the request failed.
@@ -202,10 +202,10 @@ class KubeApi(Protocol):
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
         """Watch: yield one event per JSON line until the server ends the stream.
 
-        `timeout` bounds the wait for the next byte. `query` is sent as it is (`watch=1` is the caller's to give).
+        `timeout` bounds the wait for the next byte. `query` is sent unchanged, so it must include `watch=1`.
 
         Raises:
-            ApiError: the request failed, also in the middle of the stream.
+            ApiError: the request failed, possibly in the middle of the stream.
         """
         ...
 
@@ -229,7 +229,7 @@ class ServerTime:
         return math.isfinite(self._least)
 
     def now(self) -> float:
-        """Return Unix seconds by the server's clock; by the machine's until the first answer."""
+        """Return the server's time in Unix seconds, or the local time before the first response."""
         return self.clock.monotonic() + self._least if self.known else self.clock.now()
 
     def latest(self) -> float:
@@ -241,7 +241,7 @@ class ServerTime:
         return self.clock.monotonic()
 
     def observe(self, date: float, *, sent: float, received: float) -> None:
-        """Take one Date header, with our monotonic times just before the call and just after it."""
+        """Record a Date header, given the local monotonic times just before and after the request."""
         least, most = date - received, date + _DATE_RESOLUTION - sent
         with self._lock:
             widened = _DRIFT * max(0.0, received - self._as_of)

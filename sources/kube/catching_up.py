@@ -1,6 +1,6 @@
-"""Brings an earlier list up to date by a short watch, which costs the changes instead of the whole kind.
+"""Update an earlier list with a short watch, which transfers only the changes.
 
-The result is as new as a list would be, or there is none: the watch must reach the server's present resource version.
+A result is returned only if the watch reaches the server's current resource version, so it is as fresh as a new list.
 """
 
 from dataclasses import replace
@@ -20,7 +20,7 @@ def catch_up(api: KubeApi, kind: WatchedKind[T], known: DecodedList[T]) -> Decod
     """Return the list with every change up to now, or None if it has to be listed again."""
     try:
         return _catch_up(api, kind, known)
-    except (ApiError, MalformedObject, LookupError, TypeError, ValueError):  # the list will report it, if it lasts
+    except (ApiError, MalformedObject, LookupError, TypeError, ValueError):  # the list reports lasting errors
         return None
 
 

@@ -58,7 +58,7 @@ _NO_TLS: Final = "WRONG_VERSION_NUMBER"  # OpenSSL's error for a response that i
 _LONG_LIST: Final = re.compile(rb'\{"kind":"(?:Pod|Node|Deployment|ReplicaSet)List"')
 _CHUNK: Final = 2**16
 _GZIP: Final = 16 + zlib.MAX_WBITS
-_LARGEST_BUFFER: Final = 2**26  # to begin with, as the size comes from the peer
+_LARGEST_BUFFER: Final = 2**26  # caps the initial buffer, as the stated size is untrusted
 
 _CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again
 _CONNECT_WITHIN: Final = 10.0  # for a watch, which has no deadline as a whole
@@ -138,7 +138,7 @@ def json_lines(response: urllib3.BaseHTTPResponse, call: PreparedApiRequest) -> 
 
     Raises:
         Unanswered: nothing came in time, or the connection broke.
-        Undecodable: a line is no JSON object.
+        Undecodable: a line is not a JSON object.
     """
     rest: list[bytes] = []
     for chunk in _chunks(response, call):
@@ -201,7 +201,7 @@ def _translate_errors(call: PreparedApiRequest) -> Iterator[None]:
 def _describe_connect_error(problem: Exception) -> str:
     """Describe a failure to connect, with a hint if the server does not speak TLS."""
     if _NO_TLS in str(problem):
-        return "the answer is no TLS; the server may speak http:// on this port"
+        return "the response is not TLS; the server may speak http:// on this port"
     return _VENDOR_OBJECT.sub("", str(problem))
 
 
@@ -251,7 +251,7 @@ def _http_date(text: str | None) -> float | None:
 
 
 def _delay(text: str | None) -> float | None:
-    """Read Retry-After; the API server writes whole seconds, a date (from a proxy) is left to our own back-off."""
+    """Parse Retry-After in seconds. A date, which only proxies send, is ignored in favour of our own back-off."""
     return float(text) if text and text.isascii() and text.isdigit() else None
 
 
@@ -368,7 +368,7 @@ class KubeClient:
         """Close all open watches to unblock their threads. Ordinary requests still work afterwards."""
         self._closed = True
         for response in tuple(self._streams):
-            with contextlib.suppress(RuntimeError, ValueError, OSError):  # it ended by itself in this very moment
+            with contextlib.suppress(RuntimeError, ValueError, OSError):  # it has just closed by itself
                 response.shutdown()
 
     def _with_fresh_credentials(self, once: Callable[[_ApiSession], R], *, repeatable: bool) -> R:
@@ -380,7 +380,7 @@ class KubeClient:
             token = credentials.authorization(renewed.configuration)
             if token is not None and token == link.token:
                 raise  # the same token would be refused again
-            _LOG.info("credentials for %s were not accepted and are read again", link.host)
+            _LOG.info("credentials for %s were rejected; reloading them", link.host)
             return once(renewed)  # 401 is answered before anything is carried out
         except Interrupted:
             if not repeatable:

@@ -27,7 +27,9 @@ _LISTS: Final = ("clusters", "contexts", "users")
 # The library reports exec plugin failures only in its log: keep those, drop its debug output.
 logging.getLogger("kubernetes").setLevel(logging.WARNING)
 
-_NO_FILE: Final = "no --kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG is given, and this is no pod with a ServiceAccount"
+_NO_FILE: Final = (
+    "no --kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG is given, and this is not a pod with a ServiceAccount"
+)
 
 
 def kubeconfig_files(given: Path) -> tuple[Path, ...]:
@@ -56,7 +58,9 @@ def apply_kubeconfig(given: Path, configuration: Configuration) -> None:
             _must_be_installed(plugin, folder=Path(user.path).parent)
     loader.load_and_set(configuration)
     if plugin is not None and not (configuration.api_key or configuration.cert_file):
-        raise ConfigException(f"the credential plugin {plugin['command']} gave no credentials, its words stand above")
+        raise ConfigException(
+            f"the credential plugin {plugin['command']} returned no credentials; see its output above"
+        )
     for file in filter(None, (configuration.ssl_ca_cert, configuration.cert_file, configuration.key_file)):
         reject_bom(Path(file))
 
@@ -67,7 +71,7 @@ class _KubectlMerger(KubeConfigMerger):
     def load_config(self, path: str) -> None:
         config = yaml.safe_load(read_utf8(Path(path)))
         if not isinstance(config, dict):
-            raise ConfigException(f"{path} holds no kubeconfig")
+            raise ConfigException(f"{path} is not a kubeconfig")
         if self.config_merged is None:
             self.config_merged = ConfigNode(path, {**config, **{name: [] for name in _LISTS}}, path)
         for name in _LISTS:
@@ -89,7 +93,7 @@ def _with_token(user: ConfigNode) -> ConfigNode:
 
 
 def _must_be_installed(plugin: ConfigNode, *, folder: Path) -> None:
-    """Refuse a credential plugin that is not there; its kubeconfig may say how to install it."""
+    """Raise if a credential plugin is missing, quoting the kubeconfig's install hint if it has one."""
     command = str(plugin["command"])
     given = {one["name"]: one["value"] for one in plugin.safe_get("env") or ()}
     # A command without a slash is looked up in PATH; with one it is relative to the kubeconfig.
@@ -103,7 +107,7 @@ def load(kubeconfig: Path | None) -> Configuration:
     """Return host, certificates and token: from the file, or from the pod's service account without one.
 
     Raises:
-        Misconfigured: there is nothing usable; the text says where it was looked for.
+        Misconfigured: no usable credentials were found; the message lists the places searched.
     """
     configuration = Configuration()
     try:

@@ -54,12 +54,12 @@ def decode_enum(kind: type[E], text: str | None, otherwise: E) -> E:
 
 
 def encode_ref(ref: WorkloadRef | None) -> dict[str, str] | None:
-    """Write a reference to an owner, None where there is none."""
+    """Encode an owner reference; None stays None."""
     return None if ref is None else {"kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
 
 
 def decode_ref(raw: Mapping[str, str] | None) -> WorkloadRef | None:
-    """Read a reference to an owner, None where there is none."""
+    """Decode an owner reference; None stays None."""
     return None if not raw else WorkloadRef(raw["kind"], raw["namespace"], raw["name"])
 
 
@@ -79,7 +79,7 @@ def reports_path(namespace: str, name: str | None = None) -> str:
 
 
 def encode_record(record: EvictionRecord, namespace: str) -> dict[str, Any]:
-    """Return the whole object as it is created."""
+    """Return the full object for a create request."""
     return {
         "apiVersion": API_VERSION,
         "kind": "EvictionRecord",
@@ -152,7 +152,7 @@ def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
 
 
 def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
-    """Read a record; a state or landing that this version does not know counts in full (`Unknown`, `Pending`).
+    """Decode a record. An unrecognised state or landing becomes `Unknown` or `Pending`, so it counts against limits.
 
     Raises:
         KeyError, TypeError, ValueError: the object is not a record.
@@ -216,13 +216,13 @@ def slots_path(namespace: str, name: str | None = None) -> str:
 def oversize(plan: Plan, namespace: str) -> str | None:
     """Return why a plan is too large for one object, or None if it fits."""
     if len(plan.entries) > MOST_ENTRIES:
-        return f"{len(plan.entries)} entries; allowed are {MOST_ENTRIES}"
+        return f"{len(plan.entries)} entries; the limit is {MOST_ENTRIES}"
     size = len(json.dumps(encode_plan(plan, namespace)))
-    return f"{size} bytes; allowed are {MOST_BYTES}" if size > MOST_BYTES else None
+    return f"{size} bytes; the limit is {MOST_BYTES}" if size > MOST_BYTES else None
 
 
 def encode_plan(plan: Plan, namespace: str) -> dict[str, Any]:
-    """Return the whole object as it is created or replaced."""
+    """Return the full object for a create or replace request."""
     metadata = {"name": plan.name, "namespace": namespace}
     if plan.resource_version:
         metadata["resourceVersion"] = plan.resource_version
@@ -394,7 +394,7 @@ def _decode_entry(raw: Mapping[str, Any]) -> PlanEntry:
 def _decode_quota(raw: Mapping[str, Any]) -> Quota:
     controller = decode_ref(raw["controller"])
     if controller is None:
-        raise ValueError("seen a quota without its controller; allowed is kind, namespace and name")
+        raise ValueError("a quota has no controller: expected kind, namespace and name")
     return Quota(
         controller=controller,
         node=raw["node"],
@@ -408,7 +408,7 @@ def _decode_quota(raw: Mapping[str, Any]) -> Quota:
 def _decode_headcount(raw: Mapping[str, Any]) -> Headcount:
     controller = decode_ref(raw["controller"])
     if controller is None:
-        raise ValueError("seen a headcount without its controller; allowed is kind, namespace and name")
+        raise ValueError("a headcount has no controller: expected kind, namespace and name")
     replicas = raw.get("replicas")
     return Headcount(
         controller=controller,
@@ -439,7 +439,7 @@ def _decode_condition(raw: Mapping[str, Any]) -> PlanCondition:
 
 
 def encode_slot(slot: PlanSlot, namespace: str) -> dict[str, Any]:
-    """Return the slot as it is created or, with its resourceVersion, replaced."""
+    """Return the slot for a create request or, if it has a resourceVersion, a replace request."""
     metadata = {"name": SLOT_NAME, "namespace": namespace}
     if slot.resource_version:
         metadata["resourceVersion"] = slot.resource_version

@@ -34,14 +34,14 @@ _Raw = Mapping[str, Any]
 
 
 class MalformedObject(Exception):  # noqa: N818  # it says what the object is
-    """An object of the cluster that cannot be read; the text names it and says what is wrong."""
+    """A Kubernetes object cannot be decoded; the message names it and says why."""
 
 
 def decode_checked(decode: Callable[[Mapping[str, Any]], T], raw: object) -> T:
     """Decode an object, translating shape errors into one exception so that the caller can skip it.
 
     Raises:
-        MalformedObject: it does not have the shape that its kind promises.
+        MalformedObject: it does not have the expected shape.
     """
     try:
         return decode(raw)  # type: ignore[arg-type]  # malformed input is expected here
@@ -73,7 +73,7 @@ class DecodeCache(Generic[T]):
         """Return the decoded part, the same object for equal raw parts.
 
         Raises:
-            Whatever the decoder raises; orjson's TypeError where the raw part is no JSON.
+            Whatever the decoder raises; orjson's TypeError if the raw part is not JSON.
         """
         key = orjson.dumps(raw)
         found = self._known.get(key)
@@ -263,7 +263,7 @@ def driver_of(provisioner: str | None) -> str | None:
 
 
 def disk_of(source: Mapping[str, Any]) -> Attachment | None:
-    """Return the disk behind an in-tree volume that a driver attaches, None where it is another volume.
+    """Return the disk behind an attachable in-tree volume, or None for any other volume.
 
     Raises:
         KeyError, TypeError: malformed.

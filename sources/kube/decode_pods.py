@@ -1,7 +1,7 @@
 """Decode pods, including their effective resource requests and hard scheduling constraints.
 
 The descheduler decodes pods in full. The extender, which holds up to 150,000, uses a lean form. A single run decodes
-every pod of the cluster, so plain loops stand where `any` and a generator would cost three times as much.
+every pod of the cluster, so plain loops replace `any` with a generator, which is three times slower.
 """
 
 import re
@@ -166,7 +166,7 @@ def _stages(container: list[Any], statuses: _Raw, *, infeasible: bool) -> tuple[
 
 
 def _pod_level(whole: list[Any], overhead: Resources, *, infeasible: bool) -> dict[str, int]:
-    """Return what replaces the sum of the containers; in an unfinished resize the larger of wanted and granted."""
+    """Return the pod-level requests, which override the containers' sum; during a resize, the larger value."""
     wanted, actual, allocated = map(resources, whole)
     named = {name: amount for name, amount in wanted.amounts.items() if name.startswith(_POD_LEVEL)}
     if whole[1] is None:
@@ -197,7 +197,7 @@ def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) ->
 
 
 def has_soft_spread(spec: _Raw) -> bool:
-    """Tell whether a spec has a spread constraint that `pod_constraints` leaves out."""
+    """Return whether a spec has a spread constraint that `pod_constraints` leaves out."""
     spread = spec.get("topologySpreadConstraints")
     return spread is not None and any(one.get("whenUnsatisfiable") != "DoNotSchedule" for one in spread)
 
@@ -223,7 +223,7 @@ def _host_ports(spec: _Raw) -> list[_Raw]:
 
 
 def _node_features(spec: _Raw) -> list[str]:
-    """Name the declared features that kube-scheduler 1.37 infers from a spec (component-helpers, nodedeclaredfeatures).
+    """List the declared features that kube-scheduler 1.37 infers from a spec (component-helpers, nodedeclaredfeatures).
 
     Ephemeral containers are left out: a replacement has none.
     """
@@ -301,7 +301,7 @@ def _spread(raw: _Raw, labels: Mapping[str, str]) -> SpreadConstraint:
 
 
 def _narrowed(selector: LabelSelector | None, keys: Any, labels: Mapping[str, str]) -> LabelSelector | None:  # noqa: ANN401
-    """Add `matchLabelKeys`: the pod's own values of these labels; newer API servers have written them in already."""
+    """Add `matchLabelKeys`: the pod's own values of these labels. Newer API servers have already added them."""
     if selector is None:
         return None
     own = tuple(Requirement(key, Operator.IN, (labels[key],)) for key in keys if key in labels)
@@ -319,7 +319,7 @@ _CONSTRAINTS: Final = DecodeCache(_decode_constraints)
 
 
 def decode_pod(raw: _Raw) -> Pod:
-    """Read a pod with everything that some rule looks at.
+    """Decode a pod with every field that a rule or rail uses.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
@@ -345,7 +345,7 @@ def decode_pod(raw: _Raw) -> Pod:
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:
-    """Read a pod without what no verdict of the extender needs: annotations, volumes, most constraints.
+    """Decode only the fields that the extender needs: no annotations or volumes, and few constraints.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
@@ -358,7 +358,7 @@ def decode_lean_pod(raw: _Raw) -> Pod:
 
 
 def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # a `_PodDraft`
-    """Return a pod that is not frozen yet, with the fields of both forms."""
+    """Return a still-mutable pod with the fields common to the full and lean forms."""
     conditions = {one["type"]: one for one in status.get("conditions") or ()}
     scheduled, ready = conditions.get("PodScheduled"), conditions.get("Ready")
     pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])
@@ -433,7 +433,7 @@ _OWNERS: Final = DecodeCache(_owner)
 
 
 def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:
-    """Name the pod's own ResourceClaims, and the extended resources for which kube-scheduler made it one."""
+    """List the pod's ResourceClaims, and the extended resources for which kube-scheduler created a claim."""
     mappings = (status.get("extendedResourceClaimStatus") or {}).get("requestMappings") or ()
     claims = spec.get("resourceClaims") or ()
     if not claims and not mappings:

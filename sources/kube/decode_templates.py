@@ -18,7 +18,7 @@ _LABEL_KEYS: Final = (("matchLabelKeys", "In"), ("mismatchLabelKeys", "NotIn"))
 def decode_template(
     controller: _Raw, *, selector: LabelSelector | None, edited: bool = False, added_labels: Mapping[str, str] = _EMPTY
 ) -> PodTemplate | None:
-    """Read the template of a controller that gives its pods `added_labels` too; None if it has no template.
+    """Decode a controller's pod template, adding `added_labels` to its labels; None if it has no template.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
@@ -54,7 +54,7 @@ def _has_probe(container: _Raw) -> bool:
 
 
 def _container(raw: _Raw) -> list[Any]:
-    """Return name, requests and restart policy. A limit without a request is the request too."""
+    """Return name, requests and restart policy. A missing request defaults to the limit."""
     given = raw.get("resources") or _EMPTY
     requests = {**(given.get("limits") or _EMPTY), **(given.get("requests") or _EMPTY)}
     return [raw.get("name") or "", requests, raw.get("restartPolicy")]
@@ -62,7 +62,7 @@ def _container(raw: _Raw) -> list[Any]:
 
 def _request_parts(init: list[Any], containers: list[Any], whole: list[Any], overhead: _Raw | None) -> RequestParts:
     requests, limits = whole
-    # A pod-level limit stands for the request unless the containers request that resource; for huge pages always.
+    # A pod-level request defaults to the limit unless the containers request that resource (always for huge pages).
     named = {name for _, given, _ in (*init, *containers) for name in given if not name.startswith("hugepages-")}
     defaults = {name: amount for name, amount in (limits or _EMPTY).items() if name not in named}
     return RequestParts(

@@ -29,7 +29,7 @@ _PORT: Final = "admin"
 _LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "localhost"})
 _RESPONSE_HEAD: Final = re.compile(rb"(?is)HTTP/\S+ (?P<status>\d+).*?\r\ncontent-length: *(?P<length>\d+).*?\r\n\r\n")
 _DATA: Final = 0  # the first channel of a forwarded port; the second carries errors
-_PORT_PREFIX: Final = 2  # each channel begins with the port's number, in so many bytes
+_PORT_PREFIX: Final = 2  # each channel begins with the port's number, in this many bytes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

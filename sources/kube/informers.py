@@ -27,7 +27,7 @@ _LOG = logging.getLogger("sources.kube.watching")
 # The server sends a bookmark each minute, but none before it has seen any event of the kind: on a cluster without
 # claims the first one came after 120 s (seen on 1.37), and nothing promises that it comes at all.
 _SILENT_FOR: Final = 90.0
-_WATCH_FOR: Final = (240.0, 360.0)  # seconds, drawn anew each time, so that watches do not all end together
+_WATCH_FOR: Final = (240.0, 360.0)  # seconds, randomised per watch so that watches do not all end together
 _FIRST_PAUSE: Final = 0.2
 _LONGEST_PAUSE: Final = 30.0
 _REDISCOVER_AFTER: Final = 60.0  # seconds between checks for an optional kind that is unavailable
@@ -35,7 +35,7 @@ _MIN_WATCH_DURATION: Final = 1.0  # a watch that ends sooner counts as a failure
 T = TypeVar("T")
 _Raw = Mapping[str, Any]
 
-_STALE_AFTER: Final = 150.0  # two missed bookmarks and a half: what is older than that may be wrong
+_STALE_AFTER: Final = 150.0  # two and a half bookmark intervals; an older cache may be wrong
 
 
 class OnChange(Protocol):
@@ -79,7 +79,7 @@ class Reflector(Generic[T]):
         self._alive_at = -math.inf
 
     def values(self) -> dict[str, T]:
-        """Return every object by key, as of now."""
+        """Return all cached objects by key."""
         with self._lock:
             return dict(self._values)
 
@@ -95,7 +95,7 @@ class Reflector(Generic[T]):
         return self._clock.monotonic() - self._alive_at
 
     def run(self, stop: threading.Event) -> None:
-        """List and watch until told to stop; failures of the API are waited out here."""
+        """List and watch until `stop` is set, retrying after API errors."""
         failures = 0
         self._version = None
         while not stop.is_set():
@@ -286,7 +286,7 @@ Listener = Callable[[ObjectChange], None]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WatchSettings:
-    """What is watched and how: the kinds, the clocks, where health is reported, the seed of the back-off."""
+    """The kinds to watch, the clocks, the health registry and the back-off seed."""
 
     kinds: tuple[WatchedKind[Any], ...] = DESCHEDULER_KINDS
     server_time: ServerTime | None = None
@@ -314,7 +314,7 @@ class ClusterWatch:
         }
 
     def start(self, stop: threading.Event) -> None:
-        """Begin to watch, in threads of their own that end soon after `stop` is set."""
+        """Start the watches in background threads, which exit soon after `stop` is set."""
         for name, reflector in self._reflectors.items():
             thread = threading.Thread(target=self._run, args=(reflector, stop), name=f"watch-{name}", daemon=True)
             self._threads.append(thread)
@@ -326,7 +326,7 @@ class ClusterWatch:
             reflector.step(stop)
 
     def join(self, timeout: float) -> bool:
-        """Wait for the threads after `stop` was set; tell whether all have ended."""
+        """Wait for the threads after `stop` was set; return whether all have exited."""
         for thread in self._threads:
             thread.join(timeout)
         return not any(thread.is_alive() for thread in self._threads)
@@ -354,7 +354,7 @@ class ClusterWatch:
         return self._reflectors[kind].values()
 
     def get(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind
-        """Return one object, None where there is none."""
+        """Return one object, or None if it does not exist."""
         return self._reflectors[kind].get(key)
 
     def workload_of(self, pod: Pod) -> WorkloadRef | None:

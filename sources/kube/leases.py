@@ -24,7 +24,7 @@ def leases_path(namespace: str, name: str | None = None) -> str:
 
 
 def encode_pause(pause: Pause, namespace: str) -> dict[str, Any]:
-    """Return the Lease of a pause. It has no labels, by which a sync with pruning could take it for its own."""
+    """Return the pause Lease. It has no labels, so that a GitOps sync does not claim and prune it."""
     return {
         "apiVersion": "coordination.k8s.io/v1",
         "kind": "Lease",
@@ -34,7 +34,7 @@ def encode_pause(pause: Pause, namespace: str) -> dict[str, Any]:
 
 
 def decode_pause(raw: Mapping[str, Any]) -> Pause:
-    """Read the Lease of a pause; its name alone is enough."""
+    """Decode the pause Lease. All fields are optional: its existence is what pauses evictions."""
     metadata = raw["metadata"]
     return Pause(
         by=(raw.get("spec") or {}).get("holderIdentity") or "",
@@ -66,7 +66,7 @@ def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], 
 
 
 def _is_live(raw: Mapping[str, Any], now: float) -> bool:
-    """Judge a heartbeat from one read: replicas write the API server's time. A time far ahead proves nothing."""
+    """Return whether a heartbeat is recent by the API server's clock. One far in the future does not count."""
     spec = raw.get("spec") or {}
     renewed = unix_seconds_or_none(spec.get("renewTime"))
     return renewed is not None and bool(abs(now - renewed) <= (spec.get("leaseDurationSeconds") or 0))

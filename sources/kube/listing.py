@@ -184,7 +184,7 @@ DESCHEDULER_KINDS: Final[tuple[WatchedKind[Any], ...]] = (
     DEVICE_CLASSES, POD_GROUPS, COSCHEDULED, PODS,
 )  # fmt: skip
 
-# A page of 200 whole pods takes the interpreter about 5 ms: a filter call waits no longer than that for it.
+# Decoding a page of 200 full pods holds the GIL for about 5 ms, which bounds the delay to a filter call.
 LEAN_PODS: Final = WatchedKind(name=cluster.PODS, path=PODS.path, decode=decode_lean_pod, key=by_uid, page=200)
 
 
@@ -264,7 +264,7 @@ def raw_pages(
 
     Raises:
         Gone: the continue token expired between two pages; begin again.
-        ApiError: anything else that keeps a page from coming.
+        ApiError: a request failed for another reason.
     """
     asked = {**(select or {}), "limit": str(limit)}
     query = asked
@@ -274,7 +274,7 @@ def raw_pages(
         items = answer.body.get("items", False)
         if not isinstance(metadata, dict) or not (items is None or isinstance(items, list)):
             raise Undecodable(
-                f"GET {path}: the answer is no list (it has {', '.join(sorted(answer.body)) or 'nothing'})"
+                f"GET {path}: the response is not a list (it has {', '.join(sorted(answer.body)) or 'nothing'})"
             )
         yield RawList(items or [], answer.date, str(metadata.get("resourceVersion") or ""))
         token = metadata.get("continue")
@@ -372,7 +372,7 @@ class ClusterLists:
     now: float
 
     def cluster(self) -> Cluster:
-        """Put the lists together."""
+        """Assemble the lists into a `Cluster`."""
         values = {name: one.values for name, one in self.listed.items()}
         skipped = {name: one.skipped for name, one in self.listed.items()}
         return assemble_cluster(values, now=self.now, unreadable=self.unreadable, skipped=skipped)

@@ -124,7 +124,7 @@ def _has_attach_limits(node: str, stores: Stores) -> bool:
 
 
 def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
-    """Yield the pod's controller and its workload; of a kind that is not read, all ReplicaSets it may have."""
+    """Yield the lists for the pod's controller and workload; for a custom workload kind, its possible ReplicaSets."""
     owner, workload, namespace = focus.pod.owner, focus.workload, focus.pod.namespace
     known = [] if owner is None else [WorkloadRef(owner.kind, namespace, owner.name)]
     known += [] if workload is None or workload in known else [workload]
@@ -137,9 +137,9 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
 
 
 def _siblings(stores: Stores, pod: Pod) -> _PartialList:
-    """Return the pods that the pod's controller selects; all of the namespace where its selector is not known.
+    """Return the list of pods that the pod's controller selects, or of the whole namespace if that is unknown.
 
-    Labels that siblings share are no help: binding, webhooks and controllers add some that a waiting pod has not got.
+    Labels that siblings share are no help: binding, webhooks and controllers add some that a pending pod lacks.
     """
     selector = sibling_selector(stores, pod)
     select = {"labelSelector": selector_query(selector)} if selector.requirements else {}

@@ -1,4 +1,4 @@
-"""Tell a workload's replicas from pods that only name it as their controller.
+"""Distinguish a workload's replicas from pods that only name it as their controller.
 
 An owner reference is a claim that any creator of a pod can make. A replica is a pod that its controller would recreate.
 """
@@ -17,7 +17,7 @@ _CREATE_NO_PODS: Final = frozenset({"Deployment", "CronJob"})
 
 
 def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]) -> Callable[[Pod], bool]:
-    """Return whether each pod of one owner is a replica of `ref`. `find` gives a controller by resource and key."""
+    """Return a test of whether a pod of `owner` is a replica of `ref`. `find` looks up a controller by kind and key."""
     if owner.kind in _CREATE_NO_PODS:
         return _never
     if owner.kind not in cluster.LISTS_OF:
@@ -35,7 +35,7 @@ def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]
 
 
 def _is_live(controller: "PodController", reference: Owner | None) -> bool:
-    """Tell whether a controller is the object that a reference means, and still creates pods."""
+    """Return whether a controller is the object that a reference points to, and still creates pods."""
     uids = {controller.workload.uid, reference.uid if reference else ""} - {""}
     return len(uids) <= 1 and not controller.terminating
 

@@ -43,7 +43,7 @@ _GROUPS: Final = (cluster.POD_GROUPS, cluster.COSCHEDULED)
 Stores = Mapping[str, Mapping[str, Any]]
 """Decoded objects by kind and key."""
 Find = Callable[[str, str], Any]
-"""Gives one decoded object by kind and key, None where there is none."""
+"""Looks up a decoded object by kind and key; returns None if it does not exist."""
 
 # A change in an owner's pods invalidates its cached Scale at once; this bounds the delay for other changes.
 _CACHED_FOR: Final = 60.0
@@ -97,7 +97,7 @@ def _strategy(raw: _Raw) -> Strategy:
 
 
 def decode_replica_set(raw: _Raw) -> PodController:
-    """Read a ReplicaSet, whole or its metadata only; of the latter nothing but the owner is known.
+    """Decode a ReplicaSet. If only its metadata is given, only its owner is known.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: malformed.
@@ -181,7 +181,7 @@ def _replacing(raw: _Raw) -> str | None:
     status = raw.get("status") or {}
     updated, existing = int(status.get("updatedReplicas") or 0), int(status.get("replicas") or 0)
     if existing > updated:
-        return f"{existing - updated} of {existing} pods are of an older template"
+        return f"{existing - updated} of {existing} pods use an older template"
     return None
 
 
@@ -200,7 +200,7 @@ def _rolling_stateful_set(raw: _Raw) -> str | None:
         return None
     partition = int((strategy.get("rollingUpdate") or {}).get("partition") or 0)
     due, updated = max(0, _wanted(raw) - partition), int(status.get("updatedReplicas") or 0)
-    return None if updated >= due else f"{updated} of {due} pods are of the new revision"
+    return None if updated >= due else f"{updated} of {due} pods are at the new revision"
 
 
 def assemble_cluster(
@@ -313,7 +313,7 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
 
 
 def _made_of(ref: WorkloadRef, controllers: list[Workload]) -> Workload:
-    """Return a workload of a kind that is not read (an Argo Rollout, a CronJob), as its controllers show it."""
+    """Derive a workload of an unwatched kind (an Argo Rollout, a CronJob) from the controllers that it owns."""
     wanted = [one.wanted for one in controllers if one.wanted is not None]
     rollouts = [one.rollout for one in controllers if one.rollout is not None]
     wanting = sum(count > 0 for count in wanted)
@@ -350,7 +350,7 @@ class ScaleReader:
     def add_to(
         self, cluster: Cluster, policy: Policy, *, only: Collection[WorkloadRef] | None = None, fresh: bool = False
     ) -> Cluster:
-        """Return the cluster with the owners of its pods, or with `only` these, whether they have pods or not.
+        """Return the cluster with its pods' scalable owners added or, if given, those in `only`, even without pods.
 
         `fresh` bypasses the cache. An owner that cannot be read is left out, and `unreadable` has the first cause for
         its kind under `<Kind>/scale`.
@@ -406,7 +406,7 @@ class _ScaleRequests:
                 continue
             if uids <= {found.uid}:
                 return found
-            problem = f"{ref} of {kind.api_version} has another UID than its pods' owner"
+            problem = f"{ref} of {kind.api_version} has a different UID from its pods' owner"
         # The API server answers 404 for a kind without the subresource too: only an owner seen before is surely gone.
         if problem is None and before is not None:
             return replace(before, wanted=0, rollout="it has been deleted")
@@ -445,7 +445,9 @@ def _with_revisions(workload: Workload, pods: Sequence[Pod]) -> Workload:
     owned = sum(not pod.terminating for pod in pods)
     if workload.rollout is None and workload.wanted is not None and owned > workload.wanted:
         return replace(workload, rollout=f"it owns {owned} pods but wants {workload.wanted} replicas")
-    return replace(workload, rollout=f"its pods are of {len(revisions)} revisions") if len(revisions) > 1 else workload
+    return (
+        replace(workload, rollout=f"its pods belong to {len(revisions)} revisions") if len(revisions) > 1 else workload
+    )
 
 
 def controller_refs(pod: Pod) -> tuple[WorkloadRef, ...]:

@@ -128,14 +128,14 @@ class PrometheusSource:
             raise self._transport_error(problem) from problem
         except _MALFORMED_RESPONSE_ERRORS as problem:
             raise AnswerMalformed(
-                f"{self.url} does not answer as a Prometheus: {_describe_exception(problem)}"
+                f"{self.url} did not return a Prometheus response: {_describe_exception(problem)}"
             ) from problem
 
     def _transport_error(self, problem: Exception) -> QueryError:
         wrapped = _chain(problem)
         connected = not any(isinstance(one, deadlines.NotConnectedError) for one in wrapped)
         if connected and any(isinstance(one, _TIMEOUTS) for one in wrapped):
-            return SourceTimedOut(f"no whole answer from {self.url} within {self._seconds:g} s")
+            return SourceTimedOut(f"no complete response from {self.url} within {self._seconds:g} s")
         return SourceUnreachable(f"Prometheus at {self.url} cannot be reached: {_cause(wrapped)}")
 
 
@@ -201,7 +201,7 @@ def require_complete(answer: object) -> None:
     """Raise `AnswerPartial` if a decoded response says that series are missing."""
     missing = _missing(answer)
     if missing is not None:
-        raise AnswerPartial(f"a part of the series is missing: {missing}")
+        raise AnswerPartial(f"some series are missing: {missing}")
 
 
 def _missing(answer: object) -> str | None:
@@ -211,11 +211,11 @@ def _missing(answer: object) -> str | None:
     warnings = responses.without_annotations(map(str, answer.get("warnings") or ()))
     if warnings:
         return "; ".join(warnings)[:_SHOWN]
-    return "the answer says isPartial" if answer.get("isPartial") is True else None
+    return "the response has isPartial set" if answer.get("isPartial") is True else None
 
 
 class _TokenFile(AuthBase):
-    """A bearer token that is read for each request, so that a rotated one is used from the next on."""
+    """A bearer token that is read for each request, so that a rotated token takes effect at once."""
 
     def __init__(self, file: str) -> None:
         self._file = file
@@ -291,7 +291,7 @@ def _with_scheme(url: str) -> str:
 def _reason(response: requests.Response) -> str:
     """Return Prometheus' error message, or enough of another server's page to recognise it."""
     if response.is_redirect:
-        return f"redirects to {without_login(response.headers['Location'])}; allowed is the final address"
+        return f"redirects to {without_login(response.headers['Location'])}; use the final URL instead"
     try:
         return str(orjson.loads(response.content)["error"])
     except (LookupError, TypeError, ValueError):

@@ -27,7 +27,7 @@ class Columns(NamedTuple):
 
 
 class ColumnarSeries(UserList[Series]):
-    """A list of series that makes them only if somebody looks at one; `tabulate` takes the columns instead."""
+    """A list that builds its series lazily on first access; `tabulate` reads the columns directly."""
 
     columns: Columns | None = None
 
@@ -40,7 +40,7 @@ class ColumnarSeries(UserList[Series]):
 
     @cached_property
     def data(self) -> list[Series]:  # type: ignore[override]  # UserList's attribute, on demand
-        """The series. From here on the list may be changed, so the columns no longer stand for it."""
+        """The series. Callers may mutate the list, so the cached columns are invalidated."""
         columns = self.columns
         if columns is None:
             return []
@@ -82,7 +82,7 @@ class _Response(msgspec.Struct, rename="camel"):
 
 
 class _LabelLists:
-    """Decodes the labels of a response once for all responses with the same series, as most of a cycle's are."""
+    """Caches decoded labels, because most responses in a cycle contain the same series."""
 
     def __init__(self, most_series: int) -> None:
         self._most = self._room = most_series
@@ -106,7 +106,7 @@ _DECODER: Final = msgspec.json.Decoder(_Response, strict=False)  # not strict: v
 
 
 def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> ColumnarSeries | None:
-    """Return the series of a complete response of the expected type with nothing but numbers; None for any other."""
+    """Decode a complete, all-numeric response of the expected type; return None for any other response."""
     if b"+" in body:
         body = body.replace(b'"+Inf"]', b'"Inf"]')  # msgspec takes no plus sign
     try:

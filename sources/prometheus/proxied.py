@@ -78,4 +78,4 @@ class ProxiedPrometheus:
             cause = re.sub(r"^GET \S+ ", "", str(error))  # the URL holds the whole query
             raise SourceUnreachable(f"Service {self._name} through the API server: {cause}") from error
         except (KeyError, TypeError) as error:
-            raise AnswerMalformed(f"Service {self._name} does not answer as a Prometheus") from error
+            raise AnswerMalformed(f"Service {self._name} did not return a Prometheus response") from error

@@ -2,9 +2,9 @@
 
 QueryError
 ├── SourceUnreachable   no connection, a certificate we do not trust, no credentials to send
-├── SourceTimedOut      no whole answer within the query's time
+├── SourceTimedOut      no complete response before the timeout
 ├── QueryRefused        an answer with an error status: bad PromQL, missing rights, an overloaded server
-├── AnswerMalformed     an answer that is not what the query API promises
+├── AnswerMalformed     the response has an unexpected shape
 └── AnswerPartial       the response says that some series are missing
 """
 
@@ -26,7 +26,7 @@ _ANNOTATION: Final = re.compile(r"PromQL (info|warning)\b|\d+ more (info|warning
 
 
 class QueryError(Exception):
-    """A query that gave no series; the text says why."""
+    """A query failed; the message says why."""
 
 
 class SourceUnreachable(QueryError):
@@ -34,7 +34,7 @@ class SourceUnreachable(QueryError):
 
 
 class SourceTimedOut(QueryError):
-    """Prometheus was asked and did not answer in time."""
+    """Prometheus did not respond in time."""
 
 
 class QueryRefused(QueryError):
@@ -126,7 +126,7 @@ def _entries(result: object) -> list[dict[str, Any]]:
         isinstance(one, dict) and isinstance(one.get("metric"), dict) for one in result
     ):
         return result
-    raise AnswerMalformed("the query gave no series but a single number or text; a vector is needed")
+    raise AnswerMalformed("expected a vector, got a scalar or string")
 
 
 def _instant_series(raw: Mapping[str, Any]) -> Series:

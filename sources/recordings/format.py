@@ -79,7 +79,7 @@ def exceeded_limit(*, nodes: int = 0, pods: int = 0, samples: int = 0, size: int
     limits = (nodes, MAX_NODES, "nodes"), (pods, MAX_PODS, "pods"), (samples, MAX_SAMPLES, "samples")
     for seen, most, what in (*limits, (size, MAX_BYTES, "bytes")):
         if seen > most:
-            return f"seen {seen:,} {what}; a recording may have {most:,}"
+            return f"{seen:,} {what} exceed a recording's limit of {most:,}"
     return None
 
 
@@ -106,7 +106,7 @@ def query_digests(policy: Policy) -> dict[str, str]:
 
 
 def change_between(before: Snapshot, after: Snapshot) -> ClusterChange | None:
-    """Return what turns one snapshot into the other, or None if their objects are equal."""
+    """Return the difference between two snapshots, or None if their objects are equal."""
     old, new = _collections(before), _collections(after)
     if old == new:
         return None

@@ -1,4 +1,4 @@
-"""Read and validate a recording, reporting all errors with their lines. A snapshot reads as one without samples."""
+"""Read and validate a recording, reporting all errors with their lines. A snapshot is also accepted."""
 
 import io
 import re
@@ -103,7 +103,7 @@ def _with_checked_times(snapshot: Snapshot, place: str) -> Snapshot:
     cluster = snapshot.cluster
     members = {"nodes": cluster.nodes.values(), "pods": cluster.pods.values(), "records": snapshot.records}
     problems = [
-        SnapshotProblem(place, path_text((member, index, name)), f"seen {value:g}; allowed is Unix seconds")
+        SnapshotProblem(place, path_text((member, index, name)), f"expected Unix seconds, got {value:g}")
         for member, objects in members.items()
         for index, one in enumerate(objects)
         for name in ("at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since")
@@ -118,7 +118,7 @@ def _from_snapshot(content: bytes, file: str) -> Recording:
     try:
         snapshot = for_recording(_with_checked_times(parse_snapshot(content, file=file), file))
     except SnapshotErrors as errors:
-        first = SnapshotProblem(file, "", "does not begin with the header of a recording, and is no valid snapshot")
+        first = SnapshotProblem(file, "", "does not begin with the header of a recording, and is not a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors
     header = _validated(RecordingHeader, {"start": snapshot.cluster.now, "step": _SNAPSHOT_STEP}, file)
     times = header.start + np.arange(0, SNAPSHOT_DURATION + 1, header.step, dtype=np.float64)
@@ -154,7 +154,7 @@ class _RecordingParser:
         if problems:
             raise SnapshotErrors(problems)
         if self._snapshot is None or not self._spans:
-            _refuse(self._file, "lacks its Snapshot or Samples line; allowed is a whole file of `bayplan record`")
+            _refuse(self._file, "lacks its Snapshot or Samples line; expected a complete file from `bayplan record`")
         times = self._times(header)
         return Recording(
             header=header,
@@ -168,7 +168,7 @@ class _RecordingParser:
     def _header(self, place: str, line: bytes) -> RecordingHeader:
         raw = _json_object(line, place)
         if raw.get("version") != 1:
-            _refuse(place, f"seen {shown(raw.get('version'))}; this version of Bayplan reads 1", path="version")
+            _refuse(place, f"expected 1, got {shown(raw.get('version'))}", path="version")
         return _validated(RecordingHeader, raw, place)
 
     def _add(self, raw: dict[str, Any], place: str) -> None:
@@ -181,7 +181,7 @@ class _RecordingParser:
             case "Samples":
                 self._add_samples(_validated(SamplesLine, raw, place), place)
             case other:
-                _refuse(place, f"seen {shown(other)}; allowed is one Snapshot, then Change and Samples", path="kind")
+                _refuse(place, f"expected one Snapshot, then Change and Samples, got {shown(other)}", path="kind")
 
     def _add_samples(self, line: SamplesLine, place: str) -> None:
         self._spans.append((line.start, line.count))
@@ -189,7 +189,7 @@ class _RecordingParser:
         for digest, objects in line.values.items():
             for name, values in objects.items():
                 if len(values) != line.count:
-                    message = f"seen {len(values)} values; allowed is {line.count}, the line's count"
+                    message = f"expected {line.count} values (the line's count), got {len(values)}"
                     _refuse(place, message, path=path_text(("values", digest, name)))
             known = self._rows.setdefault(digest, {})
             rows = [known.setdefault(name, len(known)) for name in objects]
@@ -203,7 +203,7 @@ class _RecordingParser:
         times = first + header.step * np.arange(columns, dtype=np.float64)
         duration = round(times[-1] - max(first, header.start))
         if duration > MAX_DURATION + 2 * header.step:  # both ends are rounded to a step
-            _refuse(self._file, f"seen {duration_text(duration)}; a recording may last {duration_text(MAX_DURATION)}")
+            _refuse(self._file, f"lasts {duration_text(duration)}; the limit is {duration_text(MAX_DURATION)}")
         return times
 
     def _series(self, digest: str, times: Floats, step: float) -> RecordedSeries:
@@ -219,9 +219,9 @@ def _json_object(line: bytes, place: str) -> dict[str, Any]:
     try:
         raw = orjson.loads(line)
     except orjson.JSONDecodeError as error:
-        _refuse(place, f"not JSON at column {error.pos + 1} ({error.msg}); allowed is one object a line")
+        _refuse(place, f"not JSON at column {error.pos + 1} ({error.msg}); expected one object per line")
     if not isinstance(raw, dict):
-        _refuse(place, f"seen {shown(raw)}; allowed is one object a line")
+        _refuse(place, f"expected one object per line, got {shown(raw)}")
     return raw
 
 
@@ -229,7 +229,7 @@ def _snapshot(raw: object, place: str) -> Snapshot:
     try:
         return _with_checked_times(parse_snapshot(orjson.dumps(raw), file=place), place)
     except orjson.JSONEncodeError:
-        _refuse(place, "nested too deeply; allowed is a snapshot")
+        _refuse(place, "nested too deeply to be a snapshot")
 
 
 def _validated(model: type[_Line], raw: object, place: str) -> _Line:
@@ -239,7 +239,7 @@ def _validated(model: type[_Line], raw: object, place: str) -> _Line:
         problems = []
         for error in invalid.errors(include_url=False):
             seen = "nothing" if error["type"] == "missing" else shown(error["input"])
-            problems.append(SnapshotProblem(place, path_text(error["loc"]), f"seen {seen}; {error['msg'].lower()}"))
+            problems.append(SnapshotProblem(place, path_text(error["loc"]), f"{error['msg'].lower()}, got {seen}"))
         raise SnapshotErrors(problems) from invalid
 
 

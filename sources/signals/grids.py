@@ -93,7 +93,7 @@ class PodNameResolver:
         self.labels = (*self._namespaces, *self._pods)
 
     def claimed(self, labels: Labels) -> str | None:
-        """Return `namespace/name` of the first label of each kind that is not empty."""
+        """Return `namespace/name`, taking each part from the first candidate label that is set."""
         namespace, pod = _first(labels, self._namespaces), _first(labels, self._pods)
         return f"{namespace}/{pod}" if namespace and pod else None
 
@@ -114,7 +114,7 @@ class WorkloadNameResolver:
         self.labels = (*self._namespaces, *self._workloads)
 
     def claimed(self, labels: Labels) -> str | None:
-        """Return `namespace/name` of the first label of each kind that is not empty."""
+        """Return `namespace/name`, taking each part from the first candidate label that is set."""
         namespace, workload = _first(labels, self._namespaces), _first(labels, self._workloads)
         return f"{namespace}/{workload}" if namespace and workload else None
 
@@ -148,7 +148,7 @@ def _by_address(nodes: Mapping[str, Node]) -> dict[str, str]:
                 shared.add(address)
     for address in shared:
         del found[address]
-    return found | {name: name for name in nodes}  # a node's own name goes before another one's address
+    return found | {name: name for name in nodes}  # a node's name takes precedence over another node's address
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -194,7 +194,7 @@ class _Rows:
 
 
 class _Objects(NamedTuple):
-    """The known objects of some series, and the row of each series; that of an unknown object is negative."""
+    """The known objects of some series, and each series' row, which is negative for an unknown object."""
 
     names: tuple[str, ...]
     rows: Counts
@@ -202,12 +202,12 @@ class _Objects(NamedTuple):
 
 @dataclass(slots=True)
 class ResolvedNames:
-    """The objects behind lists of labels. The queries of one batch mostly return the same list, which is read once."""
+    """Caches the objects that a list of labels resolves to, as most queries in a batch return the same list."""
 
     _known: list[tuple[NameResolver, Sequence[Labels], _Objects | None]] = field(default_factory=list)
 
     def distinct(self, labels: Sequence[Labels], resolver: NameResolver) -> _Objects | None:
-        """Return the objects; None if there is none, or a series names none or shares its own."""
+        """Return the objects, or None if there are none or the series do not each name a different one."""
         for used, seen, found in self._known:
             if used is resolver and seen == labels:
                 return found
@@ -239,7 +239,7 @@ def tabulate(
 
 
 def _tabulate_irregular(series: Iterable[Series], resolver: NameResolver, times: Floats) -> SampleTable:
-    """Tabulate series of which some name no object, share one, or hold no numbers."""
+    """Tabulate series when some have no object, share an object or have no numeric values."""
     rows = _Rows(resolver)
     for one in series:
         rows.add(resolver.known(one.labels), one)
@@ -284,7 +284,7 @@ def _joined(parts: _Parts) -> Floats:
 
 
 def _time_columns(moments: Floats, times: Floats) -> Counts:
-    """Return the column of each sample; an instant query has but one, whatever time its samples carry."""
+    """Return the column of each sample; an instant query has one column, whatever its timestamps."""
     if len(times) == 1:
         return np.zeros(len(moments), np.int64)
     return np.asarray(np.rint((moments - times[0]) / (times[1] - times[0])), np.int64)
@@ -294,7 +294,7 @@ def _note_doubles(rows: _Rows, counts: Counts) -> None:
     doubled = set(np.nonzero(counts > 1)[0].tolist())
     for at, (name, group) in enumerate(rows.of.items()):
         if at in doubled:
-            rows.faults.append(f"{group[0]} and {group[1]} both mean {rows.resolver.what} {name}")
+            rows.faults.append(f"{group[0]} and {group[1]} both refer to {rows.resolver.what} {name}")
 
 
 def grid_of(table: SampleTable, ages: Ages | None) -> Grid:
@@ -337,13 +337,13 @@ def _trouble(rows: _Rows) -> str | None:
     what, labels = rows.resolver.what, ", ".join(rows.resolver.labels)
     if rows.nameless:
         problems.append(
-            f"{len(rows.nameless)} of {rows.total} series do not say their {what}, such as {rows.nameless[0]} "
-            f"(labels looked at: {labels})"
+            f"{len(rows.nameless)} of {rows.total} series do not identify their {what}, such as {rows.nameless[0]} "
+            f"(labels checked: {labels})"
         )
     elif what == "node" and rows.foreign and not rows.of:
         problems.append(
-            f"none of {rows.total} series is of a node of this cluster, such as {rows.foreign[0]} "
-            f"(labels looked at: {labels})"
+            f"none of {rows.total} series matches a node of this cluster, such as {rows.foreign[0]} "
+            f"(labels checked: {labels})"
         )
     return "; ".join(problems) or None
 

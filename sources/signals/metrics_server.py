@@ -76,11 +76,11 @@ class MetricsServerReader:
         self._lock = threading.Lock()
 
     def latest(self, at: float) -> SignalHistory:
-        """Return one column of nodes."""
+        """Return the latest node signals, as one column."""
         return self.history(at, span=0.0)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
-        """Return nodes over a span, as far as they were seen by earlier calls."""
+        """Return node signals over a span, from the samples collected by earlier calls."""
         self._poll_nodes(at)
         step = self._policy.signals.step
         times = at - step * np.arange(int(span / step + 1e-9), -1, -1, dtype=np.float64)
@@ -92,7 +92,7 @@ class MetricsServerReader:
         return SignalHistory(times=times, step=step, resources=resources, failures=failures, lost=lost)
 
     def pods(self, resource: str, at: float) -> Grid:
-        """Return what live pods take of one resource, in cores or bytes."""
+        """Return live pods' usage of one resource, in cores or bytes."""
         live = self._inventory().pods
         used = {use.name: use for use in self._read(PODS_PATH, _PODS, _pod_use) if live is None or use.name in live}
         rows = [(use.amounts.get(resource, math.nan), at - use.at) for use in used.values()]
@@ -106,7 +106,7 @@ class MetricsServerReader:
         """Return None: metrics-server knows its own cluster only."""
 
     def workloads(self, resource: str, at: float) -> Grid:  # noqa: ARG002  # part of the interface
-        """Return nothing: metrics-server knows no workloads, so that a pod is taken to use what it requests."""
+        """Return nothing: metrics-server has no workload data, so a pod is assumed to use what it requests."""
         return Grid.empty()
 
     def failures(self) -> dict[str, str]:

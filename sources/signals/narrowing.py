@@ -61,7 +61,7 @@ def narrow(query: str, labels: Collection[str], pattern: str) -> str:
 
 @lru_cache
 def _preserved(query: str, labels: frozenset[str]) -> Sequence[str]:
-    from sources.signals.pushdown import preserved_labels  # noqa: PLC0415  # 4 MB that only those who narrow need
+    from sources.signals.pushdown import preserved_labels  # noqa: PLC0415  # 4 MB, needed only for narrowing
 
     return preserved_labels(query, labels)
 
@@ -100,7 +100,7 @@ class NarrowingReader(PrometheusReader):
     """
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
-        """Read the newest evaluations of all objects, then the whole span of those that they leave undecided."""
+        """Read the latest values of all objects, then the full history of those that are still undecided."""
         scope, times = self._inventory().history, self._times(at, span)
         if (
             scope is None
@@ -214,7 +214,7 @@ def _witnesses(recent: QueryRound) -> Iterator[tuple[str, str]]:
 
 
 def _agree(one: SampleTable, other: SampleTable, objects: Collection[str]) -> bool:
-    """Tell whether two tables have the same newest value of some objects, but for the order of additions."""
+    """Return whether two tables have the same latest values for some objects, up to rounding errors."""
     newest = (dict(zip(table.objects, table.values[:, -1].tolist(), strict=True)) for table in (one, other))
     ours, theirs = ([values.get(name, np.nan) for name in objects] for values in newest)
     return np.allclose(ours, theirs, rtol=1e-9, atol=1e-12, equal_nan=True)
@@ -248,7 +248,7 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
         self._namespace_labels = policy.signals.namespace_label
 
     def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, Sequence[Series] | QueryFailure]:
-        """Ask each query in its narrowed form."""
+        """Run each query in its narrowed form."""
         if "traces.node" in queries:  # where departed pods ran: only running ones are read here
             return {"traces.node": []}
         return super().ask({name: self._narrowed(name, query) for name, query in queries.items()}, ask)

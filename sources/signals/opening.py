@@ -21,5 +21,5 @@ def open_signals(
         source = PrometheusSource(policy.signals.prometheus, clock=clock)
         return NarrowingReader(policy, source, inventory, clock=clock)
     if api is None:
-        raise ValueError("seen source metrics-server without a Kubernetes API; allowed is with one")
+        raise ValueError("the source metrics-server requires a Kubernetes API client")
     return MetricsServerReader(policy, api, inventory)

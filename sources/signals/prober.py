@@ -31,7 +31,7 @@ RunProbes: TypeAlias = Callable[[Policy, Targets, threading.Event], Report | Non
 class Prober:
     """Probes once the cluster is known, after each change of policy, and every ten minutes; sooner after findings.
 
-    `targets` returns None until the cluster is known. Without `run_probes` it does and says nothing.
+    `targets` returns None until the cluster is known. Without `run_probes`, probing is disabled.
     """
 
     def __init__(
@@ -51,14 +51,14 @@ class Prober:
         self._retry = _RETRY
 
     def remarks(self) -> list[str]:
-        """Return the findings about the policy in force."""
+        """Return the findings for the active policy."""
         policy, (probed, findings) = self._policy(), self._last
         if self._run_probes is None or not _has_queries(policy):
             return []
         return findings if probed is policy else [NOT_YET]
 
     def run(self, stop: threading.Event) -> None:
-        """Probe whenever it is due, until told to stop."""
+        """Probe whenever it is due, until `stop` is set."""
         while not stop.wait(_TICK):
             self.step(stop)
 

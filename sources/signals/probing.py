@@ -1,6 +1,6 @@
 """Runs every query of a policy once and compares the answers with the cluster: coverage, sample age, rate windows.
 
-It only reports. A query that fails disturbs no other, and no decision rests on what is found here.
+It only reports. A failed query does not affect the others, and no decision depends on the findings.
 """
 
 import logging
@@ -81,7 +81,7 @@ def _warm(pod: Pod, at: float) -> bool:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Probe:
-    """What one query gave. Times are seconds, None where unknown.
+    """The result of probing one query. Times are in seconds, None where unknown.
 
     Its `series` map to `matched` objects of one `kind`; of the `expected` ones, `fresh` have a usable value. `age` is
     that of the newest sample, `interval` the time between samples, `window` the shortest range in the query.
@@ -104,7 +104,7 @@ class Probe:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Report:
-    """The probes of all queries, and the policy as the measured scrape intervals leave it.
+    """The probes of all queries, and the policy adjusted to the measured scrape intervals.
 
     `lost` is why the source answers no query at all; `troubles` are other errors of the source as a whole. `left_out`
     has the reason for each node that is not counted.
@@ -138,7 +138,7 @@ def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
 
 
 def probe(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> tuple[Probe, ...]:
-    """Ask every query once and log those that give nothing usable."""
+    """Run every query once and log those that return nothing usable."""
     found = probe_prometheus(policy, source, Targets(at=at, inventory=inventory)).probes
     for one in found:
         if one.trouble is not None:
@@ -147,7 +147,7 @@ def probe(policy: Policy, source: QuerySource, inventory: Inventory, *, at: floa
 
 
 def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> Report:
-    """Run the queries one after the other, so that only one answer with a series a pod is in memory at a time."""
+    """Run the queries sequentially, so that only one large per-pod response is in memory at a time."""
     clock, written = SystemClock(), queries.all_queries(policy)
     if not written:
         return Report(policy=policy)
@@ -238,7 +238,9 @@ class _Probing:
         if table.objects or table.trouble or (expected is not None and not expected):
             return found
         why = (
-            f"no series is of a {resolver.what} of this cluster, such as {answer[0]}" if answer else self._empty(query)
+            f"no series matches a {resolver.what} of this cluster, such as {answer[0]}"
+            if answer
+            else self._empty(query)
         )
         # An indicator is empty while there is no traffic.
         return replace(found, warnings=(why,)) if _of_slo(name) and expected else replace(found, trouble=why)
@@ -275,7 +277,7 @@ def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Pol
         return replace(found, warnings=gaps)
     least = policy.signals.min_coverage
     if found.kind == "node" and fresh / len(expected) < least:
-        return replace(found, trouble="; ".join((*gaps, f"signals.minCoverage asks for {least:.0%} fresh")))
+        return replace(found, trouble="; ".join((*gaps, f"signals.minCoverage requires {least:.0%} fresh")))
     return replace(found, warnings=gaps) if fresh else replace(found, trouble="; ".join(gaps))
 
 
@@ -287,11 +289,11 @@ def _misfits(found: Probe, stale_after: float) -> Iterator[str]:
     """Warn about a rate window or `staleAfter` that is too short for the scrape interval."""
     if found.interval is None or round(found.interval) <= RESOLUTION:
         return
-    every, enough = f"samples come every {found.interval:.0f} s", duration_text(rate_window(found.interval))
+    every, enough = f"samples arrive every {found.interval:.0f} s", duration_text(rate_window(found.interval))
     if found.window is not None and found.window < INTERVALS_PER_WINDOW * found.interval:
         yield (
-            f"{every}, too rarely for a window of {duration_text(found.window)}; {enough} would do, "
+            f"{every}, too rarely for a window of {duration_text(found.window)}; use {enough}, "
             "or [$rateWindow] with the default rateWindow"
         )
     if queries.is_age(found.name) and stale_after < 2 * found.interval:
-        yield f"{every}, too rarely for signals.staleAfter {duration_text(stale_after)}; {enough} would do"
+        yield f"{every}, too rarely for signals.staleAfter {duration_text(stale_after)}; use {enough}"

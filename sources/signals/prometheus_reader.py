@@ -103,7 +103,7 @@ class PrometheusReader:
         self._node_names = NodeNameResolver({}, ())
 
     def latest(self, at: float) -> SignalHistory:
-        """Return one column of nodes and workloads."""
+        """Return the latest node and workload signals, as one column."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
         return self._history(self._reported(self._instant(texts, at)), workloads=True)
@@ -123,7 +123,7 @@ class PrometheusReader:
         return self._history(found if skew is None else self._discard_results(found, skew), workloads=False)
 
     def pods(self, resource: str, at: float) -> Grid:
-        """Return what pods take of one resource."""
+        """Return pods' usage of one resource."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
         return self._grid(self._reported(self._read_pods(texts, at)), f"{resource}.pod")
@@ -179,13 +179,13 @@ class PrometheusReader:
             if not isinstance(answer, QueryFailure):
                 words = describe_mixed_clusters(answer, namings.of(query))
             else:
-                words = None if answer.misread else f"whether it holds other clusters is not known: {answer.words}"
+                words = None if answer.misread else f"cannot check for series from other clusters: {answer.words}"
             if words is not None:
                 return f"{query}: {words}"
         return None
 
     def workloads(self, resource: str, at: float) -> Grid:
-        """Return what workloads use of one resource."""
+        """Return workloads' usage of one resource."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, ("workload",), resource=resource)
         return self._grid(self._reported(self._instant(texts, at)), f"{resource}.workload")
@@ -323,7 +323,7 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
     ahead = 0.0 if dated is None else dated.date - (at + dated.received - began)
     if ahead <= _MAX_CLOCK_SKEW:
         return None
-    return f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's, allowed are {_MAX_CLOCK_SKEW:.0f} s"
+    return f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's; the limit is {_MAX_CLOCK_SKEW:.0f} s"
 
 
 def _expected(name: str, inventory: Inventory) -> bool:

@@ -11,7 +11,7 @@ import promql_parser as promql
 from sources.signals.queries import with_matcher
 
 _PROBE: Final = "bayplan_probe"
-# What computes a series from series of the same object alone. Anything else, such as `scalar` or `topk`, mixes objects.
+# Operations that treat each object independently. Anything else, such as `scalar` or `topk`, mixes objects.
 _AGGREGATIONS: Final = frozenset({"sum", "min", "max", "avg", "group", "stddev", "stdvar", "count", "quantile"})
 _RELABELLING: Final = frozenset({"label_replace", "label_join"})
 _FUNCTIONS: Final = frozenset(
@@ -57,7 +57,7 @@ def _kept_labels(expr: promql.Expr, labels: frozenset[str], *, kept: frozenset[s
 
 
 def _operands(expr: promql.Expr, labels: frozenset[str]) -> list[promql.Expr]:
-    """Return the operands of an expression that treats each object by itself."""
+    """Return the operands of an expression that treats each object independently."""
     match expr:
         case promql.NumberLiteral() | promql.StringLiteral():
             return []

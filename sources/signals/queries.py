@@ -70,7 +70,7 @@ _DOUBTFUL_INTERVAL: Final = _LOOK_BACK / 4  # above it there are so few samples 
 
 
 def resource_queries(policy: Policy, fields: Iterable[str], *, resource: str | None = None) -> dict[str, str]:
-    """Return the queries of these fields that the policy has, of all resources or of one."""
+    """Return the policy's queries in the given fields, for all resources or for one."""
     wanted = tuple(fields)
     names = policy.signals.resources if resource is None else (resource,)
     asked = {name: policy.signals.queries(name) for name in names}
@@ -78,7 +78,7 @@ def resource_queries(policy: Policy, fields: Iterable[str], *, resource: str | N
 
 
 def slo_queries(policy: Policy) -> dict[str, str]:
-    """Return every indicator and its age."""
+    """Return the indicator and age queries of every SLO."""
     found: dict[str, str] = {}
     for slo in policy.slos:
         found[slo_name(slo.name)] = policy.signals.asked(slo.indicator)
@@ -174,7 +174,7 @@ def describe_mixed_clusters(found: Iterable[Series], resolver: NameResolver) -> 
             return (
                 f'{resolver.what} {name} has series with {label}="{first}" and with {label}="{second}", '
                 "which are added "
-                f"up; say in signals.prometheus.selector which {label} is this one, and $selector in each query"
+                f"up; match the label {label} in signals.prometheus.selector, and use $selector in each query"
             )
     return None
 
@@ -191,11 +191,11 @@ class QueryRunner(Protocol):
     """Runs a batch of queries, each of which may fail independently."""
 
     def ask(self, queries: Mapping[str, str], ask: RunQuery, /) -> dict[str, Sequence[Series] | QueryFailure]:
-        """Ask each query (name to PromQL) and return all answers by name."""
+        """Run each query (name to PromQL) and return all answers by name."""
         ...
 
     def close(self) -> None:
-        """Take no more queries."""
+        """Stop accepting queries."""
         ...
 
 
@@ -213,7 +213,7 @@ class ThreadedQueryRunner:
         self._slow: dict[str, tuple[int, float]] = {}  # by query: how often in a row it timed out, when to ask again
 
     def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, Sequence[Series] | QueryFailure]:
-        """Ask each query (name to PromQL) once, equal ones together, and return all answers by name."""
+        """Run each query (name to PromQL) once, merging duplicates, and return all answers by name."""
         texts = dict.fromkeys(queries.values())
         resting = {text: left for text in texts if (left := self._backoff_left(text)) > 0}
         asked = {text: self._pool.submit(self._one, text, ask) for text in texts if text not in resting}
@@ -221,12 +221,12 @@ class ThreadedQueryRunner:
         wait(asked.values(), timeout=rounds * self._timeout + _GRACE)
         answers = {text: self._answer(future) for text, future in asked.items()}
         answers |= {
-            text: QueryFailure(f"timed out before, asked again in {left:.0f} s") for text, left in resting.items()
+            text: QueryFailure(f"timed out earlier; retrying in {left:.0f} s") for text, left in resting.items()
         }
         return {name: answers[text] for name, text in queries.items()}
 
     def close(self) -> None:
-        """Take no more queries; those under way end by themselves."""
+        """Stop accepting queries; running ones are left to finish."""
         self._pool.shutdown(wait=False, cancel_futures=True)
 
     def _answer(self, future: "Future[Sequence[Series] | QueryFailure]") -> Sequence[Series] | QueryFailure:

@@ -27,7 +27,7 @@ class SignalReader(Protocol):
         ...
 
     def pods(self, resource: str, at: float) -> Grid:
-        """Return what each live pod takes of one resource at `at` (one column)."""
+        """Return each live pod's usage of one resource at `at` (one column)."""
         ...
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:

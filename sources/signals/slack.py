@@ -34,7 +34,7 @@ class SlackWorker(Protocol):
     """A worker that aggregates pod slack by node."""
 
     def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the child's answer
-        """Return the least slack by node, and what went wrong."""
+        """Return the minimum slack by node, and any errors."""
         ...
 
     def end(self) -> None:

@@ -190,7 +190,7 @@ class SlackAggregator:
             self._columns[slo].place(pod, *place)
 
     def fold(self, at: float) -> dict[str, Any]:
-        """Ask for every objective and return the least average slack by node, and what went wrong."""
+        """Query every SLO and return the minimum average slack by node, and any errors."""
         policy = with_rate_windows(self._given, self._sampling.windows(at))
         self._signals = policy.signals
         self._queries = {
@@ -220,7 +220,7 @@ class SlackAggregator:
         return {**result, "workloads": _lowest_workloads(workloads)} if self._by_workload else result
 
     def _measured(self, slo: Slo, columns: SlackColumns, at: float, failures: dict[str, str]) -> Grid:
-        """Return the newest values; indicator and age one after the other, as each fills 150 MB while it is decoded."""
+        """Return the latest values. Indicator and age are queried in turn, as each takes 150 MB to decode."""
         name = queries.slo_name(slo.name)
         signals = self._signals
         resolver: NameResolver = (

@@ -84,7 +84,7 @@ _PARTS: Final = re.compile(r"([/+])")
 
 
 def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Snapshot:
-    """Return the snapshot without a name that was in it.
+    """Return a copy of the snapshot with every name masked.
 
     Requests for `ignored` resources are dropped, since no policy could name them once they are masked.
     """
@@ -144,7 +144,7 @@ class _Mask:
         return {} if member in _DROPPED else self._members(value, member)
 
     def _annotation(self, key: str, value: str) -> str:
-        """Keep what a value means to the rails; free text becomes empty, which protects as it did."""
+        """Keep values that the rails interpret. Free text is emptied, which protects the pod just as before."""
         if key == SAFE_VOLUMES:
             return ",".join(map(self.text, volume_names(value)))
         return value if value in {"true", "false"} or duration(value) else ""

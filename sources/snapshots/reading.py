@@ -1,6 +1,6 @@
 """Read and validate a snapshot file, reporting all errors at once.
 
-Each error names the file and path, what was seen and what is allowed. Truncated, compressed and wrongly encoded files
+Each error names the file and path, the expected and the actual value. Truncated, compressed and wrongly encoded files
 are reported as such, rather than with the JSON parser's message.
 """
 
@@ -31,30 +31,30 @@ _ALLOWED: Final[Mapping[str, str]] = {
     "frozen_set_type": "a list",
     "int_from_float": "a whole number",
     "int_type": "a whole number",
-    "missing": "this member",
-    "string_type": "a text",
+    "missing": "this field",
+    "string_type": "a string",
     "tuple_type": "a list",
 }
 
 LARGEST_AMOUNT: Final = 2**62  # two of them still add up in 64 bits
-_WHOLE: Final = "allowed is a whole file of `bayplan snapshot save`"
+_WHOLE: Final = "expected a complete file from `bayplan snapshot save`"
 _BEGINNINGS: Final[Mapping[bytes, str]] = {
-    b"\x1f\x8b": "a gzip file; allowed is JSON: unpack it first",
-    b"\x28\xb5\x2f\xfd": "a zstd file; allowed is JSON: unpack it first",
-    b"PK\x03\x04": "a zip file; allowed is JSON: unpack it first",
-    b"\xef\xbb\xbf": "a byte order mark; allowed is UTF-8 without one",
-    b"\xff\xfe": "UTF-16 or UTF-32; allowed is UTF-8",
-    b"\xfe\xff": "UTF-16; allowed is UTF-8",
+    b"\x1f\x8b": "a gzip file; expected JSON: unpack it first",
+    b"\x28\xb5\x2f\xfd": "a zstd file; expected JSON: unpack it first",
+    b"PK\x03\x04": "a zip file; expected JSON: unpack it first",
+    b"\xef\xbb\xbf": "a byte order mark; expected UTF-8 without one",
+    b"\xff\xfe": "UTF-16 or UTF-32; expected UTF-8",
+    b"\xfe\xff": "UTF-16; expected UTF-8",
 }
 # Maps the `json` module's error messages to what was expected at that position.
 _JSON_EXPECTED: Final[Mapping[str, str]] = {
-    "Expecting value": "a value of JSON",
+    "Expecting value": "a JSON value",
     "Expecting property name enclosed in double quotes": "a name in double quotes",
     "Expecting ',' delimiter": "a comma, or the end of the list or object",
     "Expecting ':' delimiter": "a colon",
     "Extra data": "the end of the file",
-    "Invalid control character at": "a text with its control characters escaped",
-    "Invalid \\escape": "an escape of JSON",
+    "Invalid control character at": "a string with its control characters escaped",
+    "Invalid \\escape": "a JSON escape sequence",
     "Invalid \\uXXXX escape": "four hexadecimal digits after \\u",
 }
 _NEAR: Final = 20  # characters of the text that a message repeats
@@ -79,7 +79,7 @@ _IDENTITY_FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
 
 @dataclass(frozen=True, slots=True)
 class SnapshotProblem:
-    """One fault. `path` is where it is in the document (`pods[3].requests.amounts.cpu`), empty for the whole."""
+    """One error. `path` is its location (`pods[3].requests.amounts.cpu`), or empty for the whole document."""
 
     file: str
     path: str
@@ -90,7 +90,7 @@ class SnapshotProblem:
 
 
 class SnapshotErrors(Exception):  # noqa: N818  # it is all errors of a file at once
-    """A file that holds no snapshot, with every fault in it, in the order of the document."""
+    """A file is not a valid snapshot; holds all errors in document order."""
 
     def __init__(self, flaws: Sequence[SnapshotProblem]) -> None:
         self.flaws = tuple(flaws)
@@ -102,9 +102,9 @@ def explain(error: ErrorDetails, *, file: str) -> SnapshotProblem:
     at = _place(error)
     if error["type"] == "unexpected_keyword_argument":
         known = ", ".join(members_at(at[:-1]))
-        return SnapshotProblem(file, path_text(at), f"seen a member that is not known; allowed here: {known}")
+        return SnapshotProblem(file, path_text(at), f"unknown field; expected one of: {known}")
     seen = "nothing" if error["type"] == "missing" else shown(error["input"])
-    return SnapshotProblem(file, path_text(at), f"seen {seen}; allowed is {_allowed(error)}")
+    return SnapshotProblem(file, path_text(at), f"expected {_allowed(error)}, got {seen}")
 
 
 def _place(error: ErrorDetails) -> Location:
@@ -168,7 +168,7 @@ def parse_snapshot_json(content: bytes, file: str) -> Any:  # noqa: ANN401  # wh
     except json.JSONDecodeError as cause:
         raise _refused(file, _syntax(cause)) from cause
     except ValueError as cause:  # Python's limit on the digits of an integer
-        message = f"seen a whole number of over 4300 digits; allowed is {-LARGEST_AMOUNT} to {LARGEST_AMOUNT}"
+        message = f"expected {-LARGEST_AMOUNT} to {LARGEST_AMOUNT}, got a number with over 4300 digits"
         raise _refused(file, message) from cause
     except RecursionError as cause:
         raise too_deep(file) from cause
@@ -176,21 +176,21 @@ def parse_snapshot_json(content: bytes, file: str) -> Any:  # noqa: ANN401  # wh
 
 def too_deep(file: str) -> SnapshotErrors:
     """Return the error for a document that is nested too deeply."""
-    return _refused(file, "nested too deeply; allowed is a saved snapshot")
+    return _refused(file, "nested too deeply to be a snapshot")
 
 
 def _text(content: bytes, file: str) -> str:
     for beginning, words in _BEGINNINGS.items():
         if content.startswith(beginning):
-            raise _refused(file, f"seen {words}")
+            raise _refused(file, f"found {words}")
     try:
         text = content.decode()
     except UnicodeDecodeError as cause:
-        message = f"seen byte {content[cause.start]:#04x} at {cause.start}, which is not UTF-8; allowed is JSON"
+        message = f"byte {content[cause.start]:#04x} at offset {cause.start} is not UTF-8; expected JSON"
         raise _refused(file, message) from cause
     if not text.strip():
-        seen = "white space and nothing else" if text else "an empty file"
-        raise _refused(file, f"seen {seen}; {_WHOLE}")
+        seen = "only white space" if text else "an empty file"
+        raise _refused(file, f"found {seen}; {_WHOLE}")
     return text
 
 
@@ -203,9 +203,9 @@ def _syntax(error: json.JSONDecodeError) -> str:
     where = f"line {error.lineno}, column {error.colno}"
     rest = error.doc[error.pos :].strip()
     if not rest or error.msg.startswith("Unterminated"):
-        return f"ends in the middle, in {where}; {_WHOLE}"
+        return f"ends unexpectedly at {where}; {_WHOLE}"
     allowed = next((words for begin, words in _JSON_EXPECTED.items() if error.msg.startswith(begin)), error.msg)
-    return f"{where}: seen {shown(rest[:_NEAR])}; allowed is {allowed}"
+    return f"{where}: expected {allowed}, got {shown(rest[:_NEAR])}"
 
 
 def _refused(file: str, message: str) -> SnapshotErrors:
@@ -216,7 +216,7 @@ def read_snapshot(path: Path) -> Snapshot:
     """Read a saved snapshot.
 
     Raises:
-        SnapshotErrors: the file cannot be read or holds no snapshot; all faults are in it.
+        SnapshotErrors: the file cannot be read or is not a valid snapshot; lists all errors.
     """
     try:
         content = read_utf8(path)
@@ -245,15 +245,13 @@ def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
 
 
 def _check_head(given: object, file: str) -> None:
-    """Refuse another document, or one of another version, with this one reason instead of hundreds."""
+    """Reject a document of the wrong kind or version with one error instead of hundreds."""
     if not isinstance(given, dict):
-        raise SnapshotErrors(
-            [SnapshotProblem(file, "", f"seen {shown(given)}; allowed is an object, a saved snapshot")]
-        )
+        raise SnapshotErrors([SnapshotProblem(file, "", f"expected a snapshot (a JSON object), got {shown(given)}")])
     for key, allowed in (("kind", "Snapshot"), ("version", VERSION)):
         if given.get(key) != allowed or isinstance(given[key], bool):
             seen = shown(given[key]) if key in given else "nothing"
-            raise SnapshotErrors([SnapshotProblem(file, key, f"seen {seen}; allowed is {allowed!r}")])
+            raise SnapshotErrors([SnapshotProblem(file, key, f"expected {allowed!r}, got {seen}")])
 
 
 def _invalid_values(given: object, file: str) -> Iterator[SnapshotProblem]:
@@ -264,25 +262,20 @@ def _invalid_values(given: object, file: str) -> Iterator[SnapshotProblem]:
         if len(at) > DEEPEST:
             raise too_deep(file)
         if isinstance(value, DictWithDuplicates):
-            yield from (
-                SnapshotProblem(file, path_text((*at, name)), "seen twice or more; allowed is once")
-                for name in value.names
-            )
+            yield from (SnapshotProblem(file, path_text((*at, name)), "duplicate key") for name in value.names)
         if isinstance(value, dict):
             left.extend(((*at, name), member) for name, member in reversed(value.items()))
             yield from (SnapshotProblem(file, path_text(at), _half(name)) for name in value if _SURROGATE.search(name))
         elif isinstance(value, list):
             left.extend(((*at, index), member) for index, member in reversed(tuple(enumerate(value))))
         elif isinstance(value, int) and abs(value) > LARGEST_AMOUNT:
-            yield SnapshotProblem(
-                file, path_text(at), f"seen {value}; allowed is {-LARGEST_AMOUNT} to {LARGEST_AMOUNT}"
-            )
+            yield SnapshotProblem(file, path_text(at), f"expected {-LARGEST_AMOUNT} to {LARGEST_AMOUNT}, got {value}")
         elif isinstance(value, str) and _SURROGATE.search(value):
             yield SnapshotProblem(file, path_text(at), _half(value))
 
 
 def _half(text: str) -> str:
-    return f"seen half a surrogate pair in {shown(text)}; allowed is Unicode text"
+    return f"expected valid Unicode, got an unpaired surrogate in {shown(text)}"
 
 
 def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:
@@ -294,7 +287,7 @@ def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProble
         for name, amount in amounts.items() if isinstance(amounts, dict) else ():
             if isinstance(amount, int) and amount < 0:
                 place = path_text(("pods", at, "requests", "amounts", name))
-                yield SnapshotProblem(file, place, f"seen {amount}; allowed is 0 or more")
+                yield SnapshotProblem(file, place, f"expected 0 or more, got {amount}")
 
 
 def _duplicate_objects(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:
@@ -305,7 +298,7 @@ def _duplicate_objects(given: Mapping[str, object], file: str) -> Iterator[Snaps
         names = Counter("/".join(_name(one.get(key)) for key in keys) for one in objects)
         for name, count in names.items():
             if count > 1:
-                yield SnapshotProblem(file, member, f"seen {name} {count} times; allowed is once")
+                yield SnapshotProblem(file, member, f"{name} is listed {count} times")
 
 
 def _name(value: object) -> str:

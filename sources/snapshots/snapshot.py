@@ -147,7 +147,7 @@ def write_private(content: bytes, path: Path) -> None:
     path = path.resolve()
     if path.exists() and not path.is_file():
         # The rename would replace a device or named pipe with a regular file.
-        raise FileExistsError(errno.EEXIST, "seen no ordinary file; allowed is one, or a new name", str(path))
+        raise FileExistsError(errno.EEXIST, "exists and is not a regular file", str(path))
     handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with os.fdopen(handle, "wb") as file:

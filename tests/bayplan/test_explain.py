@@ -181,7 +181,7 @@ def api(monkeypatch):
 def test_rails_are_asked_without_extender_prometheus_or_a_list_of_all_pods(api, arguments):
     text = explain(*arguments.split())
     for words in (
-        "1 Ready replicas",
+        "1 Ready replica of",
         "default/web allows 0",
         "no extender pod",
         "monitoring/prometheus through the API",

@@ -128,7 +128,7 @@ def test_what_is_no_ordinary_file_is_not_written_to(kubeconfig: str, tmp_path: P
     result = run("snapshot", "save", str(pipe), "--kubeconfig", kubeconfig)
 
     assert result.exit_code == Exit.USAGE
-    assert f"{pipe} cannot be written: seen no ordinary file" in result.stderr
+    assert f"{pipe} cannot be written: exists and is not a regular file" in result.stderr
 
 
 def test_a_cluster_that_cannot_be_reached_leaves_no_file(tmp_path: Path) -> None:

@@ -152,9 +152,7 @@ def test_a_file_that_is_no_snapshot_ends_with_every_fault(tmp_path: Path, policy
     result = run(str(path), "--policy", policy)
 
     assert result.exit_code == Exit.BAD_SNAPSHOT
-    assert result.stderr == (
-        f"{path}: now: seen 'noon'; allowed is a number\n{path}: pods: seen 1; allowed is a list\n"
-    )
+    assert result.stderr == (f"{path}: now: expected a number, got 'noon'\n{path}: pods: expected a list, got 1\n")
 
 
 def test_an_invalid_policy_ends_with_its_errors(tmp_path: Path, snapshot: str) -> None:

@@ -101,7 +101,7 @@ def other_owner(site):
             lambda site: site.server.faults.add(Fail(Failure(404, "NotFound", "no")), path="*/scale"),
             "no scale subresource",
         ),
-        (other_owner, "another UID"),
+        (other_owner, "a different UID"),
     ],
 )
 def test_an_owner_that_is_not_known_to_be_at_rest_protects(prepare, words):

@@ -122,11 +122,11 @@ def test_the_live_check_explains_a_fixed_window_on_slow_scrapes(url):
     report = probed(pointed(preset_text("kubelet-psi").replace("$rateWindow", "1m"), url, Installation(60, 60)))
 
     assert report.probes[0].trouble == "gave 0 series"
-    assert "every 60 s, too rarely for a window of 1m; 4m would do" in report.probes[0].warnings[0]
+    assert "every 60 s, too rarely for a window of 1m; use 4m" in report.probes[0].warnings[0]
 
 
 def test_the_live_check_names_missing_metrics_and_mixed_clusters(url):
     errors = "\n".join(probed(pointed(preset_text("cadvisor-resctrl-perf"), url, None)).errors)
 
     assert "gave 0 series: nothing matches container_perf_events_total" in errors
-    assert "say in signals.prometheus.selector which cluster is this one" in errors
+    assert "match the label cluster in signals.prometheus.selector" in errors

@@ -61,7 +61,7 @@ def test_of_a_flood_of_errors_the_first_fifty_are_logged(path: Path, caplog: pyt
     file.poll()
 
     assert len(caplog.records) == 51
-    assert caplog.records[-1].message == "policy rejected: 10 more errors; `bayplan policy check` prints all"
+    assert caplog.records[-1].message == "policy rejected: 10 more errors; `bayplan policy check` prints them all"
 
 
 def watched(path: Path, hearer: Hearer | None = None) -> PolicyFile:
@@ -241,7 +241,7 @@ def test_warnings_are_logged_with_their_place(path: Path, caplog: pytest.LogCapt
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"kind: Policy\nname: \xff\n", ":2: byte 0xff is not UTF-8; allowed is YAML in UTF-8"),
+        (b"kind: Policy\nname: \xff\n", ":2: byte 0xff is not UTF-8; expected YAML in UTF-8"),
         (b"#" * (LARGEST + 1), f":1: larger than the allowed {LARGEST} bytes"),
     ],
     ids=["not UTF-8", "too large"],

@@ -49,5 +49,5 @@ def test_closed_pipes_are_told() -> None:
         read_frame(closed)
     with pytest.raises(WorkerError, match="end of the pipe"):
         read_frame(io.BytesIO(b"\x05\x00\x00\x00ab"))
-    with pytest.raises(WorkerError, match="sent no message"):
+    with pytest.raises(WorkerError, match="sent an invalid message"):
         read_frame(io.BytesIO(b"\x02\x00\x00\x00{["))

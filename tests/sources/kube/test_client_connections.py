@@ -105,7 +105,9 @@ def test_https_to_a_server_without_tls_says_what_is_likely(tmp_path: Path, serve
     url = server.url.replace("http://", "https://")
     unchecked = kubeconfig(tmp_path, url, cluster={"insecure-skip-tls-verify": True})
 
-    with pytest.raises(Unreachable, match=r"/pods: the answer is no TLS; the server may speak http:// on this port$"):
+    with pytest.raises(
+        Unreachable, match=r"/pods: the response is not TLS; the server may speak http:// on this port$"
+    ):
         connect(unchecked).request("POST", PODS, body={})
 
 

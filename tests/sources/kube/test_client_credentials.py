@@ -104,7 +104,7 @@ def test_credential_plugin_that_fails_sends_nothing(server: HttpFake, tmp_path: 
     program.chmod(0o755)
     plugin = {"apiVersion": "client.authentication.k8s.io/v1", "command": "./bayplan-test-plugin"}
 
-    with pytest.raises(Misconfigured, match="gave no credentials"):
+    with pytest.raises(Misconfigured, match="returned no credentials"):
         connect(kubeconfig(tmp_path, server.url, user={"exec": plugin}))
 
     assert server.asked == []

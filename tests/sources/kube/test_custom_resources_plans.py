@@ -166,7 +166,7 @@ def test_number_of_pods_of_nobody_is_malformed(kind: str) -> None:
     raw = stored(Plan(name="p"))
     raw["spec"][kind] = [{"controller": None, "node": "n1", "wanted": 1, "unplaced": 1}]
 
-    with pytest.raises(MalformedObject, match="without its controller"):
+    with pytest.raises(MalformedObject, match="has no controller"):
         decode_checked(decode_plan, raw)
 
 
@@ -174,13 +174,13 @@ def test_plan_with_too_many_entries_is_too_large() -> None:
     entry = PlanEntry(action=PlanAction.PLACE, namespace="shop", pod="web-0", uid="u1", target="n1")
 
     assert oversize(Plan(name="p", entries=(entry,) * MOST_ENTRIES), "b") is None
-    assert oversize(Plan(name="p", entries=(entry,) * 501), "b") == "501 entries; allowed are 500"
+    assert oversize(Plan(name="p", entries=(entry,) * 501), "b") == "501 entries; the limit is 500"
 
 
 def test_plan_with_too_many_bytes_is_too_large() -> None:
     entry = PlanEntry(action=PlanAction.PLACE, namespace="shop", pod="web-0", uid="u1", reason="x" * 1000)
 
-    assert "bytes; allowed are 262144" in str(oversize(Plan(name="p", entries=(entry,) * 300), "b"))
+    assert "bytes; the limit is 262144" in str(oversize(Plan(name="p", entries=(entry,) * 300), "b"))
 
 
 def test_paths_name_group_version_and_namespace() -> None:

@@ -97,7 +97,7 @@ def test_empty_list_may_be_null() -> None:
 
 @pytest.mark.parametrize("body", [{}, {"kind": "Table", "rows": []}, {"metadata": {}, "items": "x"}], ids=repr)
 def test_answer_that_is_no_list_is_told(body: dict[str, Any]) -> None:
-    with pytest.raises(Undecodable, match="GET /api/v1/nodes: the answer is no list"):
+    with pytest.raises(Undecodable, match="GET /api/v1/nodes: the response is not a list"):
         list_kind(ScriptedApi(body=body), listing.NODES)
 
 

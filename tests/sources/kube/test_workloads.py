@@ -36,7 +36,7 @@ def test_deployment_at_rest() -> None:
     [
         ({}, "its controller has seen generation 0 of 2"),
         ({"observedGeneration": 1, "replicas": 3, "updatedReplicas": 3}, "seen generation 1 of 2"),
-        ({"observedGeneration": 2, "replicas": 4, "updatedReplicas": 1}, "3 of 4 pods are of an older template"),
+        ({"observedGeneration": 2, "replicas": 4, "updatedReplicas": 1}, "3 of 4 pods use an older template"),
         ({"observedGeneration": 2, "replicas": 2, "updatedReplicas": 2}, "being scaled: 2 of 3 pods exist"),
     ],
     ids=["no status", "not seen", "old pods", "scaling"],
@@ -74,12 +74,12 @@ _ROLLING: dict[str, Any] = {"status__currentRevision": "db-1", "status__updateRe
 @pytest.mark.parametrize(
     ("changes", "rollout"),
     [
-        ({"status__updatedReplicas": 1}, "1 of 3 pods are of the new revision"),
+        ({"status__updatedReplicas": 1}, "1 of 3 pods are at the new revision"),
         ({"status__updatedReplicas": 3}, None),
         ({"status__updatedReplicas": 1, "spec__updateStrategy": {"rollingUpdate": {"partition": 2}}}, None),
         (
             {"status__updatedReplicas": 0, "spec__updateStrategy": {"rollingUpdate": {"partition": 2}}},
-            "0 of 1 pods are of the new revision",
+            "0 of 1 pods are at the new revision",
         ),
         ({"status__updatedReplicas": 0, "spec__updateStrategy": {"type": "OnDelete"}}, None),
     ],

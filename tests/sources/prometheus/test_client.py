@@ -92,7 +92,7 @@ def test_query_ends_in_time_whatever_the_server_does(server: HttpFake, opening: 
     server.script(INSTANT, slow)
     began = time.monotonic()
 
-    with pytest.raises(SourceTimedOut, match=r"no whole answer from http://127.* within 0.3 s"):
+    with pytest.raises(SourceTimedOut, match=r"no complete response from http://127.* within 0.3 s"):
         opening(url=server.url, timeout=0.3).instant("up", AT)
 
     assert took(began) < SLOWEST

@@ -55,7 +55,7 @@ def test_authority_file_with_a_mark_is_refused_with_the_cause(
     file = tmp_path / "ca.pem"
     file.write_text((TLS / "ca.pem").read_text(), encoding="utf-8-sig")
 
-    with pytest.raises(SourceUnreachable, match=rf"caFile {file}: begins with a byte order mark \(UTF-8\); allowed"):
+    with pytest.raises(SourceUnreachable, match=rf"caFile {file}: begins with a byte order mark \(UTF-8\); expected"):
         opening(url=tls_server.url, ca_file=str(file)).instant("up", AT)
 
 
@@ -98,7 +98,7 @@ def test_a_token_that_is_none_is_refused_without_repeating_it(
 
     for content in (b"abc\ndef", b"abc def", "abcü".encode(), b"abc\xfc"):
         token.write_bytes(content)
-        with pytest.raises(SourceUnreachable, match=f"(credentials|token) in {token} (have|has|are) ") as refused:
+        with pytest.raises(SourceUnreachable, match=f"(credentials|token) in {token} (contains?|are) ") as refused:
             source.instant("up", AT)
         assert "abc" not in str(refused.value)
 

@@ -122,7 +122,7 @@ def test_metrics_server_is_sampled_while_watching(file):
 
 def test_recording_stops_at_a_limit_with_a_usable_file(file, monkeypatch):
     monkeypatch.setattr(recording_format, "MAX_PODS", 3)
-    with pytest.raises(RecordingTooLargeError, match="seen 4 pods; a recording may have 3"):
+    with pytest.raises(RecordingTooLargeError, match="4 pods exceed a recording's limit of 3"):
         record(file, cluster(), cluster(), cluster([*PODS, make_pod("web-3")]))
 
     assert read_recording(file).end == NOW + 15
@@ -133,7 +133,7 @@ def test_a_file_past_a_limit_is_refused(file, monkeypatch, limit):
     record(file, cluster())
     monkeypatch.setattr(recording_format, f"MAX_{limit}", 2)
 
-    with pytest.raises(SnapshotErrors, match=f"{limit.lower()}; a recording may have 2"):
+    with pytest.raises(SnapshotErrors, match=f"{limit.lower()} exceed a recording's limit of 2"):
         read_recording(file)
 
 
@@ -155,15 +155,18 @@ def test_an_incomplete_last_line_is_skipped(file):
 @pytest.mark.parametrize(
     ("damage", "messages"),
     [
-        (lambda old: old.replace(b'"version":1', b'"version":2'), [":1: version: seen 2; this version of Bayplan"]),
+        (lambda old: old.replace(b'"version":1', b'"version":2'), [":1: version: expected 1, got 2"]),
         (
             lambda old: old.replace(b"4000", b'"x"', 1) + b"{\n[]\n",
-            [":2: nodes[0].", ":5: not JSON", ":6: seen a list"],
+            [":2: nodes[0].", ":5: not JSON", ":6: expected one object per line, got a list"],
         ),
-        (lambda old: old.replace(b"[1.2]", b"[1,2]"), [":4: values.", "seen 2 values; allowed is 1"]),
-        (lambda old: old + b'{"kind":"Samples","start":%d,"count":1}' % (NOW + 2 * 86400), ["seen 2d"]),
+        (lambda old: old.replace(b"[1.2]", b"[1,2]"), [":4: values.", "expected 1 values (the line's count), got 2"]),
+        (lambda old: old + b'{"kind":"Samples","start":%d,"count":1}' % (NOW + 2 * 86400), ["lasts 2d"]),
         (lambda old: old.splitlines()[0], ["lacks its Snapshot or Samples line"]),
-        (lambda old: old.replace(b'"created_at":0.0', b'"created_at":1e15'), [":2: nodes[2].created_at: seen 1e+15"]),
+        (
+            lambda old: old.replace(b'"created_at":0.0', b'"created_at":1e15'),
+            [":2: nodes[2].created_at: expected Unix seconds, got 1e+15"],
+        ),
         (gzip.compress, ["unpack it first"]),
         (lambda _: b"", ["an empty file"]),
     ],

@@ -93,7 +93,7 @@ def test_two_series_of_one_node_leave_it_missing_and_are_named() -> None:
     found = table(series("n1", 0.5), series("n1", 0.7, instance="10.0.0.5:9100"), series("n2", 0.2))
     grid = grid_of(found, None)
 
-    assert found.trouble == '{node="n1"} and {instance="10.0.0.5:9100", node="n1"} both mean node n1'
+    assert found.trouble == '{node="n1"} and {instance="10.0.0.5:9100", node="n1"} both refer to node n1'
     assert states(grid, "n1") == [MISSING]
     assert grid.newest("n2") == 0.2
 
@@ -128,7 +128,8 @@ def test_series_with_the_wrong_labels_are_named_with_what_was_looked_for() -> No
     found = table(Series({"host": "n1"}, [AT], [1.0]), series("n2", 0.2))
 
     assert (
-        found.trouble == '1 of 2 series do not say their node, such as {host="n1"} (labels looked at: node, instance)'
+        found.trouble
+        == '1 of 2 series do not identify their node, such as {host="n1"} (labels checked: node, instance)'
     )
     assert found.objects == ("n2",)
 
@@ -138,7 +139,7 @@ def test_foreign_nodes_among_ours_are_no_trouble() -> None:
 
 
 def test_foreign_nodes_alone_are_a_trouble() -> None:
-    expected = 'none of 1 series is of a node of this cluster, such as {node="vm"} (labels looked at: node, instance)'
+    expected = 'none of 1 series matches a node of this cluster, such as {node="vm"} (labels checked: node, instance)'
 
     assert table(series("vm", 1.0)).trouble == expected
 

@@ -36,7 +36,7 @@ def test_source_of_the_policy_is_opened() -> None:
 
 
 def test_metrics_server_needs_the_api() -> None:
-    with pytest.raises(ValueError, match="without a Kubernetes API; allowed is with one"):
+    with pytest.raises(ValueError, match="requires a Kubernetes API client"):
         open_signals(METRICS_SERVER, Inventory)
 
 

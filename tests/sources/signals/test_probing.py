@@ -58,13 +58,13 @@ def test_working_queries_are_counted_and_give_no_finding():
     [
         (
             {"use": by_node(1, 1)},
-            "cpu.node: no series for 3 of 5 nodes (n3 and 2 more); signals.minCoverage asks for 80%",
+            "cpu.node: no series for 3 of 5 nodes (n3 and 2 more); signals.minCoverage requires 80%",
         ),
         ({"age": by_node(*[90] * 5)}, "cpu.node, cpu.age: no fresh sample for 5 of 5 nodes"),
-        ({"use": [({"host": "n1"}, 1)]}, "cpu.node: 1 of 1 series do not say their node"),
+        ({"use": [({"host": "n1"}, 1)]}, "cpu.node: 1 of 1 series do not identify their node"),
         ({"use": AnswerPartial("a store is down")}, "cpu.node: a store is down"),
         ({"sum(pods)": []}, "cpu.pod: gave 0 series: nothing matches pods"),
-        ({"sum(pods)": [({"namespace": "a", "pod": "b"}, 1)]}, "cpu.pod: no series is of a pod of this cluster"),
+        ({"sum(pods)": [({"namespace": "a", "pod": "b"}, 1)]}, "cpu.pod: no series matches a pod of this cluster"),
         ({"workloads": [({"namespace": "a", "workload": "b"}, 1)]}, "cpu.workload: no series for 1 of 1 workloads"),
         ({"vector(1)": SourceTimedOut("no answer")}, "no answer"),
     ],
@@ -101,7 +101,7 @@ def test_windows_are_compared_with_the_scrape_interval(window, too_short):
 
     assert report.probes[0].interval == 60
     for setting, warning in zip(too_short, report.warnings, strict=True):
-        assert f"{setting}; 4m would do" in warning
+        assert f"{setting}; use 4m" in warning
 
 
 def test_a_clock_that_is_ahead_is_an_error():

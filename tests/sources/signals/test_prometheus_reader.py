@@ -263,7 +263,7 @@ def test_nothing_of_a_prometheus_whose_clock_is_ahead_is_believed(
     reader.close()
 
     assert (history.resources["cpu"].node.newest("n1") is not None) is believed
-    words = "the clock of Prometheus is 300 s ahead of the API server's, allowed are 10 s"
+    words = "the clock of Prometheus is 300 s ahead of the API server's; the limit is 10 s"
     assert set(history.failures.values()) == (set() if believed else {words})
 
 
@@ -331,7 +331,7 @@ def test_trouble_is_logged_once_per_change(
         source.answers["use"] = answer
         reader.latest(AT)
 
-    both = 'signal cpu.node: {node="n1"} and {instance="x", node="n1"} both mean node n1'
+    both = 'signal cpu.node: {node="n1"} and {instance="x", node="n1"} both refer to node n1'
     assert [record.message for record in caplog.records] == [both, "signal cpu.node: usable again", both]
     assert reader.failures() == {"cpu.node": both.removeprefix("signal cpu.node: ")}
 
@@ -377,7 +377,7 @@ def test_clusters_that_cannot_be_told_apart_are_not_trusted_but_for_a_query_of_a
     asked = duplicate_objects_query("use", ("node", "instance", "kubernetes_node"), by=CLUSTER_LABELS)
 
     source.answers[asked] = SourceUnreachable("gone")
-    assert reading().clusters(["cpu"], AT) == "cpu.node: whether it holds other clusters is not known: gone"
+    assert reading().clusters(["cpu"], AT) == "cpu.node: cannot check for series from other clusters: gone"
 
     source.answers[asked] = QueryRefused(400, "parse error")
     assert reading().clusters(["cpu"], AT) is None

@@ -264,7 +264,7 @@ def test_child_names_series_it_cannot_use() -> None:
     source = FakeSource(slow=[({"host": "x"}, 0.5)])
     folder = SlackAggregator(policy_with(slo()), source)
 
-    assert folder.fold(AT)["failures"]["slo/p99"].startswith("1 of 1 series do not say their pod")
+    assert folder.fold(AT)["failures"]["slo/p99"].startswith("1 of 1 series do not identify their pod")
 
 
 def test_slack_by_workload_includes_objectives_per_workload_which_say_nothing_of_nodes(folding, server, pods):

@@ -3,6 +3,7 @@
 import gzip
 import json
 import os
+import re
 from pathlib import Path
 from typing import Any
 
@@ -96,7 +97,7 @@ def test_a_pipe_or_a_device_is_never_replaced_by_a_file(tmp_path: Path) -> None:
     pipe = tmp_path / FILE
     os.mkfifo(pipe)
 
-    with pytest.raises(OSError, match="seen no ordinary file; allowed is one, or a new name"):
+    with pytest.raises(OSError, match="exists and is not a regular file"):
         write_snapshot(small(), pipe)
 
     assert [path.is_fifo() for path in tmp_path.iterdir()] == [True]
@@ -129,39 +130,42 @@ def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"", "cluster.json: seen an empty file; allowed is a whole file of `bayplan snapshot save`"),
+        (b"", "cluster.json: found an empty file; expected a complete file from `bayplan snapshot save`"),
         (
             b" \n\n",
-            "cluster.json: seen white space and nothing else; allowed is a whole file of `bayplan snapshot save`",
+            "cluster.json: found only white space; expected a complete file from `bayplan snapshot save`",
         ),
         (
             b"{",
-            "cluster.json: ends in the middle, in line 1, column 2; allowed is a whole file of `bayplan snapshot save`",
+            (
+                "cluster.json: ends unexpectedly at line 1, column 2; "
+                "expected a complete file from `bayplan snapshot save`"
+            ),
         ),
-        (gzip.compress(b"", mtime=0), "cluster.json: seen a gzip file; allowed is JSON: unpack it first"),
-        ("{}".encode("utf-8-sig"), "cluster.json: seen a byte order mark; allowed is UTF-8 without one"),
-        ("{}".encode("utf-16"), "cluster.json: seen UTF-16 or UTF-32; allowed is UTF-8"),
-        (b"{}\xe9", "cluster.json: seen byte 0xe9 at 2, which is not UTF-8; allowed is JSON"),
-        (b"{}\n\0", "cluster.json: line 2, column 1: seen '\\x00'; allowed is the end of the file"),
-        (b"kind: Policy", "cluster.json: line 1, column 1: seen 'kind: Policy'; allowed is a value of JSON"),
-        (b"{'kind': 1}", "cluster.json: line 1, column 2: seen \"'kind': 1}\"; allowed is a name in double quotes"),
-        (b'{"kind" 1}', "cluster.json: line 1, column 9: seen '1}'; allowed is a colon"),
-        (b"[1 2]", "cluster.json: line 1, column 4: seen '2]'; allowed is a comma, or the end of the list or object"),
-        (b'["\\x"]', "cluster.json: line 1, column 3: seen '\\\\x\"]'; allowed is an escape of JSON"),
-        (b"[" * 100_000, "cluster.json: nested too deeply; allowed is a saved snapshot"),
+        (gzip.compress(b"", mtime=0), "cluster.json: found a gzip file; expected JSON: unpack it first"),
+        ("{}".encode("utf-8-sig"), "cluster.json: found a byte order mark; expected UTF-8 without one"),
+        ("{}".encode("utf-16"), "cluster.json: found UTF-16 or UTF-32; expected UTF-8"),
+        (b"{}\xe9", "cluster.json: byte 0xe9 at offset 2 is not UTF-8; expected JSON"),
+        (b"{}\n\0", "cluster.json: line 2, column 1: expected the end of the file, got '\\x00'"),
+        (b"kind: Policy", "cluster.json: line 1, column 1: expected a JSON value, got 'kind: Policy'"),
+        (b"{'kind': 1}", "cluster.json: line 1, column 2: expected a name in double quotes, got \"'kind': 1}\""),
+        (b'{"kind" 1}', "cluster.json: line 1, column 9: expected a colon, got '1}'"),
+        (b"[1 2]", "cluster.json: line 1, column 4: expected a comma, or the end of the list or object, got '2]'"),
+        (b'["\\x"]', "cluster.json: line 1, column 3: expected a JSON escape sequence, got '\\\\x\"]'"),
+        (b"[" * 100_000, "cluster.json: nested too deeply to be a snapshot"),
         (
             b'{"kind": "Snapshot", "version": 1, "now": 1, "nodes": ' + b"[" * 150 + b"]" * 150 + b"}",
-            "cluster.json: nested too deeply; allowed is a saved snapshot",
+            "cluster.json: nested too deeply to be a snapshot",
         ),
         (
             b'{"kind": "Snapshot", "version": 1, "now": 1' + b"0" * 5000 + b"}",
-            f"cluster.json: seen a whole number of over 4300 digits; allowed is {-(2**62)} to {2**62}",
+            f"cluster.json: expected {-(2**62)} to {2**62}, got a number with over 4300 digits",
         ),
-        (b"[]", "cluster.json: seen a list of 0; allowed is an object, a saved snapshot"),
-        (b"{}", "cluster.json: kind: seen nothing; allowed is 'Snapshot'"),
-        (b'{"kind": "List"}', "cluster.json: kind: seen 'List'; allowed is 'Snapshot'"),
-        (b'{"kind": "Snapshot", "version": 2}', "cluster.json: version: seen 2; allowed is 1"),
-        (b'{"kind": "Snapshot", "version": true}', "cluster.json: version: seen True; allowed is 1"),
+        (b"[]", "cluster.json: expected a snapshot (a JSON object), got a list of 0"),
+        (b"{}", "cluster.json: kind: expected 'Snapshot', got nothing"),
+        (b'{"kind": "List"}', "cluster.json: kind: expected 'Snapshot', got 'List'"),
+        (b'{"kind": "Snapshot", "version": 2}', "cluster.json: version: expected 1, got 2"),
+        (b'{"kind": "Snapshot", "version": true}', "cluster.json: version: expected 1, got True"),
     ],
 )
 def test_another_file_is_refused_with_one_reason(content: bytes, message: str) -> None:
@@ -176,7 +180,7 @@ def test_a_file_that_was_cut_off_anywhere_is_told_once_and_never_read(keep: int)
     (flaw,) = flaws(cut)
 
     assert flaw.startswith("cluster.json: ")
-    assert "; allowed is " in flaw
+    assert "expected " in flaw
     assert "Expecting" not in flaw
 
 
@@ -185,8 +189,8 @@ def test_members_given_twice_are_told_with_their_place() -> None:
     twice = text.replace('"name": "n1"', '"name": "n0", "name": "n1"', 1).replace('"now"', '"now": 1, "now"')
 
     assert flaws(twice.encode()) == [
-        "cluster.json: now: seen twice or more; allowed is once",
-        "cluster.json: nodes[0].name: seen twice or more; allowed is once",
+        "cluster.json: now: duplicate key",
+        "cluster.json: nodes[0].name: duplicate key",
     ]
 
 
@@ -194,8 +198,8 @@ def test_half_a_surrogate_pair_is_told_with_its_place() -> None:
     given = plain(unreadable={"kind": "\ud800", "\udc00": ""})
 
     assert flaws(given) == [
-        r"cluster.json: unreadable: seen half a surrogate pair in '\udc00'; allowed is Unicode text",
-        r"cluster.json: unreadable.kind: seen half a surrogate pair in '\ud800'; allowed is Unicode text",
+        r"cluster.json: unreadable: expected valid Unicode, got an unpaired surrogate in '\udc00'",
+        r"cluster.json: unreadable.kind: expected valid Unicode, got an unpaired surrogate in '\ud800'",
     ]
 
 
@@ -204,7 +208,7 @@ def test_requests_below_nothing_are_named_by_pod_and_resource() -> None:
     given["pods"][0]["requests"]["amounts"]["cpu"] = -500
     given["nodes"][0]["allocatable"]["amounts"]["cpu"] = -500  # what a kubelet's reserves may leave
 
-    assert flaws(given) == ["cluster.json: pods[0].requests.amounts.cpu: seen -500; allowed is 0 or more"]
+    assert flaws(given) == ["cluster.json: pods[0].requests.amounts.cpu: expected 0 or more, got -500"]
 
 
 @pytest.mark.parametrize("odd", [3, [3], [{"requests": 3}], [{"requests": {"amounts": 3}}]])
@@ -224,23 +228,23 @@ def test_every_flaw_is_told_with_its_place() -> None:
 
     found = flaws(given)
 
-    assert {flaw.partition(";")[0] for flaw in found} == {
-        "cluster.json: now: seen 'noon'",
-        "cluster.json: use.cpu.a: seen nan",
-        "cluster.json: colour: seen a member that is not known",
-        "cluster.json: pods[0].phase: seen 'Odd'",
-        "cluster.json: pods[0].size: seen a member that is not known",
-        "cluster.json: pods[0].grace_seconds: seen None",
-        "cluster.json: pods[0].requests.amounts.cpu: seen '1'",
-        "cluster.json: pods[0].requests.amounts.memory: seen 9223372036854775808",
-        "cluster.json: pods[0].constraints.odd: seen a member that is not known",
-        "cluster.json: pods[0].name: seen nothing",
-        "cluster.json: nodes: seen n1 2 times",
-        "cluster.json: standings[0].confidence: seen nothing",
-        "cluster.json: records: seen 5",
+    assert {re.sub(r"expected .*, got ", "got ", flaw).partition(";")[0] for flaw in found} == {
+        "cluster.json: now: got 'noon'",
+        "cluster.json: use.cpu.a: got nan",
+        "cluster.json: colour: unknown field",
+        "cluster.json: pods[0].phase: got 'Odd'",
+        "cluster.json: pods[0].size: unknown field",
+        "cluster.json: pods[0].grace_seconds: got None",
+        "cluster.json: pods[0].requests.amounts.cpu: got '1'",
+        "cluster.json: pods[0].requests.amounts.memory: got 9223372036854775808",
+        "cluster.json: pods[0].constraints.odd: unknown field",
+        "cluster.json: pods[0].name: got nothing",
+        "cluster.json: nodes: n1 is listed 2 times",
+        "cluster.json: standings[0].confidence: got nothing",
+        "cluster.json: records: got 5",
     }
     assert (
-        "cluster.json: pods[0].phase: seen 'Odd'; allowed is 'Pending', 'Running', 'Succeeded', 'Failed' or 'Unknown'"
+        "cluster.json: pods[0].phase: expected 'Pending', 'Running', 'Succeeded', 'Failed' or 'Unknown', got 'Odd'"
         in found
     )
 
@@ -251,17 +255,17 @@ def test_an_unknown_member_is_answered_with_those_there_are() -> None:
     given["workloads"][0]["ref"]["colour"] = 1
 
     assert flaws(given) == [
-        "cluster.json: pods[0].owner.colour: seen a member that is not known; allowed here: kind, name, uid",
-        "cluster.json: workloads[0].ref.colour: seen a member that is not known; allowed here: kind, namespace, name",
+        "cluster.json: pods[0].owner.colour: unknown field; expected one of: kind, name, uid",
+        "cluster.json: workloads[0].ref.colour: unknown field; expected one of: kind, namespace, name",
     ]
 
 
 def test_long_values_are_cut_in_messages() -> None:
-    assert flaws(plain(now="x" * 200))[0] == f"cluster.json: now: seen '{'x' * 59}…; allowed is a number"
+    assert flaws(plain(now="x" * 200))[0] == f"cluster.json: now: expected a number, got '{'x' * 59}…"
 
 
 def test_a_doubled_workload_is_seen() -> None:
     given = plain()
     given["workloads"] *= 2
 
-    assert flaws(given) == ["cluster.json: workloads: seen Deployment default web 2 times; allowed is once"]
+    assert flaws(given) == ["cluster.json: workloads: Deployment default web is listed 2 times"]

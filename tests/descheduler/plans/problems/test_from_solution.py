@@ -297,4 +297,4 @@ def test_a_plan_that_cannot_be_cut_is_refused_with_the_reason() -> None:
     refusal = to_plan(built, solution(tuple(1 for _ in built.pods)), TEMPLATE)
 
     assert isinstance(refusal, Refusal)
-    assert str(refusal) == "plan-size: the plan is too large for one object: 501 entries; allowed are 500"
+    assert str(refusal) == "plan-size: the plan is too large for one object: 501 entries; the limit is 500"
