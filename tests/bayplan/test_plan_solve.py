@@ -116,7 +116,7 @@ def test_the_command_line_goes_before_the_policy(snapshot: str, policy: str) -> 
 
 def test_what_forbids_a_plan_is_said_first(snapshot: str) -> None:
     arguments = (snapshot, "--solver", "repaired", "--no-curve")
-    why = "1 move would place default/pod4, but plan.eviction.minReadyReplicas is 1, 0 would do"
+    why = "1 move would place default/pod4, but plan.eviction.minReadyReplicas is 1, 0 would be enough"
 
     assert run(*arguments).stdout.splitlines()[0] == f"no plan: {why}"
     forbidden = solved(*arguments)["forbidden"]
