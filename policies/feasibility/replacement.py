@@ -1,7 +1,7 @@
 """The pod that kube-scheduler will have to place when a running one is evicted.
 
-A controller creates it from its template, admission adds to it, and the scheduler's profile adds its rules. What the
-running pod has beyond its template may come from admission or from a later change, so the stricter reading counts.
+A controller creates it from its template, admission mutates it, and the scheduler's profile adds its rules. Where the
+running pod differs from its template, the cause may be admission or a later change, so the stricter value is used.
 """
 
 from collections import Counter
@@ -109,7 +109,7 @@ def _requests(held: Resources, running: RequestParts, template: RequestParts) ->
 
 @lru_cache(_CACHE_SIZE)
 def _constraints(running: Constraints, template: Constraints, requests: Resources, *, admitted: bool) -> Constraints:
-    """Demand what either demands. Unless `admitted`, a toleration beyond the template may have been added by hand."""
+    """Merge the pod's and the template's constraints. Unless `admitted`, extra tolerations may be manual additions."""
     kept = (
         one for one in running.tolerations if admitted or one in template.tolerations or _is_standard(one, requests)
     )
@@ -127,7 +127,7 @@ def _constraints(running: Constraints, template: Constraints, requests: Resource
 
 
 def _is_standard(toleration: Toleration, requests: Resources) -> bool:
-    """Tell whether one of Kubernetes' own admission plugins adds a toleration."""
+    """Return whether one of Kubernetes' own admission plugins adds a toleration."""
     key = toleration.key
     return key in _TOLERATED_BY_ADMISSION or (is_extended(key) and requests[key] > 0)
 
@@ -139,7 +139,7 @@ def _union(first: tuple[T, ...], second: Iterable[T]) -> tuple[T, ...]:
 def _both(
     first: tuple[NodeSelectorTerm, ...] | None, second: tuple[NodeSelectorTerm, ...] | None
 ) -> tuple[NodeSelectorTerm, ...] | None:
-    """Return the node affinity that holds where both hold."""
+    """Return the intersection of two node affinities."""
     if first is None or second is None or first == second:
         return second if first is None else first
     empty = NodeSelectorTerm()  # matches no node, and would match some with requirements added
@@ -159,7 +159,7 @@ def _under_profile(own: Constraints, profile: SchedulerProfile, selector: LabelS
 
 
 class Replacements:
-    """Gives the pods of one snapshot as kube-scheduler will see them when it next places them."""
+    """Predicts how kube-scheduler will see each pod of a snapshot when it next places it."""
 
     def __init__(self, cluster: Cluster, scheduler: Scheduler = NO_SCHEDULER_RULES) -> None:
         self._cluster = cluster
@@ -181,7 +181,7 @@ class Replacements:
         return replace(pod, constraints=_under_profile(pod.constraints, profile, selector))
 
     def size_is_certain(self, pod: Pod) -> bool:
-        """Tell whether nothing suggests that a bound pod's replacement may request less than `of` says."""
+        """Return whether nothing suggests that a bound pod's replacement may request less than `of` says."""
         template = self._template(pod)
         if template is None:
             return True
@@ -189,7 +189,7 @@ class Replacements:
         return is_read and Counter(pod.requests.amounts) == Counter(template.request_parts.total().amounts)
 
     def _template(self, pod: Pod) -> PodTemplate | None:
-        """Return the template. That of a custom resource is not read: a pod that may have changed has its siblings."""
+        """Return a pod's template. Custom owners' templates are not read, so one may be inferred from the siblings."""
         if pod.owner is None:
             return None
         if pod.owner.kind in BUILT_IN:

@@ -11,8 +11,8 @@ from policies.values.surges import FINAL_PHASES, Cause, Surge
 
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
-POD_PREFIX: Final = "pod."  # of a pod's own scores in evidence
-_LARGE_SHARE: Final = 0.25  # a pod that takes so much of its node is a cause of any overload, however deep
+POD_PREFIX: Final = "pod."  # prefix of a pod's own scores in evidence
+_LARGE_SHARE: Final = 0.25  # a pod that uses this much of its node is a cause of any overload
 
 
 class Scope(StrEnum):
@@ -29,8 +29,8 @@ class Scope(StrEnum):
 class Refusal:
     """Why a candidate is not evicted (or a node not used).
 
-    `rail` is the rail's name as it stands in logs, events, metrics and the reference (`pdb`, `ready-floor`);
-    `message` says in one sentence what was seen and what is allowed.
+    `rail` is the rail's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
+    observed value and the limit in one sentence.
     """
 
     rail: str
@@ -43,7 +43,7 @@ class Refusal:
 
 @dataclass(frozen=True, slots=True)
 class PlacementGain:
-    """A gain that needs no signal: `holds` tells whether a node suits a pod better, `otherwise` says why not."""
+    """A gain that needs no signals: `holds` tests whether a node suits a pod better; `otherwise` says why not."""
 
     otherwise: str
     holds: Callable[[Pod, Node], bool]
@@ -69,7 +69,7 @@ class Candidate:
     evidence: Mapping[str, float] = field(default_factory=dict)
     scores: Mapping[str, float] = field(default_factory=dict)
     hypothetical: bool = False
-    gain: PlacementGain | None = None  # its rule's; None: measured headroom
+    gain: PlacementGain | None = None  # the rule's gain; None means measured headroom
     needs_extender: bool = True
     surge: bool = False
     replacement: str | None = None
@@ -79,8 +79,8 @@ class Candidate:
 class Overload:
     """An oversubscribed node's contested resource, and the pods that use it, largest first.
 
-    `gap` is how far `score` exceeds the threshold, and `needed` how much of it a move has to take off. `pressure` is
-    the part of `score` that is not use; `leverage` is how far the score falls per unit of use that leaves.
+    `gap` is how far `score` exceeds the threshold, and `needed` how much of that a move must remove. `pressure` is the
+    part of `score` that is not usage. `leverage` is how far the score falls per unit of usage removed.
     """
 
     resource: str
@@ -94,7 +94,7 @@ class Overload:
     unmeasured: tuple[Pod, ...] = ()
 
     def share(self, candidate: Candidate) -> float:
-        """Return the `R_i` of one of `pods`."""
+        """Return the score of one of `pods` on the contested resource."""
         return candidate.evidence[POD_PREFIX + self.resource]
 
     def relief(self, candidate: Candidate) -> float:
@@ -102,7 +102,7 @@ class Overload:
         return self.share(candidate) * self.leverage
 
     def suffices(self, candidate: Candidate) -> bool:
-        """Tell whether moving one of `pods` is enough by itself."""
+        """Return whether moving one of `pods` is enough by itself."""
         large = self.additive and self.share(candidate) >= _LARGE_SHARE
         return large or self.relief(candidate) >= self.needed - 1e-9  # scores are sums of floats
 
@@ -142,7 +142,7 @@ class Victim:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Outcome:
-    """What came of one proposal in the check: a victim, or none, and each candidate's refusal in order."""
+    """The result of checking one proposal: its victim, if any, and each candidate's refusal in order."""
 
     proposal: Proposal
     victim: Victim | None = None
@@ -161,7 +161,7 @@ class RecordState(StrEnum):
 
 
 class Landing(StrEnum):
-    """What became of an accepted eviction, found by whichever run comes next."""
+    """The outcome of an accepted eviction, as determined by a later run."""
 
     PENDING = "Pending"
     MOVED = "Moved"
@@ -172,7 +172,7 @@ class Landing(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Verification:
-    """What the next runs saw of the replacement.
+    """What later runs observed of the replacement pod.
 
     `ready_at` (Unix seconds) is when it, or after a timeout any new pod of the workload, became Ready.
     `before` and `after` hold the figures that were to improve (headroom of the source
@@ -192,11 +192,10 @@ class Verification:
 class EvictionRecord:
     """One attempted eviction.
 
-    `name` is the pod's UID (with `-2` … after a refusal; `observed-` before it for an observing run). `at` is when it
-    counts from, by the server's clock: its creation, and once the attempt has ended `ended_at`, which is when the pod
-    was evicted or the attempt given up. `writer` identifies the process that wrote the Intent: only it may refund it.
-    `alternatives` names the first of the nodes that were possible destinations.
-    `answer` tells what the Eviction API said. `resource_version` serves the next write.
+    `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` in an observing run.
+    `at` is the server time that limits count from: the record's creation or, once the attempt is over, `ended_at`.
+    `writer` identifies the process that wrote the Intent; only that process may refund it. `alternatives` lists the
+    best possible destinations. `answer` is the Eviction API's response. `resource_version` is for the next write.
     With `surge` the replacement starts first. Any leader may advance such a record, and while it is open the
     descheduler reads `at` as the present.
     """
@@ -235,7 +234,7 @@ class EvictionRecord:
 
     @property
     def counts(self) -> bool:
-        """Whether it uses up budgets when enforcing: everything but a definite refusal and an observation."""
+        """Whether the record counts against limits when enforcing: all do, except refusals and observations."""
         return self.state not in {RecordState.REFUSED, RecordState.OBSERVED}
 
     @property

@@ -71,7 +71,7 @@ def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iter
         room = analysis.contention.headroom_of(pod.node or "")
         where = f"{pod.node} with {'unknown headroom' if room is None else format_headroom(room)}"
         reason = (
-            f"{slo.name} is on average {format_slack(reading.average)} "
+            f"{slo.name} is on average {format_slack(reading.average or 0.0)} "
             f"(evictBelow is {format_share(slo.evict_below)}), on {where}"
         )
         yield build_candidate(analysis, pod, rule=NAME, reason=reason, slack=reading.average)
@@ -115,7 +115,7 @@ def _order(candidate: Candidate) -> tuple[float, float, str]:
 
 
 def _not_placement(roomy: Sequence[Candidate], rooms: Mapping[str, float | None], *, limit: float) -> Refusal:
-    where = _listed(f"{one.pod} on {one.node} with {format_headroom(rooms[one.node])}" for one in roomy)
+    where = _listed(f"{one.pod} on {one.node} with {format_headroom(rooms[one.node] or 0.0)}" for one in roomy)
     message = f"not a placement problem: {where}; eviction.onlyIfNodeBelow is {format_share(limit)}"
     return Refusal(NOT_PLACEMENT, message, Scope.POD)
 
