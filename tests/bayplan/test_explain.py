@@ -134,7 +134,7 @@ def test_a_node_and_an_eviction_are_explained_offline(saved):
     ("arguments", "words"),
     [
         ("pod web-0", "expected `explain pod NAMESPACE/NAME`"),
-        ("pod web-0 -n default", "got 'web-0'; -n names Bayplan's namespace, not the pod's"),
+        ("pod web-0 -n default", "got 'web-0'; -n is Bayplan's namespace, not the pod's"),
         ("pod/web-0", "expected `explain pod NAMESPACE/NAME`"),
         ("nodes n1", "expected `explain node NAME`"),
         ("sts default/web", "expected `explain workload NAMESPACE/NAME`"),
