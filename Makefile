@@ -25,89 +25,89 @@ DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:pro
 unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: help
-help: ## list the targets (this)
+help: ## show this help
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## (.*)/\1|\2/' \
 		| while IFS='|' read -r name text; do printf '  %-22s %s\n' "$$name" "$$text"; done
 
 .PHONY: test
-test: lint imports ## everything that needs no cluster: lint, imports, types of the source, unit tests
+test: lint imports ## run lint, import and type checks, and the unit tests (no cluster needed)
 	@$(MAKE) --no-print-directory -j2 types unit
 
 .PHONY: test-deep
-test-deep: $(INSTALLED) ## property tests alone, with many examples and larger clusters, anew each time (an hour)
+test-deep: $(INSTALLED) ## run the property tests with many more examples and fresh seeds (1 hour)
 	$(BIN)/pytest -n auto --dist worksteal -m hypothesis --hypothesis-profile=deep --timeout=3600
 
 .PHONY: coverage
-coverage: $(INSTALLED) ## unit tests with branch coverage and its floors
+coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thresholds
 	$(BIN)/pytest -n auto --dist worksteal --cov --cov-report=
 	$(BIN)/coverage json -q -o build/coverage.json
 	$(BIN)/python -m tests.coverage_floors build/coverage.json
 
 .PHONY: e2e
-e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## end-to-end tests on a real control plane
+e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the end-to-end tests on a real control plane
 	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
 	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
 
 .PHONY: e2e-nodes-short
-e2e-nodes-short: build-nodes ## the test on real nodes that CI runs: CPU contention, relieved by one move (90 s)
+e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves CPU contention (90 s)
 	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move
 
 .PHONY: e2e-nodes
-e2e-nodes: build-nodes ## tests on real kubelets and containers (as root); some of them with ONLY=WORD
+e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD
 	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes
 
 .PHONY: demo
-demo: $(DEMO)/.installed ## a simulated cluster in trouble, mended before your eyes (about a minute, no root)
+demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute, no root)
 	@mkdir -p build
 	$(DEMO)/bin/bayplan demo --picture build/demo.svg --html build/demo.html
 
 .PHONY: demo-cluster
-demo-cluster: $(INSTALLED) debian-packages build-control-plane ## a cluster in trouble, mended before your eyes (90 s once built)
+demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (90 s once built)
 	$(BIN)/python -m demo
 
 .PHONY: bench
-bench: $(INSTALLED) chromium build-control-plane ## speed and memory, written to docs/; one row with ROW=filter, the optimiser's with ROW=placements, the simulator's page with ROW=simulated
+bench: $(INSTALLED) chromium build-control-plane ## benchmark speed and memory, and update docs/; select with ROW=filter, ROW=placements (solver) or ROW=simulated
 	$(BIN)/python -m bench $(ROW)
 
 .PHONY: evaluate
-evaluate: $(INSTALLED) ## the experiments of docs/evaluation.md: runs what is missing, 30 minutes at a time (ARGS=--help)
+evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time (ARGS=--help)
 	$(BIN)/python -m evaluation $(ARGS)
 
 .PHONY: unit
-unit: $(INSTALLED) ## unit tests
+unit: $(INSTALLED) ## run the unit tests
 	$(BIN)/pytest -n auto --dist worksteal
 
 .PHONY: lint
-lint: $(INSTALLED) ## ruff: rules and format
+lint: $(INSTALLED) ## check style and formatting with ruff
 	$(BIN)/ruff check
 	$(BIN)/ruff format --check
 
 .PHONY: format
-format: $(INSTALLED) ## let ruff repair what it can
+format: $(INSTALLED) ## format the code and apply ruff's automatic fixes
 	$(BIN)/ruff check --fix
 	$(BIN)/ruff format
 
 .PHONY: types
-types: $(INSTALLED) ## mypy, strict; tests need no types
+types: $(INSTALLED) ## type-check the source with mypy (strict)
 	$(BIN)/mypy $(CHECKED)
 
 .PHONY: imports
-imports: $(INSTALLED) ## import-linter: the one direction of imports
+imports: $(INSTALLED) ## check the package layering with import-linter
 	$(BIN)/lint-imports
 
 .PHONY: docs
-docs: $(INSTALLED) ## write generated pages and the copies in deploy/ anew (unit tests fail when they are stale)
+docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (unit tests fail if they are stale)
 	$(BIN)/python -m bayplan.reference
 	$(BIN)/python -m bayplan.doctor.crds
 	deploy/refresh-policies
 	deploy/refresh-chart
 
 .PHONY: screenshots
-screenshots: $(INSTALLED) chromium demo ## take the pictures of the page in docs/ anew
+screenshots: $(INSTALLED) chromium demo ## regenerate the screenshots in docs/
 	$(BIN)/python -m demo.screenshots
 
 .PHONY: images
-images: ## build both images into build/images, without an engine or a registry (as root)
+images: ## build both images into build/images, without a container engine or registry (needs root)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="buildah:buildah mmdebstrap:mmdebstrap"
 	deploy/images/build
 
@@ -117,11 +117,11 @@ chart: $(HELM) ## check the Helm chart and package it into build/
 	$(HELM) package --destination build deploy/chart
 
 .PHONY: build-control-plane
-build-control-plane: $(INSTALLED) ## build etcd, Kubernetes and KWOK once into the cache (about 10 minutes)
+build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (about 10 minutes)
 	$(BIN)/python -m controlplane
 
 .PHONY: build-nodes
-build-nodes: debian-packages build-control-plane ## build kubelet and kube-proxy, and fetch containerd, once into the cache (3 minutes more)
+build-nodes: debian-packages build-control-plane ## build and cache kubelet and kube-proxy, and fetch containerd (3 more minutes)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=/usr/sbin/iptables:iptables
 	$(BIN)/python -m controlplane.nodes
 
@@ -130,7 +130,7 @@ install-prerequisites: images $(HELM) $(KUBEADM)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="/usr/sbin/dnsmasq:dnsmasq-base openssl:openssl"
 
 .PHONY: debian-packages
-debian-packages: ## install the Debian packages of the demonstration and the tests
+debian-packages: ## install the Debian packages that the demo and the tests need
 	@missing=""; \
 	for pair in $(DEBIAN); do command -v "$${pair%%:*}" >/dev/null || missing="$$missing $${pair#*:}"; done; \
 	if [ -z "$$missing" ]; then exit 0; fi; \
@@ -140,11 +140,11 @@ debian-packages: ## install the Debian packages of the demonstration and the tes
 	apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $$missing
 
 .PHONY: chromium
-chromium: ## install Debian's Chromium, in which the page is tested and timed
+chromium: ## install Debian's Chromium, to test and benchmark the page
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=chromium:chromium
 
 .PHONY: clean
-clean: ## remove the environment and everything made (the control plane stays in the cache)
+clean: ## remove the virtual environment and build output (keeps the cached control plane)
 	rm -rf .venv build .coverage .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 

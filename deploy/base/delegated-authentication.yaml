@@ -1,4 +1,4 @@
-# kube-scheduler reads here who may see its metrics. In kube-system, hence a kustomization of its own.
+# Lets kube-scheduler authenticate requests for its metrics. It lives in kube-system, so it has its own kustomization.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,5 +1,5 @@
 # Layout "base", for any cluster, managed ones too: a second kube-scheduler with the extender as loopback sidecar.
-# Apply it with `kubectl apply -k deploy/base`, better from an overlay of your own: docs/install.md.
+# Apply it with `kubectl apply -k deploy/base`, or preferably through your own overlay: docs/install.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:
@@ -17,7 +17,7 @@ configMapGenerator:
   files: [config.yaml=scheduler-configuration.yaml]
 images:
 - name: registry.k8s.io/kube-scheduler
-  newTag: v1.37.2  # set it to the version of your cluster: tested are the versions that README.md names
+  newTag: v1.37.2  # set this to your cluster's version; README.md lists the tested versions
 - name: bayplan-extender
   newTag: 0.1.0  # build it from deploy/images and set newName to your registry
 - name: bayplan-descheduler

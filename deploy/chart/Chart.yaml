@@ -1,6 +1,6 @@
 apiVersion: v2
 name: bayplan
-description: A scheduler extender and descheduler that place and repair by contention and SLO slack
+description: A scheduler extender and descheduler that place and move pods based on node contention and SLOs
 type: application
 version: 0.1.0
 appVersion: 0.1.0

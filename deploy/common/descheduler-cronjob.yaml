@@ -8,21 +8,21 @@ spec:
   schedule: "*/2 * * * *"
   # A Job on an unreachable node never finishes, deadline or not, so Forbid would stop all later runs.
   concurrencyPolicy: Allow  # only the holder of the Lease evicts
-  startingDeadlineSeconds: 60  # a late run decides on fresh state, but two at once are of no use
+  startingDeadlineSeconds: 60  # a late run still uses fresh state, but two at once are pointless
   successfulJobsHistoryLimit: 3
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:
       backoffLimit: 0  # the next run comes anyway, and sees what this one did
-      activeDeadlineSeconds: 300  # a run takes seconds, an unanswered eviction is watched for 70 s, a plan carried out in 2 min
+      activeDeadlineSeconds: 300  # a run takes seconds, an unanswered eviction is watched for 70 s, a plan takes 2 min
       template:
         metadata:
           labels: {app.kubernetes.io/component: descheduler}
         spec:
           serviceAccountName: bayplan-descheduler
-          enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which is ours
+          enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which Bayplan reads
           restartPolicy: Never
-          terminationGracePeriodSeconds: 30  # the write in hand is finished, the Lease is freed
+          terminationGracePeriodSeconds: 30  # time to finish the current write and release the Lease
           securityContext:
             runAsNonRoot: true
             runAsUser: 65532

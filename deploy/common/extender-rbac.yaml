@@ -40,10 +40,10 @@ rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [bayplan-descheduler]
-  verbs: [list, watch]  # whether a leader lives, who could compute a plan
+  verbs: [list, watch]  # to see whether a descheduler is running that could compute a plan
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  verbs: [create, patch, delete]  # its own, bayplan-extender-<pod>: a name that no rule can know
+  verbs: [create, patch, delete]  # its own, bayplan-extender-<pod>: the name is not known in advance
 - apiGroups: [""]
   resources: [pods]
   verbs: [patch]  # an annotation on its own pod wakes the pods that it refused

@@ -1,5 +1,5 @@
 # ServiceAccounts outside kube-system share the API priority level workload-low with every workload. A Lease that is
-# renewed late there costs a leader its term or ends a plan, so Leases get the level of the control plane's own.
+# renewed late there costs a leader its term or ends a plan, so Leases get the same level as the control plane's.
 apiVersion: flowcontrol.apiserver.k8s.io/v1
 kind: FlowSchema
 metadata:

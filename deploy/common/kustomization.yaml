@@ -1,4 +1,4 @@
-# What all layouts share; not applied by itself, as nothing here answers kube-scheduler.
+# What all layouts share; do not apply it alone, as it contains no extender.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

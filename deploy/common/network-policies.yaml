@@ -1,4 +1,4 @@
-# Nobody reaches Bayplan's pods but who must. On the host's network (control-plane-host) these do not apply.
+# Allows only the traffic that Bayplan needs. On the host's network (control-plane-host) these do not apply.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -20,7 +20,7 @@ spec:
   policyTypes: [Ingress]
   ingress:
   - ports:
-    - {port: admin, protocol: TCP}  # probes and metrics; the services refuse what names pods
+    - {port: admin, protocol: TCP}  # probes and metrics; routes that reveal pod names are loopback-only
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

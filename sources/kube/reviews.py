@@ -10,7 +10,7 @@ _SECONDS: Final = 2.0
 
 
 def who_am_i(api: KubeApi) -> str | None:
-    """Return the caller's user name, or None if the server does not tell."""
+    """Return the caller's user name, or None if that cannot be determined."""
     review = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
     try:
         status = api.request("POST", IDENTITY_PATH, body=review, timeout=_SECONDS).body.get("status") or {}
@@ -20,14 +20,14 @@ def who_am_i(api: KubeApi) -> str | None:
 
 
 def may_evict(api: KubeApi, namespace: str) -> bool | None:
-    """Return whether the caller may evict pods in a namespace ("" for all), or None if the server does not tell."""
+    """Return whether the caller may evict pods in a namespace ("" for all), or None if that cannot be determined."""
     return _may(
         api, {"namespace": namespace, "verb": "create", "group": "", "resource": "pods", "subresource": "eviction"}
     )
 
 
 def may_patch_pods(api: KubeApi, namespace: str) -> bool | None:
-    """Return whether the caller may patch pods in a namespace, or None if the server does not tell."""
+    """Return whether the caller may patch pods in a namespace, or None if that cannot be determined."""
     return _may(api, {"namespace": namespace, "verb": "patch", "group": "", "resource": "pods"})
 
 

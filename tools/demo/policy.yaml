@@ -1,5 +1,5 @@
-# The policy of `make demo-cluster`: the preset kubelet-psi, made quick. Every line that differs says "Demo:" and why; all
-# others are the preset's own. Do not copy these times: with them a short peak moves pods.
+# The policy of `make demo-cluster`: the preset kubelet-psi with shorter times. Each change is marked "Demo:".
+# Do not copy these times: with them, a short load spike moves pods.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
 kind: Policy  # the document type
 scope:  # which pods Bayplan places and evicts
@@ -10,7 +10,7 @@ scope:  # which pods Bayplan places and evicts
 signals:  # where values come from
   source: prometheus  # required for the queries below
   prometheus:  # how to reach it
-    url: http://prometheus.invalid:9090  # Demo: the address of the Prometheus that was started is put in here
+    url: http://prometheus.invalid:9090  # Demo: replaced with the address of the demo's Prometheus
     timeout: 5s  # per query; a third of step
   step: 2s  # Demo: not 15s. Two scrapes of the demo's Prometheus
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
@@ -45,7 +45,7 @@ signals:  # where values come from
         "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
         "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
       # Seconds since the newest sample of use or pressure, whichever is older; rates themselves look fresh for minutes.
-      # Demo: [1m:1s] twice, not [5m:15s]. With 15 s between its steps a sample counts as up to 15 s older than it is.
+      # Demo: [1m:1s] twice, not [5m:15s]. A 15 s step would overstate a sample's age by up to 15 s.
       age: >-
         time() - min by (node, instance) (
         label_replace(max by (node, instance) (max_over_time(timestamp(
@@ -58,7 +58,7 @@ signals:  # where values come from
         container_cpu_usage_seconds_total{pod!="",$selector})[1m:1s]))
       zero: 0  # an idle node
       full: 1  # every core busy; pressure can lift the score above it
-      rateWindow: 10s  # Demo: not 1m. Ten scrapes; who watches need not wait a minute for a change to show
+      rateWindow: 10s  # Demo: not 1m. Ten scrapes, so that changes show quickly
       additive: true  # cores of pods add up, so moves can be calculated
     memory:  # reclaim and swapping
       # PSI some: share of time in which at least one task waited for memory.
@@ -102,14 +102,14 @@ signals:  # where values come from
       full: 1  # some task is always waiting
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
-# Demo: one objective, of one workload.
+# Demo: one SLO for one workload.
 slos:
-- name: frontend-p99  # the slowest hundredth of the frontend's requests
+- name: frontend-p99  # the frontend's 99th percentile latency
   selector: {matchLabels: {app: frontend}}
   indicator: max by (namespace, pod) (http_request_duration_seconds{quantile="0.99"})
   age: time() - max by (namespace, pod) (timestamp(http_request_duration_seconds{quantile="0.99"}))
   atMost: 250ms
-  window: 6s  # three evaluations are averaged; a minute in earnest
+  window: 6s  # three evaluations are averaged; use a minute in production
 buoyancy:  # headroom is 1 minus the score of the most contended resource
   filterBelow: 0.1  # a node with less headroom takes no new pods
   descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
@@ -119,7 +119,7 @@ buoyancy:  # headroom is 1 minus the score of the most contended resource
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
 eviction:  # what every eviction must respect
-  mode: enforce  # Demo: not observe. It is to be seen what becomes of the pods
+  mode: enforce  # Demo: not observe. Pods are really moved
   paused: false  # set to true to stop evictions during an incident
   limits:  # rolling windows; all limits apply at once
   - {scope: workload, max: 1, window: 10m}  # a moved pod needs minutes to show whether the move helped

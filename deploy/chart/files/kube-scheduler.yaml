@@ -2,7 +2,7 @@
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 clientConnection:
-  qps: 500  # a bind is one request: the default allows 50 pods a second. The price: bursts reach the API server faster
+  qps: 500  # a bind is one request: the default allows only 50 pods a second. Bursts then hit the API server harder
   burst: 1000  # twice qps, as by default
 leaderElection:
   leaderElect: true
@@ -23,5 +23,5 @@ profiles:
   pluginConfig:
   - name: DefaultPreemption
     args:
-      minCandidateNodesPercentage: 100  # preemption may choose among all nodes, so that the extender's choice is one
+      minCandidateNodesPercentage: 100  # preemption may choose among all nodes, so the extender's choice is among the candidates
       minCandidateNodesAbsolute: 100

@@ -1,4 +1,4 @@
-# One joint decision over many nodes: placements of pending pods, moves, evictions. Written by the descheduler only; spec.abort is a person's.
+# One joint decision over many nodes: placements of pending pods, moves, evictions. Only the descheduler writes it, except for spec.abort.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -19,18 +19,18 @@ spec:
     storage: true
     # No status subresource, as for records: there is one writer, and a plan must never be seen without its phase.
     additionalPrinterColumns:
-    - {name: Phase, type: string, jsonPath: .status.phase, description: How far it got}
+    - {name: Phase, type: string, jsonPath: .status.phase, description: The plan's phase}
     - {name: Placed, type: string, jsonPath: .status.placed, description: Pending pods bound of those planned}
     - {name: Moved, type: string, jsonPath: .status.moved, description: Moved pods bound of those planned}
     - {name: Evicted, type: string, jsonPath: .status.evicted, description: Pods evicted without a new node}
-    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: Since when it exists}
+    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: When the plan was created}
     - {name: Reason, type: string, jsonPath: .status.reason, description: "Why it ended, or what it waits for"}
-    - {name: Trigger, type: string, priority: 1, jsonPath: .spec.trigger, description: What asked for it}
+    - {name: Trigger, type: string, priority: 1, jsonPath: .spec.trigger, description: What triggered the plan}
     - {name: Mode, type: string, priority: 1, jsonPath: .spec.mode, description: observe or enforce}
     schema:
       openAPIV3Schema:
         type: object
-        description: A placement plan and how far it got.
+        description: A placement plan and its progress.
         required: [spec]
         properties:
           apiVersion: {type: string}
@@ -38,16 +38,16 @@ spec:
           metadata: {type: object}
           spec:
             type: object
-            description: What was decided; only `abort` is ever changed by a person.
+            description: What was decided; users change only `abort`.
             required: [revision]
             properties:
               revision: {type: integer, description: "0: empty, holds pods back while the plan is computed. 1: with entries. Each repair adds 1."}
-              trigger: {type: string, description: "What asked for it: periodic, stable-queue, scheduling-failure, relief, keep-room or once."}
+              trigger: {type: string, description: "What triggered the plan: periodic, stable-queue, scheduling-failure, relief, keep-room or once."}
               mode: {type: string, enum: [observe, enforce], description: An observed plan is shown and not carried out.}
-              hold: {type: string, description: "What other pods may do meanwhile: reservations or all."}
+              hold: {type: string, description: "How other pods are held back while the plan runs: reservations or all."}
               blocking: {type: boolean, description: Whether pods waited while it was computed.}
-              blockSeconds: {type: number, description: How long they had to wait at most.}
-              abort: {type: string, description: Written by a person to stop the plan before its next eviction; says why.}
+              blockSeconds: {type: number, description: The longest time that they could be kept waiting.}
+              abort: {type: string, description: Set this to a reason to stop the plan before its next eviction.}
               preemptsUpTo:
                 type: integer
                 description: Pods up to this priority are placeholders, which planned pods may preempt.
@@ -71,7 +71,7 @@ spec:
                     target: {type: string, description: The node it is to run on; absent for an eviction.}
                     workload: &reference
                       type: object
-                      description: The owner people think in (Deployment, StatefulSet …); absent for a bare pod.
+                      description: The top-level owner (Deployment, StatefulSet …); absent for a bare pod.
                       required: [kind, namespace, name]
                       properties:
                         kind: {type: string, description: Its kind.}
@@ -79,7 +79,7 @@ spec:
                         name: {type: string, description: Its name.}
                     controller: &controller
                       <<: *reference
-                      description: The object that makes the pods (ReplicaSet, StatefulSet …); absent for a bare pod.
+                      description: The pod's direct controller (ReplicaSet, StatefulSet …); absent for a bare pod.
                     requests: &amounts
                       type: object
                       description: What the scheduler counts for the pod, by resource.
@@ -96,7 +96,7 @@ spec:
                           address: {type: string, description: The address; 0.0.0.0 is all.}
                     priority: {type: integer, description: The pod's priority.}
                     graceSeconds: {type: number, description: The pod's termination grace period.}
-                    reason: {type: string, description: One sentence for people.}
+                    reason: {type: string, description: Human-readable reason for this step.}
               quotas:
                 type: array
                 description: How many live pods of a controller and request vector the plan wants on a node.
@@ -106,7 +106,7 @@ spec:
                   properties:
                     controller: *controller
                     node: {type: string, description: The node.}
-                    wanted: {type: integer, description: "The absolute number; what remains is this minus those bound."}
+                    wanted: {type: integer, description: "The total number, including pods that are already bound."}
                     requests: *amounts
                     hostPorts: *ports
                     priority: {type: integer, description: The priority of these pods.}
@@ -120,22 +120,22 @@ spec:
                     controller: *controller
                     requests: *amounts
                     unplaced: {type: integer, description: How many of them may stay pending.}
-                    replicas: {type: integer, description: What the controller wanted when the plan was made.}
+                    replicas: {type: integer, description: The controller's desired replicas when the plan was made.}
                     orSmaller: {type: boolean, description: Whether pods that request less count too.}
               vector:
                 type: object
-                description: What the solver reached, by objective, the most important first.
+                description: The solver's objective values, most important first.
                 additionalProperties: {type: integer}
               writer: {type: string, description: The process that made it.}
-              policyHash: {type: string, description: The policy that decided.}
+              policyHash: {type: string, description: Hash of the policy that was used.}
           status:
             type: object
-            description: How far it got.
+            description: The plan's progress.
             properties:
               phase:
                 type: string
                 description: >-
-                  Computing, Installing, Evicting, Realising; at the end Completed, TimedOut or Aborted. An unknown word
+                  Computing, Installing, Evicting, Realising; at the end Completed, TimedOut or Aborted. Any other value
                   is read as Aborted.
               reason: {type: string, description: "Why it ended, or what it waits for."}
               placed: {type: string, description: "Pending pods bound to their node, of those planned: 2/3."}
@@ -144,13 +144,13 @@ spec:
               finishedAt: {type: string, format: date-time, description: When it ended.}
               conditions:
                 type: array
-                description: Its steps as Kubernetes words them.
+                description: The plan's steps as standard Kubernetes conditions.
                 items:
                   type: object
                   required: [type, status, lastTransitionTime]
                   properties:
                     type: {type: string, description: "Installed, Validated, Evicted or Realised."}
                     status: {type: string, description: True or False.}
-                    reason: {type: string, description: One word why.}
-                    message: {type: string, description: One sentence why.}
-                    lastTransitionTime: {type: string, format: date-time, description: Since when.}
+                    reason: {type: string, description: Machine-readable reason.}
+                    message: {type: string, description: Human-readable reason.}
+                    lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}

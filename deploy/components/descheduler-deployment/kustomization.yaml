@@ -1,5 +1,5 @@
 # The descheduler as a loop instead of a CronJob: it decides each `signals.step`, keeps watches, and can use
-# metrics-server, which has no history. To be put into the `components` of any layout.
+# metrics-server, which has no history. Add it to the `components` of any layout.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 labels:

@@ -1,4 +1,4 @@
-# Switches on the live page for `bayplan page` (docs/page.md). To be put into the `components` of any layout.
+# Switches on the live page for `bayplan page` (docs/page.md). Add it to the `components` of any layout.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 labels:

@@ -1,4 +1,4 @@
-# The right that plan.nominate needs: to write status.nominatedNodeName of pods. To be put into the `components` of any
+# The right that plan.nominate needs: to write status.nominatedNodeName of pods. Add it to the `components` of any
 # layout, and only with a policy that says plan.nominate: true.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

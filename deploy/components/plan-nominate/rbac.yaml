@@ -1,4 +1,4 @@
-# Apart from the descheduler's other rights: pods/status cannot be limited to one field, and few clusters need it.
+# Separate from the descheduler's other rights: pods/status cannot be limited to one field, and few clusters need it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

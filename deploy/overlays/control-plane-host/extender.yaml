@@ -1,4 +1,4 @@
-# One extender beside each kube-scheduler: a host without it loses nothing, its scheduler goes on without Bayplan.
+# One extender beside each kube-scheduler: if it is missing, that host's scheduler carries on without Bayplan.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -8,17 +8,17 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/component: extender}
   updateStrategy:
-    rollingUpdate: {maxUnavailable: 1}  # both of one host cannot listen on the same port
+    rollingUpdate: {maxUnavailable: 1}  # two pods on one host cannot listen on the same port
   template:
     metadata:
       labels: {app.kubernetes.io/component: extender}
     spec:
       serviceAccountName: bayplan-extender
-      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which is ours
+      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which Bayplan reads
       priorityClassName: system-node-critical
       terminationGracePeriodSeconds: 30
       hostNetwork: true  # kube-scheduler is there, and 127.0.0.1 is the one address that both know
-      dnsPolicy: ClusterFirstWithHostNet  # Prometheus is asked by its name in the cluster
+      dnsPolicy: ClusterFirstWithHostNet  # to resolve Prometheus' Service name
       nodeSelector: {node-role.kubernetes.io/control-plane: ""}
       tolerations:
       - {key: node-role.kubernetes.io/control-plane, effect: NoSchedule}
@@ -39,7 +39,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # what names pods is served only through a forwarded port
+        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
         ports:
         - {name: webhook, containerPort: 8888}
         - {name: admin, containerPort: 8889}
@@ -58,7 +58,7 @@ spec:
           timeoutSeconds: 5
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit: throttling is latency
+          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit, to avoid throttling
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

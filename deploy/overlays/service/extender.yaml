@@ -15,14 +15,14 @@ spec:
       labels: {app.kubernetes.io/component: extender}
     spec:
       serviceAccountName: bayplan-extender
-      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which is ours
+      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which Bayplan reads
       priorityClassName: system-cluster-critical
       terminationGracePeriodSeconds: 30
       topologySpreadConstraints:
       - maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
-        matchLabelKeys: [pod-template-hash]  # counting old pods, an update could put both new ones on one node
+        matchLabelKeys: [pod-template-hash]  # if old pods counted, an update could put both new ones on one node
         labelSelector:
           matchLabels: {app.kubernetes.io/component: extender}
       securityContext:
@@ -52,7 +52,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # what names pods is served only through a forwarded port
+        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
         ports:
         - {name: webhook, containerPort: 8443}
         - {name: admin, containerPort: 8889}
@@ -72,10 +72,10 @@ spec:
           timeoutSeconds: 5
         lifecycle:
           preStop:
-            sleep: {seconds: 5}  # the Service's endpoints follow first
+            sleep: {seconds: 5}  # wait until the pod is removed from the Service's endpoints
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit: throttling is latency
+          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit, to avoid throttling
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

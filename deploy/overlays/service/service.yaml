@@ -1,4 +1,4 @@
-# kube-scheduler is on the host's network and resolves no name of the cluster, hence an address that does not change.
+# kube-scheduler is on the host's network and cannot resolve cluster DNS names, so the address is fixed.
 apiVersion: v1
 kind: Service
 metadata:
@@ -10,7 +10,7 @@ spec:
   ports:
   - {name: webhook, port: 8443, targetPort: webhook}
 ---
-# The caller is a node, which no selector can name: client certificates decide who may ask.
+# The caller is a node, which no selector can name: client certificates control access.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -22,15 +22,15 @@ spec:
       labels: {app.kubernetes.io/component: scheduler}
     spec:
       serviceAccountName: bayplan-scheduler
-      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which is ours
-      schedulerName: default-scheduler  # it cannot place itself
+      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which Bayplan reads
+      schedulerName: default-scheduler  # it cannot schedule itself
       priorityClassName: system-cluster-critical
       terminationGracePeriodSeconds: 30
       topologySpreadConstraints:
       - maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
-        matchLabelKeys: [pod-template-hash]  # counting old pods, an update could put both new ones on one node
+        matchLabelKeys: [pod-template-hash]  # if old pods counted, an update could put both new ones on one node
         labelSelector:
           matchLabels: {app.kubernetes.io/component: scheduler}
       securityContext:
@@ -62,7 +62,7 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: scheduler-configuration, mountPath: /etc/kube-scheduler, readOnly: true}
-      # An ordinary container: were it a native sidecar, kube-scheduler would not start before it, and Bayplan fails open.
+      # Not a native sidecar: kube-scheduler must be able to start without it, as Bayplan fails open.
       - name: extender
         image: bayplan-extender
         args: [extender, run, --host=127.0.0.1, --port=8888, --admin-host=0.0.0.0, --admin-port=8889, --log-format=json]
@@ -73,7 +73,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # what names pods is served only through a forwarded port
+        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
         ports:
         - {name: admin, containerPort: 8889}
         startupProbe:
@@ -91,10 +91,10 @@ spec:
           timeoutSeconds: 5
         lifecycle:
           preStop:
-            sleep: {seconds: 5}  # kube-scheduler ends first, so that no call meets a closed port
+            sleep: {seconds: 5}  # let kube-scheduler exit first, so that no call hits a closed port
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit: throttling is latency
+          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit, to avoid throttling
         securityContext: *unprivileged
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}

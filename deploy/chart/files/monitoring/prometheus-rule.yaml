@@ -9,69 +9,69 @@ spec:
   - name: bayplan
     rules:
     - alert: BayplanGone
-      annotations: {summary: "no extender is scraped: the others are silent then"}
+      annotations: {summary: "No extender is being scraped, so most other Bayplan alerts cannot fire"}
       labels: {severity: warning}
       expr: absent(bayplan_extender_policy)
       for: 10m
     - alert: BayplanExtenderFailsOpen
-      annotations: {summary: "pods are placed as if Bayplan were not there"}
+      annotations: {summary: "The extender is failing open: pods are scheduled without Bayplan's checks"}
       labels: {severity: warning}
       expr: rate(bayplan_extender_failed_open_total[10m]) > 0
       for: 10m
     - alert: BayplanExtenderSlow
-      annotations: {summary: "kube-scheduler gives up after its httpTimeout"}
+      annotations: {summary: "The extender's p99 latency is above 100 ms; kube-scheduler skips it after httpTimeout"}
       labels: {severity: warning}
       expr: histogram_quantile(0.99, sum by (le) (rate(bayplan_extender_request_seconds_bucket[10m]))) > 0.1
       for: 10m
     - alert: BayplanSignalsMissing
-      annotations: {summary: "a fifth of the nodes or more is not measured: nobody is evicted for contention"}
+      annotations: {summary: "Over 20% of nodes have no fresh signals, so no pods are evicted for contention"}
       labels: {severity: warning}
       expr: sum by (resource) (bayplan_extender_signal_nodes{state!="fresh"}) > 0.2 * sum by (resource) (bayplan_extender_signal_nodes)
       for: 15m
     - alert: BayplanPolicyRejected
-      annotations: {summary: "nothing is evicted, and the extender keeps the old policy; /readyz has the error"}
+      annotations: {summary: "The policy is invalid: evictions have stopped and the extender keeps the old policy; see /readyz"}
       labels: {severity: warning}
       expr: increase(bayplan_extender_policies_total{result="rejected"}[1h]) > 0
     - alert: BayplanPoliciesDiffer
-      annotations: {summary: "two versions of the policy are in force for longer than a rollout takes"}
+      annotations: {summary: "Extender replicas have been using different policies for 15 minutes"}
       labels: {severity: warning}
       expr: count(count by (hash) (bayplan_extender_policy == 1)) > 1
       for: 15m
     - alert: BayplanNoCycle
-      annotations: {summary: "loop or CronJob: the report's total stands still, or there never was one"}
+      annotations: {summary: "The descheduler has not completed a cycle in 30 minutes"}
       labels: {severity: warning}
       expr: >-
         increase(bayplan_descheduler_total{what="cycles"}[30m]) == 0
         or absent(bayplan_descheduler_total{what="cycles"}) and on() bayplan_extender_policy
       for: 15m
     - alert: BayplanDeschedulerUnhealthy
-      annotations: {summary: "neither acting, observing nor paused; `kubectl get deschedulerreport` has state and cause"}
+      annotations: {summary: "The descheduler is not acting, observing or paused; see `kubectl get deschedulerreport`"}
       labels: {severity: warning}
       expr: max(bayplan_descheduler_state{state!~"acting|observing|paused"}) == 1
       for: 15m
     - alert: BayplanEvictionsDoNotHelp
-      annotations: {summary: "replacements come back to the same node, or do not get Ready"}
+      annotations: {summary: "Most replacements return to the same node or do not become Ready"}
       labels: {severity: warning}
       expr: >-
         sum(increase(bayplan_descheduler_total{what="outcomes",result=~"Returned|TimedOut"}[6h]))
         > (sum(increase(bayplan_descheduler_total{what="outcomes",result="Moved"}[6h])) or vector(0))
     - alert: BayplanEvictionUnknown
-      annotations: {summary: "a call without an answer that no process can settle any more"}
+      annotations: {summary: "The outcome of an eviction request has been unknown for 30 minutes"}
       labels: {severity: warning}
       expr: sum(bayplan_eviction_records{state=~"Intent|Unknown"}) > 0
       for: 30m
     - alert: BayplanPlansFail
-      annotations: {summary: "loop only; more than half of the plans of a day; bayplan_descheduler_plan_ends_total says why"}
+      annotations: {summary: "Most plans in the last day failed; see bayplan_descheduler_plan_ends_total (Deployment only)"}
       labels: {severity: warning}
       expr: >-
         sum(increase(bayplan_descheduler_plans_total{outcome=~"Aborted|TimedOut"}[1d]))
         > (sum(increase(bayplan_descheduler_plans_total{outcome="Completed"}[1d])) or vector(0))
       for: 1h
     - alert: BayplanSolverRejected
-      annotations: {summary: "loop only; an answer broke a rule; nothing happened but that it was thrown away"}
+      annotations: {summary: "A solver result failed validation and was discarded (Deployment only)"}
       labels: {severity: warning}
       expr: increase(bayplan_descheduler_plan_rejected_total[1h]) > 0
     - alert: BayplanCycleFails
-      annotations: {summary: "loop only; the traceback is in the log"}
+      annotations: {summary: "A descheduler cycle crashed; see the traceback in its log (Deployment only)"}
       labels: {severity: warning}
       expr: increase(bayplan_descheduler_cycles_total{result="failed"}[15m]) > 0

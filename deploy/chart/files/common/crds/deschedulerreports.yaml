@@ -1,4 +1,4 @@
-# What the last run decided and running totals: a CronJob's run is too short to be scraped. Written by the descheduler only.
+# The last run's decisions and running totals, as a CronJob's run is too short to scrape. Only the descheduler writes it.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -16,16 +16,16 @@ spec:
   - name: v1alpha1
     served: true
     storage: true
-    # No status subresource, as for records: there is one writer, and one call must do.
+    # No status subresource, as for records: there is one writer, and one request must be enough.
     additionalPrinterColumns:
     - {name: Last-Run, type: date, jsonPath: .status.lastRun.at, description: When the last run began}
     - {name: Mode, type: string, jsonPath: .status.lastRun.mode, description: observe or enforce}
     - {name: State, type: string, jsonPath: .status.state, description: What the descheduler is doing}
-    - {name: Summary, type: string, jsonPath: .status.lastRun.summary, description: The last run in a few words}
+    - {name: Summary, type: string, jsonPath: .status.lastRun.summary, description: Summary of the last run}
     - {name: Cause, type: string, jsonPath: .status.cause, description: Why it is in that state}
-    - {name: Duration, type: number, priority: 1, jsonPath: .status.lastRun.duration, description: Seconds it took}
+    - {name: Duration, type: number, priority: 1, jsonPath: .status.lastRun.duration, description: Duration in seconds}
     - {name: Policy, type: string, priority: 1, jsonPath: .status.lastRun.policyHash, description: The policy's hash}
-    - {name: Stale-At, type: string, priority: 1, jsonPath: .status.staleAt, description: When the state is outdated}
+    - {name: Stale-At, type: string, priority: 1, jsonPath: .status.staleAt, description: When the state becomes stale}
     schema:
       openAPIV3Schema:
         type: object
@@ -34,10 +34,10 @@ spec:
           apiVersion: {type: string}
           kind: {type: string}
           metadata: {type: object}
-          spec: {type: object, description: Nothing is asked of it.}
+          spec: {type: object, description: Unused.}
           status:
             type: object
-            description: What happened.
+            description: The descheduler's state and recent results.
             properties:
               state:
                 type: string
@@ -56,7 +56,7 @@ spec:
                   properties:
                     type: {type: string, description: "The state, such as Acting or PolicyRejected."}
                     status: {type: string, description: True or False.}
-                    reason: {type: string, description: "This state if it applies, else the descheduler's."}
+                    reason: {type: string, description: "This condition's state if it is true, otherwise the current state."}
                     message: {type: string, description: "The cause, if it applies."}
                     lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}
               lastRun:
@@ -64,10 +64,10 @@ spec:
                 description: The last run of the leader.
                 properties:
                   at: {type: string, format: date-time, description: "When it began, by the API server's clock."}
-                  duration: {type: number, description: Seconds it took.}
+                  duration: {type: number, description: Duration in seconds.}
                   mode: {type: string, description: observe or enforce.}
-                  policyHash: {type: string, description: The policy that decided.}
-                  summary: {type: string, description: The run in a few words.}
+                  policyHash: {type: string, description: Hash of the policy that was used.}
+                  summary: {type: string, description: Summary of the run.}
                   omitted: {type: integer, description: Decisions left out of the list below.}
                   decisions:
                     type: array
@@ -77,15 +77,15 @@ spec:
                       properties:
                         decision: {type: string, description: What was decided.}
                         rule: {type: string, description: The rule.}
-                        trouble: {type: string, description: What is wrong.}
+                        trouble: {type: string, description: The problem that the rule found.}
                         node: {type: string, description: The node in question.}
                         pod: {type: string, description: "The pod, namespace/name."}
-                        workload: {type: string, description: Whose pod it is.}
+                        workload: {type: string, description: The pod's workload.}
                         destination: {type: string, description: The node expected to take the replacement.}
-                        reason: {type: string, description: The numbers that decided.}
+                        reason: {type: string, description: The measurements behind the decision.}
                         rail: {type: string, description: The rail that refused.}
-                        message: {type: string, description: What the rail saw and what it allows.}
-                        answer: {type: string, description: What the Eviction API said.}
+                        message: {type: string, description: Why the rail refused.}
+                        answer: {type: string, description: The Eviction API's response.}
                   refusals: &counts
                     type: object
                     description: Refusals of the run by rail.
@@ -95,28 +95,28 @@ spec:
                     description: Decisions of the run by rule.
                   troubles:
                     type: object
-                    description: What kept a step of the run from being done, by step.
+                    description: Errors of the run by step.
                     additionalProperties: {type: string}
               lastPlan:
                 type: object
                 description: The last placement plan of the leader.
                 properties:
-                  name: {type: string, description: Its name.}
+                  name: {type: string, description: The plan's name.}
                   at: {type: string, format: date-time, description: "When it was made, by the API server's clock."}
-                  trigger: {type: string, description: What asked for it.}
+                  trigger: {type: string, description: What triggered the plan.}
                   mode: {type: string, description: observe or enforce.}
                   phase: {type: string, description: How it ended.}
-                  reason: {type: string, description: Why it ended so.}
+                  reason: {type: string, description: Why the plan ended.}
                   placed: {type: string, description: "Pods placed, of those planned."}
                   moved: {type: string, description: "Pods moved, of those planned."}
                   evicted: {type: string, description: "Pods evicted without a new node, of those planned."}
               noPlan:
                 type: object
-                description: Why no plan places the pods that wait; gone once there is one, or nobody waits.
+                description: Why no plan can place the pending pods. Removed once there is a plan or no pod is pending.
                 properties:
                   at: {type: string, format: date-time, description: "When that was found, by the API server's clock."}
-                  trigger: {type: string, description: What asked for a plan.}
-                  reason: {type: string, description: "What forbids one, and the value that would do."}
+                  trigger: {type: string, description: What triggered the attempt.}
+                  reason: {type: string, description: "The setting that prevents a plan, and a value that would allow one."}
               totals:
                 <<: *counts
-                description: Running totals since the report exists, such as refusals/<rail>; the extender exports them.
+                description: Running totals since the report was created, such as refusals/<rail>; the extender exports them.

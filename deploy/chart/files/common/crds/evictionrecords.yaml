@@ -5,7 +5,7 @@ metadata:
   name: evictionrecords.bayplan.dev
 spec:
   group: bayplan.dev
-  scope: Namespaced  # they live in Bayplan's own namespace, whoever's pod they are about
+  scope: Namespaced  # they live in Bayplan's own namespace, whatever the pod's namespace
   names:
     plural: evictionrecords
     singular: evictionrecord
@@ -22,14 +22,14 @@ spec:
     - {name: Namespace, type: string, jsonPath: .spec.pod.namespace, description: The pod's namespace}
     - {name: Pod, type: string, jsonPath: .spec.pod.name, description: The pod's name}
     - {name: Node, type: string, jsonPath: .spec.node, description: Where it ran}
-    - {name: Rule, type: string, jsonPath: .spec.rule, description: The rule that wanted it moved}
-    - {name: State, type: string, jsonPath: .status.state, description: How far the attempt got}
-    - {name: Landing, type: string, jsonPath: .status.landing, description: What became of it}
+    - {name: Rule, type: string, jsonPath: .spec.rule, description: The rule that proposed the eviction}
+    - {name: State, type: string, jsonPath: .status.state, description: State of the eviction request}
+    - {name: Landing, type: string, jsonPath: .status.landing, description: Outcome for the replacement}
     - {name: Surge, type: string, jsonPath: .status.surge.phase, description: The phase of a move that starts the replacement first}
-    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: Since when it counts}
+    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: When the record was created}
     - {name: Landed-On, type: string, priority: 1, jsonPath: .status.node, description: Where the replacement runs}
-    - {name: Reason, type: string, priority: 1, jsonPath: .spec.reason, description: The numbers that decided}
-    - {name: Answer, type: string, priority: 1, jsonPath: .status.answer, description: What the Eviction API said}
+    - {name: Reason, type: string, priority: 1, jsonPath: .spec.reason, description: The measurements behind the decision}
+    - {name: Answer, type: string, priority: 1, jsonPath: .status.answer, description: The Eviction API's response}
     - {name: Surge-Message, type: string, priority: 1, jsonPath: .status.surge.message, description: What a surge waits for or why it ended}
     schema:
       openAPIV3Schema:
@@ -42,7 +42,7 @@ spec:
           metadata: {type: object}
           spec:
             type: object
-            description: What was to be evicted and why; does not change.
+            description: The pod to evict and the reason. Never changes.
             required: [pod, node, rule, reason]
             properties:
               pod:
@@ -56,7 +56,7 @@ spec:
               node: {type: string, description: The node it ran on.}
               workload: &reference
                 type: object
-                description: The owner people think in (Deployment, StatefulSet, Job …); absent for a bare pod.
+                description: The top-level owner (Deployment, StatefulSet, Job …); absent for a bare pod.
                 required: [kind, namespace, name]
                 properties:
                   kind: {type: string, description: Its kind.}
@@ -64,13 +64,13 @@ spec:
                   name: {type: string, description: Its name.}
               controller:
                 <<: *reference
-                description: The object that makes the pods (ReplicaSet, StatefulSet …); absent for a bare pod.
-              rule: {type: string, description: "The rule that wanted it moved: soft-slo or buoyancy."}
-              reason: {type: string, description: One sentence with the numbers that decided.}
+                description: The pod's direct controller (ReplicaSet, StatefulSet …); absent for a bare pod.
+              rule: {type: string, description: "The rule that proposed the eviction: soft-slo or buoyancy."}
+              reason: {type: string, description: Human-readable reason with the measurements behind it.}
               destination: {type: string, description: The node that was expected to take the replacement.}
               alternatives:
                 type: array
-                description: The first of the nodes that could have taken the replacement, most headroom first.
+                description: The best nodes that could have taken the replacement, most headroom first.
                 items: {type: string}
               evidence: &figures
                 type: object
@@ -79,27 +79,27 @@ spec:
               mode:
                 type: string
                 enum: [observe, enforce]
-                description: An observed record tells what would have happened; it never counts when enforcing.
-              writer: {type: string, description: The process that wrote it; only this one may refund it.}
-              policyHash: {type: string, description: The policy that decided.}
+                description: A record from observe mode shows what would have happened, and is ignored in enforce mode.
+              writer: {type: string, description: The process that wrote the record. Only it may refund the eviction to the limits.}
+              policyHash: {type: string, description: Hash of the policy that was used.}
           status:
             type: object
-            description: How far it got and what became of it.
+            description: Progress and outcome of the eviction.
             properties:
               state:
                 type: string
                 description: >-
                   Intent, Unknown and Denied (by a webhook) count as if the eviction had happened; Refused does not;
-                  Observed is of an observing run. An unknown word is read as Unknown.
+                  Observed is used in observe mode. Any other value is read as Unknown.
               answer: {type: string, description: What the Eviction API answered.}
               endedAt:
                 type: number
                 description: >-
-                  When the pod was evicted or the attempt given up, in Unix seconds; windows and rests count from here,
-                  from the creation while it is absent.
+                  When the pod was evicted or the attempt given up, in Unix seconds; limits and cool-downs count from this time,
+                  or from the record's creation if it is not set.
               landing:
                 type: string
-                description: "What became of an accepted eviction: Pending, Moved, Returned, ScaledDown or TimedOut."
+                description: "Outcome of an accepted eviction: Pending, Moved, Returned, ScaledDown or TimedOut."
               replacement:
                 type: object
                 description: The pod that took its place.
@@ -110,10 +110,10 @@ spec:
               readyAt: {type: number, description: "When the replacement, or a later pod of its workload, was ready, in Unix seconds."}
               before:
                 <<: *figures
-                description: What was to improve, as measured at the eviction.
+                description: The measurements that the move should improve, taken at the eviction.
               after:
                 <<: *figures
-                description: The same once the replacement was ready.
+                description: The same measurements, taken once the replacement was ready.
               surge:
                 type: object
                 description: Set if the replacement starts before the pod is evicted. Any leader advances it.
@@ -122,7 +122,7 @@ spec:
                     type: string
                     description: >-
                       Recorded, Detached, Landed, Evicting or GivingBack while it is open; then Done, Undone (the pod
-                      stays) or Abandoned (the pod ended by itself). Observed is of an observing run.
+                      stays) or Abandoned (the pod ended by itself). Observed is used in observe mode.
                   deadline: {type: string, format: date-time, description: When the pod is given back at the latest.}
                   generation: {type: integer, description: The Deployment's at the start; a newer one ends the surge.}
                   plan: {type: string, description: "The plan that drives it, if one does."}

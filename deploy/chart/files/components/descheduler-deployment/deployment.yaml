@@ -12,13 +12,13 @@ spec:
       labels: {app.kubernetes.io/component: descheduler}
     spec:
       serviceAccountName: bayplan-descheduler
-      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which is ours
-      terminationGracePeriodSeconds: 30  # the write in hand is finished, the Lease is freed
+      enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which Bayplan reads
+      terminationGracePeriodSeconds: 30  # time to finish the current write and release the Lease
       topologySpreadConstraints:
       - maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
-        matchLabelKeys: [pod-template-hash]  # counting old pods, an update could put both new ones on one node
+        matchLabelKeys: [pod-template-hash]  # if old pods counted, an update could put both new ones on one node
         labelSelector:
           matchLabels: {app.kubernetes.io/component: descheduler}
       securityContext:
@@ -38,7 +38,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # what names pods is served only through a forwarded port
+        - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
         ports:
         - {name: admin, containerPort: 8889}
         startupProbe:
