@@ -37,6 +37,10 @@ test: lint imports ## run lint, import and type checks, and the unit tests (no c
 test-deep: $(INSTALLED) ## run the property tests with many more examples and fresh seeds (1 hour)
 	$(BIN)/pytest -n auto --dist worksteal -m hypothesis --hypothesis-profile=deep --timeout=3600
 
+.PHONY: test-crashes
+test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the descheduler while it surges (12 minutes; ARGS=--help)
+	$(BIN)/python -m evaluation.crashes $(ARGS)
+
 .PHONY: coverage
 coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thresholds
 	$(BIN)/pytest -n auto --dist worksteal --cov --cov-report=

@@ -1,0 +1,33 @@
+"""A few of the runs of `make test-crashes`, and proof that they would notice a descheduler that does harm."""
+
+from collections import Counter
+
+from descheduler import detaching
+from evaluation.crashes.runs import run
+from policies.eviction import moves
+
+
+def test_killed_deschedulers_leave_no_gap_and_no_pod_detached():
+    runs = [run(seed) for seed in range(1, 7)]
+
+    counts = sum((one.counts for one in runs), Counter())
+    assert [finding for one in runs for finding in one.findings] == []
+    assert {"surges evicted", "surges given back", "killed before", "killed after", "no answer"} <= counts.keys()
+
+
+def finds(words):
+    return any(words in finding for seed in range(1, 7) for finding in run(seed).findings)
+
+
+def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
+    monkeypatch.setattr(detaching, "give_back", lambda *_, **__: True)
+
+    assert finds("is still detached")
+
+
+def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
+    monkeypatch.setattr(moves, "_why_waiting", lambda new, *_: None if new else (moves.Cause.NOT_CREATED, ""))
+    monkeypatch.setattr(moves, "last_refusal", lambda *_: None)
+    monkeypatch.setattr("descheduler.evictor._check_replacement", lambda *_: None)
+
+    assert finds("Ready pods left, expected")
