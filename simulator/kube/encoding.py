@@ -81,7 +81,10 @@ def encode_template(template: PodTemplate) -> Raw:
         soft_spread=template.soft_spread,
         claims=template.claims,
     )
-    return {"metadata": {"labels": dict(template.labels)}, "spec": _pod_spec(pod)}
+    spec = _pod_spec(pod)
+    if template.probed:
+        spec["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
+    return {"metadata": {"labels": dict(template.labels)}, "spec": spec}
 
 
 def encode_owner(owner: Owner) -> Raw:

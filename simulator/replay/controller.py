@@ -1,7 +1,7 @@
 """The controller that makes a simulated cluster follow a recording, in place of the workload controllers.
 
 Each recorded pod has one simulated counterpart: at first a copy of the pod, and a replacement once the replay has
-evicted that copy.
+evicted that copy. During a surge, the detached pod stays the counterpart until it is evicted.
 """
 
 from collections import Counter
@@ -11,10 +11,11 @@ from dataclasses import dataclass, replace
 from policies.feasibility.replacement import Replacements
 from policies.values.cluster import Cluster
 from policies.values.pods import Phase, Pod
+from policies.values.surges import TEMPLATE_HASH
 from simulator.kube.encoding import encode_pod
 from simulator.kube.objects import Raw, ServedKind, kind_of
 from simulator.kube.server import ApiServer
-from simulator.kube.store import Key, StoreChange, key_of
+from simulator.kube.store import Key, StoreChange, controller_of, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer
 from simulator.replay.objects import pdb_object, supporting_objects
 from sources.kube.decode_pods import decode_pod
@@ -50,6 +51,7 @@ class ReplayController:
         self._counterparts: dict[str, Raw] = {}  # by recorded UID
         self._origins: dict[str, str] = {}  # maps the current counterpart's UID to the recorded UID
         self._replacements: Counter[str] = Counter()
+        self._surged: dict[str, Key] = {}  # the replacements of detached counterparts, by recorded UID
 
     def follow(self, state: Cluster) -> None:
         """Apply the differences between the last recorded state and this one."""
@@ -83,14 +85,37 @@ class ReplayController:
         pod = self.state.pods[uid]
         if pod.owner is None or pod.terminating:
             return
-        keeps_name = pod.owner.kind == "StatefulSet"
-        if change.type == "DELETED" or ("deletionTimestamp" in meta and not keeps_name):
+        if change.type == "DELETED" or ("deletionTimestamp" in meta and pod.owner.kind != "StatefulSet"):
             del self._origins[meta["uid"]]
-            self._replacements[uid] += 1
-            suffix, now = f"-r{self._replacements[uid]}", writer.clock.now()
-            name = pod.name if keeps_name else pod.name + suffix
-            made = Replacements(self.state).of(pod)
-            self._put(uid, replace(_pending(made, now), name=name, uid=uid + suffix, created_at=now), writer)
+            surged = writer.store.get(PODS, self._surged.pop(uid, ("", "")))
+            if surged is None or "deletionTimestamp" in surged["metadata"]:
+                self._put(uid, self._replacement(pod, writer), writer)
+            else:
+                self._origins[surged["metadata"]["uid"]] = uid
+                self.react(replace(change, type="MODIFIED", now=surged), writer)
+        elif controller_of(change.now) is None:
+            self._follow_surge(pod, change.now, writer)
+
+    def _replacement(self, pod: Pod, writer: Writer) -> Pod:
+        self._replacements[pod.uid] += 1
+        suffix, now = f"-r{self._replacements[pod.uid]}", writer.clock.now()
+        name = pod.name if pod.owner is not None and pod.owner.kind == "StatefulSet" else pod.name + suffix
+        made = Replacements(self.state).of(pod)
+        return replace(_pending(made, now), name=name, uid=pod.uid + suffix, created_at=now)
+
+    def _follow_surge(self, pod: Pod, raw: Raw, writer: Writer) -> None:
+        """Start a replacement for a detached counterpart; once that is given back, adopt it and delete the other."""
+        if TEMPLATE_HASH in raw["metadata"]["labels"]:
+            self._end_surge(pod.uid, writer)
+            owners = [one | {"controller": True} for one in raw["metadata"]["ownerReferences"]]
+            writer.patch(PODS, key_of(raw), {"metadata": {"ownerReferences": owners}})
+        elif pod.uid not in self._surged:
+            made = encode_pod(self._replacement(pod, writer), now=writer.clock.now())
+            self._surged[pod.uid] = key_of(writer.put(made, PODS))
+
+    def _end_surge(self, uid: str, writer: Writer) -> None:
+        if (key := self._surged.pop(uid, None)) is not None and writer.store.get(PODS, key) is not None:
+            writer.delete(PODS, key, DeleteOptions())
 
     def gets_ready(self, raw: Raw) -> bool:
         """Return whether a started pod becomes Ready. It does not while the recorded pod is bound but not Ready."""
@@ -144,6 +169,9 @@ class ReplayController:
         raw = self._counterparts.get(pod.uid)
         if raw is None or "deletionTimestamp" in raw["metadata"]:
             return
+        if pod.uid in self._surged and not pod.terminating:
+            return  # the recorded labels and owner would undo the surge
+        self._end_surge(pod.uid, writer)
         live = decode_pod(raw)
         if pod.node is not None and (live.uid, live.node) == (pod.uid, pod.node):
             self._put(pod.uid, pod, writer)
@@ -154,6 +182,7 @@ class ReplayController:
         self._put(pod.uid, replace(live, **{name: getattr(pod, name) for name in copied}), writer)
 
     def _remove(self, uid: str, writer: Writer) -> None:
+        self._end_surge(uid, writer)
         raw = self._counterparts.pop(uid, None)
         if raw is not None:
             del self._origins[raw["metadata"]["uid"]]

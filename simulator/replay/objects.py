@@ -8,6 +8,7 @@ from typing import Final
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
 from policies.values.pods import Owner, Phase, Pod
+from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from simulator.kube.encoding import (
     encode_node,
@@ -124,15 +125,23 @@ def _workload(workload: Workload) -> Raw:
     """Encode a workload. Any rollout is represented by a status that lags behind the spec."""
     ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
     plural = f"{ref.kind.lower()}s" if ref.kind in _LISTED_KINDS else SCALABLE_KIND.plural
-    meta = {"uid": workload.uid, "generation": 1 + rolling, "annotations": dict(workload.annotations)}
+    generation = max(1, workload.strategy.generation) if workload.strategy else 1
+    meta = {"uid": workload.uid, "generation": generation + rolling, "annotations": dict(workload.annotations)}
     status = {
-        "observedGeneration": 1,
+        "observedGeneration": generation,
         "replicas": wanted + rolling,
         "updatedReplicas": wanted,
         "updateRevision": workload.update_revision,
     }
     head = manifest(plural, namespace=ref.namespace, name=ref.name, **meta)
-    return head | {"spec": {"replicas": wanted}, "status": status}
+    return head | {"spec": {"replicas": wanted} | _strategy(workload.strategy), "status": status}
+
+
+def _strategy(strategy: Strategy | None) -> Raw:
+    if strategy is None:
+        return {}
+    how = {"type": "Recreate"} if strategy.recreate else {"rollingUpdate": {"maxSurge": strategy.max_surge}}
+    return {"strategy": how, "paused": strategy.paused, "minReadySeconds": int(strategy.min_ready_seconds)}
 
 
 def _controller(owner: Owner, workload: Workload, pods: Sequence[Pod]) -> Raw:
@@ -153,6 +162,6 @@ def pdb_object(pdb: Pdb) -> Raw:
         "selector": None if pdb.selector is None else encode_selector(pdb.selector),
         "unhealthyPodEvictionPolicy": "AlwaysAllow" if pdb.always_allows_unhealthy else "IfHealthyBudget",
     }
-    if pdb.disruptions_allowed is None:
+    if pdb.disruptions_allowed is None or pdb.never_allows:
         spec["minAvailable"] = "100%"
     return manifest("poddisruptionbudgets", namespace=pdb.namespace, name=pdb.name) | {"spec": spec}

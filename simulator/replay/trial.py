@@ -113,7 +113,8 @@ def recording_notes(recording: Recording) -> Iterator[str]:
     """Yield notes on what a replay of this recording simulates or cannot know."""
     yield (
         "kube-scheduler, kubelets and controllers are simulated. An evicted pod uses its whole grace period; its "
-        "replacement is Ready 2 s after binding."
+        "replacement is Ready 2 s after binding. Services, NetworkPolicies and quotas, which can forbid a surge, are "
+        "not recorded."
     )
     if recording.from_snapshot:
         yield "A snapshot has no signals and no changes: only scheduling and plans are replayed."

@@ -11,9 +11,12 @@ from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import POD_GROUP, POD_GROUP_KINDS, Constraints, Group, NodeVolume, Owner
 from policies.values.resources import LabelSelector
+from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Attachment
+from simulator.controllers.workloads import active
 from simulator.kube.encoding import encode_pod
+from simulator.kube.objects import merged
 from simulator.kube.server import ApiServer
 from simulator.replay.objects import recorded_states, supporting_objects
 from simulator.replay.trial import ReplayTrial
@@ -93,6 +96,41 @@ def test_a_recorded_template_protects_its_pods(file, masked):
     found = replay(record(file, state, masked=masked))
 
     assert (found.rails, found.outcome.evictions) == ({"template"}, [])
+
+
+def surging(**strategy):
+    """Return a cluster whose only replica of `web` may surge, unless its strategy forbids it."""
+    pod = replace(PODS[0], labels={"pod-template-hash": "rs"})
+    template = PodTemplate(controller_uid=pod.owner.uid, labels=pod.labels, probed=True)
+    state = cluster([pod], [make_workload(wanted=1, strategy=Strategy(generation=7, **strategy))])
+    return replace(state, templates={template.controller_uid: template})
+
+
+@pytest.mark.parametrize("masked", [False, True])
+def test_a_single_replica_surges(file, masked):
+    found = replay(record(file, surging(), past=60, masked=masked), eviction={"surge": {"enabled": True}})
+
+    (move,) = found.outcome.evictions
+    assert (move.surge.phase, move.verification.replacement) == ("Done", f"{move.pod}-r1")
+
+
+def test_a_surge_that_is_given_back_leaves_the_recorded_pod(file):
+    trial = ReplayTrial(record(file, surging(), past=60), policy(eviction={"surge": {"enabled": True}}))
+    server = trial.cluster.server
+    with closing(trial.cluster):
+        for _ in trial.steps():
+            if len(server.all("pods", "default")) == 2:
+                server.put(merged(server.find("nodes", "n1"), {"spec": {"unschedulable": True}}))
+
+    (pod,) = active(server.all("pods", "default"))
+    assert (pod["metadata"]["name"], pod["metadata"]["ownerReferences"][0]["controller"]) == ("web-0", True)
+    assert [one["status"]["surge"]["cause"] for one in server.all("evictionrecords")] == ["drain"]
+
+
+def test_a_recorded_strategy_forbids_the_surge(file):
+    found = replay(record(file, surging(recreate=True)), eviction={"surge": {"enabled": True}})
+
+    assert (found.rails, found.outcome.evictions) == ({"ready-floor"}, [])
 
 
 def budget(allowed):
