@@ -65,7 +65,7 @@ class Readiness:
         }
 
 
-Explain = Callable[[str, str], dict[str, Any] | None]
+Explain = Callable[..., dict[str, Any] | None]  # namespace, name and, if one is asked for, a scheduler
 
 
 def create_admin_app(
@@ -107,7 +107,7 @@ def create_admin_app(
         namespace, _, name = pod.partition("/")
         if not _NAME.fullmatch(namespace) or not _NAME.fullmatch(name):
             return _json({"error": f"expected pod=<namespace>/<name>, got {pod!r}"}, status=400)
-        found = explain(namespace, name)
+        found = explain(namespace, name, *request.args.getlist("scheduler")[:1])
         if found is None:
             return _json({"error": f"pod {pod} does not exist or cannot be read"}, status=404)
         return _json(found)

@@ -7,7 +7,7 @@ import gc
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from flask import Flask
@@ -159,13 +159,17 @@ class ExtenderService:
         self._around.close()
         self._watch.join(within)
 
-    def explain(self, namespace: str, name: str) -> dict[str, Any] | None:
-        """Return the filter and prioritize results for a pod on every known node; None if there is no such pod."""
+    def explain(self, namespace: str, name: str, scheduler: str = "") -> dict[str, Any] | None:
+        """Return the filter and prioritize results for a pod on every known node; None if there is no such pod.
+
+        `scheduler` replaces the pod's own.
+        """
         path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         try:
             pod = decode_checked(decode_lean_pod, self._api.request("GET", path, timeout=5.0).body)
         except (ApiError, MalformedObject):
             return None
+        pod = replace(pod, scheduler_name=scheduler or pod.scheduler_name)
         objects = dict(self.memory.cache.nodes)
         known = explain(pod, list(objects), handler=self._handler, nodes=self.memory.board, objects=objects)
         return known | {"policyHash": self.memory.compiled_policies.current.digest}

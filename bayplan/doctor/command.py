@@ -9,7 +9,18 @@ from typing import Final, TypeAlias
 import click
 
 from bayplan.common import kubeconfig_option, namespace_option, output_option
-from bayplan.doctor import crds, installation, pods, rights, scheduler, scheduler_rules, services, signals, state
+from bayplan.doctor import (
+    crds,
+    enrolment,
+    installation,
+    pods,
+    rights,
+    scheduler,
+    scheduler_rules,
+    services,
+    signals,
+    state,
+)
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
 from bayplan.live import cluster_connection
@@ -36,7 +47,13 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "latency": (scheduler.check_timeout,),
     "clocks": (signals.check_prometheus_clock, signals.check_node_clocks),
     "signals": (signals.check_signals,),
-    "scope": (pods.check_scheduler_names, pods.check_placed, pods.check_reservations, pods.check_bypassed),
+    "scope": (
+        enrolment.check_enrolment,
+        pods.check_scheduler_names,
+        pods.check_placed,
+        pods.check_reservations,
+        pods.check_bypassed,
+    ),
     "eviction": (state.check_pause, pods.check_evictable),
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
 }

@@ -16,8 +16,9 @@ from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
-from sources.kube.api import KubeApi, NotFound, ServerTime, TimedApi
+from sources.kube.api import ApiError, KubeApi, NotFound, ServerTime, TimedApi
 from sources.kube.decode_fields import label_selector
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas
 from sources.kube.listing import list_cluster, list_raw
 
@@ -208,7 +209,11 @@ class InstallationReader:
 
     @cached_property
     def _listed(self) -> Cluster:
-        return list_cluster(self.api, server_time=self.clock)
+        cluster = list_cluster(self.api, server_time=self.clock)
+        try:
+            return EnrolmentReader(self.api, self.namespace, self.clock).add_to(cluster, self.policy)
+        except (CannotCheckError, ApiError):  # some checks need no policy
+            return cluster
 
     def cluster(self, *needed: str) -> Cluster:
         """Return the cluster, in which the needed kinds must be readable."""

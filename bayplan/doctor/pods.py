@@ -8,6 +8,7 @@ from typing import Final
 from bayplan.doctor.findings import Finding, Severity, error, unchecked, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
+from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import PAUSED, READABLE, UNUSABLE_NODES
@@ -65,7 +66,7 @@ def check_scheduler_names(installation: InstallationReader) -> Iterator[Finding]
 def check_placed(installation: InstallationReader) -> Iterator[Finding]:
     """Find pods in scope that no scheduler has tried, and pods that the policy names but another scheduler places."""
     wanted, now, live = installation.policy.scope, installation.cluster(PODS).now, _live(installation)
-    scope = PodScope.of(wanted, installation.namespace)
+    scope = PodScope.of(wanted, installation.namespace, installation.cluster())
     untried = (pod for pod in live if pod.node is None and not pod.gated and not pod.unscheduled)
     if waiting := [pod for pod in untried if now - pod.created_at > _TRIED_WITHIN and scope.exemption(pod) is None]:
         names = ", ".join(sorted({pod.scheduler_name for pod in waiting}))
@@ -88,7 +89,9 @@ def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
     if not installation.policy.plan.active or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
         return
     if others := [
-        pod for pod in _live(installation) if pod.scheduler_name == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
+        pod
+        for pod in _live(installation)
+        if next_scheduler(pod, installation.cluster()) == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
     ]:
         yield warning(
             f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, which ends it",
@@ -164,7 +167,7 @@ def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
 
 def _fix(installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
     """Return every step that the pod closest to being evictable needs, so that no fix uncovers another refusal."""
-    scope = PodScope.of(installation.policy.scope, installation.namespace)
+    scope = PodScope.of(installation.policy.scope, installation.namespace, context.cluster)
     eligible = (pod for pod in pods if can_be_in_scope(pod, scope))
     by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}
     tried = sorted(by_workload.values(), key=lambda pod: scope.exemption(pod) is not None)[:_WORKLOADS_TRIED]

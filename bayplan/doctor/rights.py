@@ -8,9 +8,10 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import chain
 from typing import Final
 
-from bayplan.doctor import scheduler
+from bayplan.doctor import enrolment, scheduler
 from bayplan.doctor.findings import Finding, error
 from bayplan.doctor.installation import (
     DESCHEDULER,
@@ -97,6 +98,12 @@ def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequen
             yield NeededRight("get", f"{qualified}/scale", namespace)
 
 
+def _enrolment_rights(policy: Policy, own: str) -> Iterator[NeededRight]:
+    yield NeededRight("create", "enrolments.bayplan.dev", own)
+    yield from _rights("get update", "enrolments.bayplan.dev", namespace=own, name="enrolment")
+    yield from (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))
+
+
 def _election_rights(namespace: str, lease: str) -> list[NeededRight]:
     return [NeededRight("create", _LEASES, namespace), *_rights("get update", _LEASES, namespace=namespace, name=lease)]
 
@@ -125,8 +132,11 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
         for path in groups
         if path and installation.api.request("GET", path, query={"limit": "1"}).body.get("items")
     ]
-    return descheduler_rights(
-        installation.policy, installation.namespace, once="--once" in container.words, optional=used
+    policy, own = installation.policy, installation.namespace
+    enrols = policy.scope.enrolment and enrolment.is_installed(installation)
+    return chain(
+        descheduler_rights(policy, own, once="--once" in container.words, optional=used),
+        _enrolment_rights(policy, own) if enrols else (),
     )
 
 

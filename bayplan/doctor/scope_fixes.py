@@ -3,9 +3,12 @@
 from collections.abc import Iterator, Sequence
 
 from bayplan.doctor import scheduler
+from bayplan.doctor.enrolment import can_be_enrolled, enrolment_step
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import InstallationReader
+from policies.enrolment import next_scheduler
 from policies.scope import PodScope
+from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import Pod
 from sources.kube.api import ApiError
 from sources.signals.reader import first_and_count
@@ -24,17 +27,23 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
     try:
         extended = extended_schedulers(installation)
     except (CannotCheckError, ApiError):
-        if others := [name for name in used if name not in in_scope]:
+        if unknown := [name for name in used if name not in in_scope]:
             yield (
-                f"if {others[0]} calls the extender, set `scope.schedulerNames: [{others[0]}]` in the policy; "
+                f"if {unknown[0]} calls the extender, set `scope.schedulerNames: [{unknown[0]}]` in the policy; "
                 f"otherwise set `schedulerName: {in_scope[0]}` in your pod templates"
             )
         return
     names = list(dict.fromkeys(name for name in (*in_scope, *used) if name in extended)) or extended[:1]
     if set(names) != set(in_scope):
         yield f"set `scope.schedulerNames: [{', '.join(names)}]` in the policy"
-    if others := sorted(str(pod) for pod in pods if pod.scheduler_name not in names):
-        yield f"set `schedulerName: {names[0]}` in the pod templates of {first_and_count(others)}"
+    others = [pod for pod in pods if next_scheduler(pod, installation.cluster()) not in names]
+    enrollable = [pod for pod in others if SECOND_SCHEDULER in names and can_be_enrolled(installation, pod)]
+    if enrollable and installation.policy.scope.enrolment:
+        yield enrolment_step(installation, enrollable)
+        others, enrollable = [pod for pod in others if not can_be_enrolled(installation, pod)], []
+    if others:
+        step = f"set `schedulerName: {names[0]}` in the pod templates of {first_and_count(sorted(map(str, others)))}"
+        yield f"{step}; or {enrolment_step(installation, enrollable)}" if enrollable else step
 
 
 def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:

@@ -16,6 +16,7 @@ from descheduler import reporting
 from descheduler.events import COMPONENT
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
+from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import overdue_records
 from policies.eviction.what_if import EvictionCase
@@ -40,6 +41,7 @@ from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
+from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.leases import read_controls
 from sources.kube.related import CONTROLLERS, ObjectQuery, RelatedObjects, named
@@ -129,9 +131,18 @@ class LiveInputs:
                 raise ClusterUnreachable(f"the {what} cannot be listed: {cause}")
         return cluster
 
+    def _enrolled(self, pods: Sequence[Pod]) -> Cluster:
+        """Return what has been read, and whether the namespaces of these pods are enrolled."""
+        policy = self.loaded.policy
+        if policy.scope.enrolment:
+            self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
+        return EnrolmentReader(self._api, self.namespace, SystemClock()).add_to(self._objects.cluster(), policy)
+
     def placement(self, pod: Pod | None) -> Json | None:
         """Return the extender's verdict on every node for a pod, or the node scores if `pod` is None."""
         path, query = ("/nodes", None) if pod is None else ("/explain", {"pod": str(pod)})
+        if pod is not None and (scheduler := next_scheduler(pod, self._enrolled([pod]))) != pod.scheduler_name:
+            query = {"pod": str(pod), "scheduler": scheduler}
         cause = f"no extender pod is Ready in {self.namespace}"
         try:
             replicas = [one for one in find_replicas(self._api, self.namespace) if one.ready]
@@ -160,7 +171,7 @@ class LiveInputs:
         if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
         owners = {ref for pod in pods for ref in controller_refs(pod)}
-        cluster = ScaleReader(self._api, SystemClock()).add_to(self._objects.cluster(), policy, only=owners)
+        cluster = ScaleReader(self._api, SystemClock()).add_to(self._enrolled(pods), policy, only=owners)
         measured = tuple(name for name in nodes if name in cluster.nodes)
         counted = [row for row in rows if not row.get("leftOut")]
         # Rails only count the other nodes, and a list of thousands would take seconds.
@@ -290,6 +301,8 @@ class SavedInputs:
         standings, nodes = self._snapshot.standings, self._snapshot.cluster.nodes
         if not standings:
             self.missing["node scores"] = "none were saved, so no destination is searched; save with --policy"
+        if pod is not None:
+            pod = replace(pod, scheduler_name=next_scheduler(pod, self._snapshot.cluster))
         view = view_of_snapshot(pod, self._context, standings)
         if pod is None:
             return {"nodes": describe_nodes(nodes, view.ratings, standings.get)}

@@ -39,7 +39,7 @@ rules:
   verbs: [get]  # the victim once more, just before the eviction
 - apiGroups: [""]
   resources: [pods/eviction]
-  verbs: [create]  # the only way in which Bayplan ends a pod; it has no right to delete one
+  verbs: [create]  # the only way in which Bayplan ends a running pod
 - apiGroups: [""]
   resources: [events]
   verbs: [create, get, patch]  # beside the pod or workload that they are about; get and patch count repetitions

@@ -164,7 +164,10 @@ def test_scope_is_never_widened_to_a_scheduler_without_the_extender():
 
     (finding,) = operator.findings()
 
-    assert finding.fix == "set `schedulerName: bayplan-scheduler` in the pod templates of default/web-0"
+    assert finding.fix == (
+        "set `schedulerName: bayplan-scheduler` in the pod templates of default/web-0; "
+        "or turn enrolment on (docs/install.md), then: kubectl label namespace default bayplan.dev/enroll=true"
+    )
 
 
 def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():

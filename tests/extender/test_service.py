@@ -188,6 +188,7 @@ def test_a_pod_is_explained_as_it_is_in_the_cluster(replica: Replica) -> None:
 
     assert [(node["node"], node["verdict"]) for node in told["nodes"]] == [("n1", "refused"), ("n2", "feasible")]
     assert told["policyHash"] == replica.policy_file.current.hash
+    assert "scheduler volcano" in replica.admin.get("/explain?pod=default/web-0&scheduler=volcano").text
     assert replica.admin.get("/explain?pod=default/gone").status_code == 404
 
 

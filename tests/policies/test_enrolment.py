@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.enrolment import is_stranded, wanted_enrolment, with_enrolment
+from policies.enrolment import is_stranded, relies_on_enrolment, wanted_enrolment, with_enrolment
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import check_extender
 from policies.eviction.rails.pod import check_scope
@@ -121,6 +121,13 @@ def test_without_a_policy_admission_is_switched_off_but_never_on():
     assert wanted_enrolment(WORKING, None, own_namespace="ops", live=True) == WORKING
     assert not wanted_enrolment(WORKING, None, own_namespace="ops", live=False).enabled
     assert not wanted_enrolment(Enrolment(), None, own_namespace="ops", live=True).enabled
+
+
+def test_a_pod_relies_on_enrolment_unless_it_is_in_scope_anyway():
+    both = policy(scope={"enrolment": True, "schedulerNames": ["default-scheduler", "bayplan-scheduler"]})
+
+    assert [relies_on_enrolment(pod, policy()) for pod in (PLAIN, ADMITTED, make_pod())] == [True, True, False]
+    assert not relies_on_enrolment(PLAIN, both)
 
 
 def test_only_unbound_pods_that_admission_enrolled_are_stranded():

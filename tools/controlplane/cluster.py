@@ -137,11 +137,14 @@ class ControlPlane:
             wait_until(lambda: waiting <= self._nodes_that_take_pods(), f"{count} nodes to become schedulable")
         return names
 
-    def start_scheduler(self, name: str, configuration: SchedulerConfiguration) -> Program:
-        """Start one more stock scheduler (or replace the one of this name) and wait until it is ready."""
+    def start_scheduler(self, name: str, configuration: SchedulerConfiguration, *, token: str | None = None) -> Program:
+        """Start one more stock scheduler (or replace the one of this name) and wait until it is ready.
+
+        With a `token` it has that account's rights, and elects a leader as configured.
+        """
         if name in self.programs:
             self.programs.pop(name).kill()
-        program = self._scheduler(name, configuration)
+        program = self._scheduler(name, configuration, token)
         self.programs[name] = program
         program.start()
         program.wait_ready()
@@ -189,10 +192,12 @@ class ControlPlane:
         self.programs[program.command.name] = program
         program.start()
 
-    def _scheduler(self, name: str, configuration: SchedulerConfiguration) -> Program:
+    def _scheduler(self, name: str, configuration: SchedulerConfiguration, token: str | None = None) -> Program:
         given = yaml.safe_load(configuration.read_text()) if isinstance(configuration, Path) else configuration
-        kubeconfig = str(self.scheduler_kubeconfig)
-        return kube_scheduler(self.run, self.binaries, name=name, kubeconfig=kubeconfig, configuration=given)
+        kubeconfig = str(self.kubeconfig(name, token) if token else self.scheduler_kubeconfig)
+        return kube_scheduler(
+            self.run, self.binaries, name=name, kubeconfig=kubeconfig, configuration=given, elect=bool(token)
+        )
 
     def _nodes_that_take_pods(self) -> set[str]:
         return {node["metadata"]["name"] for node in self.admin.items("/api/v1/nodes") if objects.takes_pods(node)}

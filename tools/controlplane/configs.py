@@ -85,12 +85,13 @@ def without_extender(scheduler_names: Sequence[str] = ("default-scheduler",)) ->
     return _scheduler(scheduler_names)
 
 
-def scheduler_configuration(given: Mapping[str, Any], *, kubeconfig_file: str) -> str:
-    """Return a configuration as a file for this run: its kubeconfig, no leader election, ample QPS by default."""
+def scheduler_configuration(given: Mapping[str, Any], *, kubeconfig_file: str, elect: bool = False) -> str:
+    """Return a configuration as a file for this run: its kubeconfig, ample QPS, leader election only if `elect`."""
     here = copy.deepcopy(dict(given))
     here["clientConnection"] = {"qps": 1000, "burst": 2000, **here.get("clientConnection", {})}
     here["clientConnection"]["kubeconfig"] = kubeconfig_file
-    here["leaderElection"] = {"leaderElect": False}
+    if not elect:
+        here["leaderElection"] = {"leaderElect": False}
     return yaml.safe_dump(here, sort_keys=False)
 
 

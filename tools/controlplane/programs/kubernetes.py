@@ -113,11 +113,17 @@ def kube_controller_manager(
 
 
 def kube_scheduler(
-    run: RunSandbox, binaries: Binaries, *, name: str, kubeconfig: str, configuration: Mapping[str, Any]
+    run: RunSandbox,
+    binaries: Binaries,
+    *,
+    name: str,
+    kubeconfig: str,
+    configuration: Mapping[str, Any],
+    elect: bool = False,
 ) -> Program:
     """Return a stock kube-scheduler. A run may have several, each with its own `name`, log and port."""
     port, certificates = run.port(name), run.subfolder(name)
-    text = configs.scheduler_configuration(configuration, kubeconfig_file=kubeconfig)
+    text = configs.scheduler_configuration(configuration, kubeconfig_file=kubeconfig, elect=elect)
     arguments = [
         binaries.path("kube-scheduler"),
         f"--config={run.write(f'{name}.yaml', text)}",

@@ -1,0 +1,113 @@
+"""Checks that the label `bayplan.dev/enroll` has the effect that it asks for."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from bayplan.doctor.findings import Finding, error, warning
+from bayplan.doctor.installation import InstallationReader
+from policies.enrolment import excluded_namespaces, labelled_namespaces, opts_out
+from policies.values.enrolment import ENROLL, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
+from policies.values.pods import DEFAULT_SCHEDULER, Pod
+from sources.kube.enrolment import read_enrolment, scheduler_is_live
+from sources.signals.reader import first_and_count
+
+_ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
+_POLICIES: Final = f"{_ADMISSION}/mutatingadmissionpolicies"
+_NAME: Final = "bayplan-enrolment"
+_INSTALL: Final = "set `enrolment.enabled=true` with Helm, or add deploy/components/enrolment with Kustomize"
+_SETTING: Final = "set `scope.enrolment: true` in the policy"
+
+
+def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
+    """Find labels without effect, and why admission does not enrol the labelled namespaces."""
+    cluster, policy = installation.cluster(), installation.policy
+    for name, labels in sorted(cluster.namespace_labels.items()):
+        if labels.get(ENROLL, "true") not in {"true", "false"}:
+            yield warning(f"{ENROLL} on {name}: expected true, got {labels[ENROLL]!r}", f"{_label([name])} --overwrite")
+    labelled, excluded = labelled_namespaces(cluster), excluded_namespaces(policy, installation.namespace)
+    if barred := [name for name in labelled if name in excluded]:
+        yield warning(
+            f"{ENROLL} has no effect on {first_and_count(barred)}: it is protected or excluded",
+            f"kubectl label namespace {' '.join(barred)} {ENROLL}-",
+        )
+    labelled = [name for name in labelled if name not in excluded]
+    if outside := [name for name in labelled if not policy.scope.namespaces.cover(name)]:
+        yield warning(
+            f"{ENROLL} has no effect on {first_and_count(outside)}, which is out of scope",
+            f"add `{outside[0]}` to `scope.namespaces.include` in the policy",
+        )
+    if wanted := [name for name in labelled if name not in outside]:
+        for why, fix in _obstacles(installation):
+            yield error(f"{first_and_count(wanted)} has the label {ENROLL}, but {why}", fix)
+
+
+def _obstacles(installation: InstallationReader) -> Iterator[tuple[str, str]]:
+    """Yield why enrolment is not in force, each with its fix."""
+    scope = installation.policy.scope
+    if SECOND_SCHEDULER not in scope.scheduler_names:
+        if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without the label
+            yield f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add it, or remove the label"
+        return
+    if installation.find(_POLICIES) is None:
+        yield (
+            "this cluster does not serve MutatingAdmissionPolicy v1",
+            f"upgrade to Kubernetes 1.36; until then set `schedulerName: {SECOND_SCHEDULER}` in the pod templates",
+        )
+        return
+    installed = is_installed(installation)
+    if not installed:
+        yield "the component `enrolment` is not installed, or only in part", _INSTALL
+    if not scope.enrolment:
+        yield "the policy does not turn enrolment on", _SETTING
+    elif installed:
+        yield from _switched_off(installation, read_enrolment(installation.api, installation.namespace).value)
+
+
+def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[tuple[str, str]]:
+    if enrolment.stopped:
+        yield "enrolment was stopped by hand", f"bayplan enrolment start --namespace {installation.namespace}"
+    elif not scheduler_is_live(installation.api, installation.namespace, now=installation.clock.now()):
+        yield (
+            f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler switches admission off",
+            f"{installation.kubectl} describe deployment/{SECOND_SCHEDULER}",
+        )
+    elif not (enrolment.admits and enrolment.working):
+        yield (
+            f"the descheduler has not seen admission work: {enrolment.message or 'it has not run yet'}",
+            "wait for its next run, then see the check `descheduler` and kube-apiserver's --disable-admission-plugins",
+        )
+
+
+def is_installed(installation: InstallationReader) -> bool:
+    """Return whether the CRD, the admission policy and its binding exist."""
+    paths = (
+        "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/enrolments.bayplan.dev",
+        f"{_POLICIES}/{_NAME}",
+        f"{_ADMISSION}/mutatingadmissionpolicybindings/{_NAME}",
+    )
+    return all(installation.find(path) is not None for path in paths)
+
+
+def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
+    """Return whether the label on its namespace would bring a pod to the second scheduler."""
+    return (
+        pod.scheduler_name == DEFAULT_SCHEDULER
+        and pod.owner is not None
+        and pod.owner.kind in ENROLLED_KINDS
+        and not opts_out(pod, installation.cluster())
+        and pod.namespace not in excluded_namespaces(installation.policy, installation.namespace)
+    )
+
+
+def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str:
+    """Return how to enrol the namespaces of these pods."""
+    unlabelled = sorted({pod.namespace for pod in pods} - set(labelled_namespaces(installation.cluster())))
+    if not unlabelled:
+        return "get enrolment to work: see the check `scope`"
+    if not installation.policy.scope.enrolment:
+        return f"turn enrolment on (docs/install.md), then: {_label(unlabelled)}"
+    return _label(unlabelled)
+
+
+def _label(namespaces: Sequence[str]) -> str:
+    return f"kubectl label namespace {' '.join(namespaces)} {ENROLL}=true"
