@@ -27,7 +27,7 @@ rules:
   verbs: [list, watch]
 - apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io]
   resources: [podgroups]
-  verbs: [list, watch]  # where there are any; without this right nobody of a PodGroup is evicted
+  verbs: [list, watch]  # if installed; without this permission, no member of a PodGroup is evicted
 - apiGroups: [resource.k8s.io]
   resources: [deviceclasses]
   verbs: [list, watch]  # which extended resources DRA serves
@@ -36,13 +36,13 @@ rules:
   verbs: [list]  # only with signals.source metrics-server
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get]  # the victim once more, just before the eviction
+  verbs: [get]  # re-read the pod just before evicting it
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]  # the only way in which Bayplan ends a running pod
 - apiGroups: [""]
   resources: [events]
-  verbs: [create, get, patch]  # beside the pod or workload that they are about; get and patch count repetitions
+  verbs: [create, get, patch]  # in the namespace of the pod or workload; get and patch update repeat counts
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
