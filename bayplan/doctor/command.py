@@ -20,6 +20,7 @@ from bayplan.doctor import (
     services,
     signals,
     state,
+    surge,
 )
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
@@ -54,7 +55,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         pods.check_reservations,
         pods.check_bypassed,
     ),
-    "eviction": (state.check_pause, pods.check_evictable),
+    "eviction": (state.check_pause, surge.check_component, surge.check_detached, pods.check_evictable),
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
 }
 

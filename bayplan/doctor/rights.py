@@ -147,7 +147,7 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
             continue
         account, needed = container.account, list(dict.fromkeys(_needed(installation, container)))
         with ThreadPoolExecutor(_PARALLEL) as pool:
-            answers = list(pool.map(partial(_allowed, installation, account), needed))
+            answers = list(pool.map(partial(is_allowed, installation, account), needed))
         missing = _merged([right for right, allowed in zip(needed, answers, strict=True) if not allowed])
         if missing:
             seen = (f"ServiceAccount {account} lacks rights that the {service} needs:", *map(_describe, missing))
@@ -158,7 +158,8 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
             yield error(f"ServiceAccount {account} of {container} does not exist", REAPPLY)
 
 
-def _allowed(installation: InstallationReader, account: str, right: NeededRight) -> bool:
+def is_allowed(installation: InstallationReader, account: str, right: NeededRight) -> bool:
+    """Return whether a ServiceAccount in the namespace of Bayplan has a right."""
     spec = {
         "user": f"system:serviceaccount:{installation.namespace}:{account}",
         "groups": [

@@ -44,6 +44,9 @@ podAnnotations: {}
 fixedUser: true  # false leaves user and groups to the cluster (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
+surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
+  enabled: false  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
+
 enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
   enabled: false  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler
 

@@ -62,6 +62,24 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
   {{- end -}}
 {{- end -}}
 
+{{/* Prints a Job that runs the descheduler's image with .args as a hook. With an .account of its own, it mounts nothing. */}}
+{{- define "bayplan.hookJob" -}}
+  {{- $cron := .root.Files.Get "files/common/descheduler-cronjob.yaml" | fromYaml -}}
+  {{- include "bayplan.workload" (dict "root" .root "object" $cron) -}}
+  {{- $spec := $cron.spec.jobTemplate.spec -}}
+  {{- $container := first $spec.template.spec.containers -}}
+  {{- $_ := set $spec "backoffLimit" 2 -}}
+  {{- $_ := set $spec.template.metadata.labels "app.kubernetes.io/component" "uninstall" -}}
+  {{- $_ := set $container "args" .args -}}
+  {{- with .account -}}
+    {{- $_ := set $spec.template.spec "serviceAccountName" . -}}
+    {{- $_ := unset $spec.template.spec "volumes" -}}
+    {{- $_ := unset $container "volumeMounts" -}}
+  {{- end -}}
+  {{- $metadata := dict "name" .name "namespace" .root.Release.Namespace "annotations" .annotations -}}
+  {{- include "bayplan.print" (dict "apiVersion" "batch/v1" "kind" "Job" "metadata" $metadata "spec" $spec) -}}
+{{- end -}}
+
 {{/* Applies the values to .object, a NetworkPolicy, in place. */}}
 {{- define "bayplan.networkPolicy" -}}
   {{- /* The release's namespace may hold other pods, which must not be cut off. */ -}}

@@ -1,11 +1,15 @@
-{{/* Prints a role with .rules and its binding to the descheduler: in each of .namespaces, or else cluster-wide. */}}
+{{/*
+Prints a role with .rules and its binding to the descheduler: in each of .namespaces, or else cluster-wide.
+A hook gives its own .account and .annotations.
+*/}}
 {{- define "bayplan.grant" -}}
   {{- $group := "rbac.authorization.k8s.io" -}}
-  {{- $account := dict "kind" "ServiceAccount" "name" "bayplan-descheduler" "namespace" .root.Release.Namespace -}}
+  {{- $account := dict "kind" "ServiceAccount" "name" (.account | default "bayplan-descheduler") "namespace" .root.Release.Namespace -}}
   {{- range .namespaces | default (list "") | uniq -}}
     {{- $kind := ternary "ClusterRole" "Role" (empty .) -}}
     {{- $head := dict "apiVersion" (print $group "/v1") "metadata" (dict "name" $.name) -}}
     {{- with . }}{{ $_ := set $head.metadata "namespace" . }}{{ end -}}
+    {{- with $.annotations }}{{ $_ := set $head.metadata "annotations" . }}{{ end -}}
     {{- $role := dict "apiGroup" $group "kind" $kind "name" $.name -}}
     {{- include "bayplan.print" (merge (dict "kind" $kind "rules" $.rules) $head) -}}
     {{- include "bayplan.print" (merge (dict "kind" (print $kind "Binding") "roleRef" $role "subjects" (list $account)) $head) -}}
@@ -27,8 +31,6 @@ rules that write are printed as Roles there. Reading stays cluster-wide: every p
     {{- if $unused }}{{ continue }}{{ end -}}
     {{- if and $namespaces $evicts -}}
       {{- include "bayplan.grant" (dict "root" $.root "name" "bayplan-evictions" "rules" (list .) "namespaces" $namespaces) -}}
-    {{- else if and $namespaces (eq $.object.metadata.name "bayplan-enrolment") -}}
-      {{- include "bayplan.grant" (dict "root" $.root "name" "bayplan-enrolment" "rules" (list .) "namespaces" $namespaces) -}}
     {{- else if and $namespaces (has "events" .resources) -}}
       {{- /* Events about nodes go to default, those about plans to Bayplan's own namespace. */ -}}
       {{- $all := concat $namespaces (list "default" $.root.Release.Namespace) -}}
@@ -36,6 +38,10 @@ rules that write are printed as Roles there. Reading stays cluster-wide: every p
     {{- else -}}
       {{- $kept = append $kept . -}}
     {{- end -}}
+  {{- end -}}
+  {{- if and $namespaces (has .object.metadata.name (list "bayplan-enrolment" "bayplan-surge")) -}}
+    {{- include "bayplan.grant" (dict "root" .root "name" .object.metadata.name "rules" $kept "namespaces" $namespaces) -}}
+    {{- $kept = list -}}
   {{- end -}}
   {{- $_ := set .object "rules" $kept -}}
 {{- end -}}
