@@ -36,7 +36,7 @@ from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
 from policies.values.index import ClusterIndex
-from policies.values.plans import RULE
+from policies.values.plans import RELIEF, RULE
 from policies.values.pods import Phase, Pod
 from policies.values.resources import CPU, MEMORY, Resources, total
 from policies.values.volumes import Claim
@@ -80,7 +80,8 @@ def partition_pods(
     live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
-    fixed = {pod.uid: why for pod in bound if (why := _held(pod, context, resting or {})) is not None}
+    rule = RELIEF if relief else RULE
+    fixed = {pod.uid: why for pod in bound if (why := _held(pod, context, resting or {}, rule=rule)) is not None}
     fixed = _mistakable(bound, waiting, context.cluster) | fixed
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
     movable = [pod for pod in bound if pod.uid not in fixed]
@@ -96,9 +97,9 @@ def partition_pods(
     )
 
 
-def _held(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
+def _held(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float], *, rule: str) -> Refusal | None:
     """Return why a bound pod must stay: a rail, or a volume that it shares with another pod."""
-    candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="")
+    candidate = Candidate(pod=pod, node=pod.node or "", rule=rule, reason="")
     refusal = first_plan_refusal(candidate, context, resting=resting)
     return refusal or next(_shared_volumes(pod, context, others=lambda _pod: True), None)
 

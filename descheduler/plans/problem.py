@@ -32,6 +32,7 @@ from descheduler.plans.layout import (
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.solver.problem import Item, Problem, Site
 from policies.eviction.context import EvictionContext
+from policies.eviction.cost import move_cost
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
@@ -252,6 +253,7 @@ def _item(
         tier=_tier(pod, priorities),
         eligible=eligible,
         node=layout.row_of(pod),
+        weight=1 if pod.node is None else move_cost(pod, layout.context.policy),
         owner=_owner(pod, layout),
         must_leave=pod.uid in layout.must_leave,
         keep_first=_seniority(pod, layout.context.now),

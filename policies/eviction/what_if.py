@@ -24,10 +24,11 @@ from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is
 from policies.eviction.rules.registry import RULES, RuleInput
 from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.model.fields import duration_text
+from policies.model.scratch import MountMatch
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
 from policies.values.evictions import Candidate, Proposal, Refusal, Victim
-from policies.values.pods import NO_EVICT, Pod
+from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
 NOT_PROPOSED: Final = "not-proposed"
@@ -260,9 +261,10 @@ def _resume(case: EvictionCase, _value: None) -> EvictionCase:
 def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     ref, scheduler = case.context.cluster.workload_of.get(pod.uid), case.context.policy.scope.scheduler_names[0]
     yield _without_vetoes(case, pod)
-    veto = {**pod.annotations, NO_EVICT: "true"}
+    veto, opted_in = ({**pod.annotations, key: "true"} for key in (NO_EVICT, MOVE_FOR_LOAD))
     edits: tuple[tuple[str, str, object, dict[str, Any]], ...] = (
         (f'the pod is annotated {NO_EVICT}: "true"', "pods", pod.uid, {"annotations": veto}),
+        (f'the pod is annotated {MOVE_FOR_LOAD}: "true"', "pods", pod.uid, {"annotations": opted_in}),
         (f"the pod has schedulerName {scheduler}", "pods", pod.uid, {"scheduler_name": scheduler}),
         (f"the rollout of {ref} ends", "workloads", ref, {"rollout": None}),
         (f"{pod.node} is Ready, uncordoned and untainted", "nodes", pod.node, _USABLE),
@@ -378,6 +380,7 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     yield _setting("buoyancy.descheduleAfter", range(int(buoyancy.deschedule_after), -1, -1), duration_text)
     for sign in (1, -1):
         yield _setting("buoyancy.descheduleBelow", [round(buoyancy.deschedule_below + sign * by, 3) for by in shares])
+    yield _more_scratch_space(case, pod)
     switches = {"paused": not eviction.paused, "evictPodsWithClaims": True, "discardEmptyDirs.all": True}
     for name, value in (switches | {"fallBack": "next", "netGain": "off"}).items():
         yield _setting(f"eviction.{name}", (value,), lambda value: str(value).lower())
@@ -389,6 +392,16 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
         path = "scope.namespaces.include"
         yield _Variation(f"{pod.namespace} is added to {path}", partial(_set, path), ((*included, pod.namespace),))
     yield _higher_limits(case, pod)
+
+
+def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
+    discarded, ref = case.context.policy.eviction.discard_empty_dirs, case.context.cluster.workload_of.get(pod.uid)
+    unmatched = (discarded.unmatched(one, owner_kind=ref.kind if ref else "") for one in pod.node_volumes)
+    paths = tuple(sorted({path for some in unmatched for path in some if path}))
+    values = ((*discarded.matching, MountMatch.model_construct(paths=paths)),) if paths else ()
+    setting = "eviction.discardEmptyDirs.matching"
+    listed = ", ".join(paths).replace("{", "{{").replace("}", "}}")
+    return _Variation(f"{setting} lists {listed}", partial(_set, setting), values)
 
 
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:

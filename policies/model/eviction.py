@@ -21,6 +21,7 @@ from policies.model.fields import (
     ThresholdOrOff,
     duration_text,
 )
+from policies.model.scratch import MountMatch
 from policies.values.cluster import BUILT_IN
 from policies.values.pods import NodeVolume
 from policies.values.resources import whole
@@ -115,15 +116,48 @@ class EmptyDirs(Section):
         description="Those with a `sizeLimit` of at most this, such as `500Mi`. Default off: small data may matter "
         "too.",
     )
+    matching: tuple[MountMatch, ...] = Field(
+        default=(),
+        description="Those of which every mount, in every container and init container, matches an entry. Default "
+        "none; the preset `recommended` has a list.",
+    )
 
-    def cover(self, volume: NodeVolume) -> bool:
+    def cover(self, volume: NodeVolume, *, owner_kind: str = "") -> bool:
         """Return whether the content of a volume may be lost."""
         if volume.host_path:
             return False
-        if self.all or (self.memory and volume.memory):
+        if self.all or (self.memory and volume.memory) or not self.unmatched(volume, owner_kind=owner_kind):
             return True
         limit = volume.size_limit
         return self.max_size_limit != "off" and limit is not None and limit <= whole(self.max_size_limit)
+
+    def unmatched(self, volume: NodeVolume, *, owner_kind: str) -> list[str | None]:
+        """Return the mount paths that no entry of `matching` covers. None stands for a volume without known mounts."""
+        paths: Sequence[str | None] = volume.mounts or (None,)
+        return [
+            path
+            for path in paths
+            if not any(one.matches(volume.name, path, owner_kind=owner_kind) for one in self.matching)
+        ]
+
+
+class MoveCost(Section):
+    """What a move costs, where a pod without state costs 1. The highest value that applies counts."""
+
+    stateful_set: int = Field(
+        default=1,
+        ge=1,
+        le=100,
+        strict=True,
+        description="A StatefulSet's pod, which must end before its replacement starts. Default 1, like any pod.",
+    )
+    claims: int = Field(
+        default=1,
+        ge=1,
+        le=100,
+        strict=True,
+        description="A pod with a PersistentVolumeClaim or disk to attach again. Default 1, like any pod.",
+    )
 
 
 class Surging(Section):
@@ -262,6 +296,16 @@ class Eviction(Section):
     discard_empty_dirs: EmptyDirs = Field(
         default_factory=EmptyDirs,
         description="Which emptyDir volumes do not protect their pod from evictions and plans. Default none.",
+    )
+    move_cost: MoveCost = Field(
+        default=MoveCost(),
+        description="Of the pods that would each relieve a node, the cheapest goes. Plans minimise the total cost, "
+        "which also counts against `plan.price`. Default: all pods cost the same.",
+    )
+    stateful_sets_for_load: Literal["always", "opt-in"] = Field(
+        default="always",
+        description="Whether StatefulSets' pods move for load or an SLO always, or only if annotated "
+        '`bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and volumes.',
     )
     surge: Surging = Field(
         default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."

@@ -54,7 +54,9 @@ _Root = TypeVar("_Root", bound=Section)
 _LATER_SETTINGS: Final = (
     ("eviction", "max_failed_workloads"),
     ("eviction", "min_relief"),
+    ("eviction", "move_cost"),
     ("eviction", "placeholder_room"),
+    ("eviction", "stateful_sets_for_load"),
     ("eviction", "surge"),
     ("plan", "for_negative_priority"),
     ("plan", "repairs"),
@@ -318,5 +320,7 @@ def content_hash(policy: Policy) -> str:
         del settings["scheduler"]["profiles"]
     if not policy.scope.exclude_nodes:
         del settings["scope"]["excludeNodes"]
+    if not policy.eviction.discard_empty_dirs.matching:
+        del settings["eviction"]["discardEmptyDirs"]["matching"]
     canonical = json.dumps(settings, sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(canonical.encode()).hexdigest()[:HASH_DIGITS]

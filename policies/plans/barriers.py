@@ -11,6 +11,7 @@ from enum import StrEnum
 from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.cost import move_cost
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of
 from policies.eviction.rails.order import under_plan
@@ -133,7 +134,8 @@ class _BarrierFinder:
             yield from _above("plan.maxDisruptions", plan.max_disruptions, len(victims))
         elif bound is BarrierKind.PRICE:
             placed = sum(entry.source is None for entry in self.entries)
-            yield from _above("plan.price", plan.price, math.ceil(len(victims) / max(1, placed)))
+            cost = sum(move_cost(one.pod, self.context.policy) for one in victims)
+            yield from _above("plan.price", plan.price, math.ceil(cost / max(1, placed)))
         else:
             yield from self._times(bound)
 

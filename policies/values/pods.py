@@ -11,6 +11,7 @@ from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
+MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
 DO_NOT_DISRUPT: Final = "karpenter.sh/do-not-disrupt"
 EVICT: Final = "descheduler.alpha.kubernetes.io/evict"
 SAFE_TO_EVICT: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
@@ -30,7 +31,7 @@ VETOES: Final = (
 )
 # Set by the Deployment controller with each new template; scaling leaves it alone.
 REVISION: Final = "deployment.kubernetes.io/revision"
-RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, REVISION, SURGE})
+RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, REVISION, SURGE, MOVE_FOR_LOAD})
 _VOLUME_NAME: Final = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION_PART: Final = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]+)?)({'|'.join(_UNITS)})")
@@ -191,12 +192,16 @@ class Constraints:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeVolume:
-    """An emptyDir volume, or a hostPath one. `size_limit` is in bytes, None where there is no limit."""
+    """An emptyDir or hostPath volume. `size_limit` is in bytes, None where there is no limit.
+
+    `mounts` are the paths at which any container mounts an emptyDir or a `subPath` of it; older snapshots have none.
+    """
 
     name: str
     host_path: bool = False
     memory: bool = False
     size_limit: int | None = None
+    mounts: tuple[str, ...] = ()
 
 
 UNCONSTRAINED = Constraints()

@@ -112,6 +112,8 @@ def _pod_spec(pod: Pod) -> Raw:
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
     for feature in pod.constraints.node_features:
         container |= _CONTAINER_FEATURES.get(feature, {})
+    if mounts := [{"name": one.name, "mountPath": path} for one in pod.node_volumes for path in one.mounts]:
+        container["volumeMounts"] = [*container.get("volumeMounts", ()), *mounts]
     spec: Raw = {
         "schedulerName": pod.scheduler_name,
         "terminationGracePeriodSeconds": int(pod.grace_seconds),

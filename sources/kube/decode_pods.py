@@ -4,6 +4,7 @@ The descheduler decodes pods in full. The extender, which holds up to 150,000, u
 every pod of the cluster, so plain loops replace `any` with a generator, which is three times slower.
 """
 
+import posixpath
 import re
 from collections.abc import Iterable, Mapping
 from copy import copy
@@ -338,7 +339,7 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
     if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
         pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
-        pod.node_volumes = tuple(_node_volume(one) for one in volumes if "emptyDir" in one or "hostPath" in one)
+        pod.node_volumes = _node_volumes(volumes, spec)
         pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)
         pod.disks = tuple(disk for one in volumes if (disk := disk_of(one)) is not None)
     return _frozen(pod)
@@ -474,13 +475,35 @@ def _is_left_behind(volume: _Raw) -> bool:
     return not _LEFT_BEHIND.isdisjoint(volume)
 
 
-def _node_volume(volume: _Raw) -> NodeVolume:
+def _node_volumes(volumes: list[_Raw], spec: _Raw) -> tuple[NodeVolume, ...]:
+    """Describe the emptyDir and hostPath volumes; pods of one template share the result."""
+    on_node = [one for one in volumes if "emptyDir" in one or "hostPath" in one]
+    names = [one["name"] for one in on_node if "emptyDir" in one]
+    containers = (*spec["containers"], *(spec.get("initContainers") or ())) if names else ()
+    mounts = [
+        (mount["name"], mount["mountPath"])
+        for container in containers
+        for mount in container.get("volumeMounts") or ()
+        if mount.get("name") in names
+    ]
+    return _NODE_VOLUMES.of(on_node, mounts) if on_node else ()
+
+
+def _decode_node_volumes(volumes: list[_Raw], mounts: list[tuple[str, str]]) -> tuple[NodeVolume, ...]:
+    return tuple(_node_volume(one, [path for name, path in mounts if name == one["name"]]) for one in volumes)
+
+
+_NODE_VOLUMES: Final = DecodeCache(_decode_node_volumes)
+
+
+def _node_volume(volume: _Raw, paths: list[str]) -> NodeVolume:
     empty_dir = volume.get("emptyDir") or {}
     return NodeVolume(
         name=intern_text(volume["name"]),
         host_path="hostPath" in volume,
         memory=empty_dir.get("medium") == "Memory",
         size_limit=whole(empty_dir.get("sizeLimit") or 0) or None,  # the kubelet takes 0 as no limit
+        mounts=tuple(sorted({posixpath.normpath("/" + path.lstrip("/")) for path in paths})),
     )
 
 

@@ -33,7 +33,7 @@ _CONTAINER: Final = _keep(
     "name image restartPolicy restartPolicyRules",
     resources=_REQUESTS,
     ports=[_keep("hostPort hostIP protocol")],
-    volumeMounts=[_keep("bindMountOptions")],
+    volumeMounts=[_keep("name mountPath bindMountOptions")],
 )
 _CONTAINER_STATUS: Final = _keep("name allocatedResources", resources=_REQUESTS)
 _VOLUME: Final = _keep("name", **dict.fromkeys(STORAGE_SOURCES))

@@ -9,12 +9,16 @@ import hashlib
 import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
+from functools import cache
+from importlib import resources
 from typing import Any, Final
 
 from policies.eviction.rails.pod import VETO_KEYS
+from policies.model.loading import load
+from policies.model.scratch import MountMatch
 from policies.values.cluster import REMOVAL_TAINTS, SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
-from policies.values.pods import POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
+from policies.values.pods import MOVE_FOR_LOAD, POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
 from policies.values.resources import RequestParts
 from policies.values.surges import SURGE
 from policies.values.volumes import ATTACHMENTS
@@ -70,6 +74,7 @@ _WORDS: Final = frozenset(
         *REMOVAL_TAINTS,
         *VETO_KEYS,
         SURGE,
+        MOVE_FOR_LOAD,
     }
 )
 _BELOW: Final = {
@@ -112,6 +117,23 @@ def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:
 def name_masker(salt: str) -> Callable[[str], str]:
     """Return a function that masks one name, or `namespace/name`, as `mask` does with this salt."""
     return _Mask(salt).text
+
+
+@cache
+def _scratch_space() -> tuple[MountMatch, ...]:
+    """Return the well-known scratch space, whose names and paths are kept so that a policy still matches them."""
+    text = (resources.files("policies") / "presets" / "recommended.yaml").read_text(encoding="utf-8")
+    return load(text, file="recommended").policy.eviction.discard_empty_dirs.matching
+
+
+@cache
+def _scratch_names() -> frozenset[str]:
+    return frozenset(name for one in _scratch_space() for name in one.names)
+
+
+@cache
+def _scratch_segments() -> frozenset[str]:
+    return frozenset(part for one in _scratch_space() for path in one.paths for part in path.split("/"))
 
 
 class _Mask:
@@ -159,6 +181,8 @@ class _Mask:
     def _text_of(self, value: str, member: str) -> str:
         if member in _VERBATIM or (member == "kind" and value in _KINDS):
             return value
+        if member == "mounts":
+            return "/".join(part if part in _scratch_segments() else self._token(part) for part in value.split("/"))
         if member == "dra_resources":
             return self.resource(value)
         if member in _PROSE:
@@ -181,7 +205,7 @@ class _Mask:
 
     def _name(self, part: str) -> str:
         numbered = _ORDINAL.fullmatch(part)
-        if part in _WORDS or _NUMBER.fullmatch(part):
+        if part in _WORDS or part in _scratch_names() or _NUMBER.fullmatch(part):
             return part
         return f"{self._token(numbered[1])}{numbered[2]}" if numbered else self._token(part)
 

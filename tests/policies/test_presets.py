@@ -34,6 +34,7 @@ WARNINGS = {
         "plan.eviction.limits",
         "plan.eviction.minReadyReplicas",
     ],
+    "recommended": [],
 }
 
 
@@ -41,7 +42,7 @@ def policy(name: str) -> Policy:
     return load_preset(name).policy
 
 
-def test_presets_are_the_documented_five() -> None:
+def test_presets_are_the_documented_ones() -> None:
     assert list(preset_names()) == list(WARNINGS)
 
 
@@ -67,7 +68,9 @@ def test_every_line_of_a_preset_is_explained(name: str) -> None:
     assert bare == []
 
 
-@pytest.mark.parametrize(("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi")])
+@pytest.mark.parametrize(
+    ("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi"), ("recommended", "kubelet-psi")]
+)
 def test_presets_of_one_kind_measure_alike(name: str, like: str) -> None:
     assert policy(name).signals == policy(like).signals
 
@@ -84,6 +87,15 @@ def test_every_resource_has_ages_for_nodes_and_pods(name: str) -> None:
     resources = policy(name).signals.resources.values()
 
     assert all(resource.age and resource.pod_age for resource in resources)
+
+
+def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -> None:
+    added = {
+        "scope": {"enrolment"},
+        "eviction": {"surge", "stateful_sets_for_load", "move_cost", "discard_empty_dirs"},
+    }
+
+    assert policy("recommended").model_dump(exclude=added) == policy("kubelet-psi").model_dump(exclude=added)
 
 
 def test_paper_has_none_of_our_guards() -> None:

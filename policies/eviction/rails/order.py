@@ -81,10 +81,12 @@ from policies.eviction.rails.storage import (
     DEVICE_CLAIMS,
     LOCAL_STORAGE,
     NODE_BOUND_VOLUME,
+    STATEFUL_SET,
     check_claims,
     check_device_claims,
     check_local_storage,
     check_node_bound_volume,
+    check_stateful_set,
 )
 from policies.eviction.rails.surge import (
     DETACHED,
@@ -161,6 +163,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(CLAIMS, check_claims),
     _rail(NODE_BOUND_VOLUME, check_node_bound_volume),
     _rail(DEVICE_CLAIMS, check_device_claims),
+    _rail(STATEFUL_SET, check_stateful_set),
     # The state of its node and workload.
     _rail(SOURCE_NODE, check_source_node),
     _rail(ROLLOUT, check_rollout),

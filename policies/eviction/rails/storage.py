@@ -1,11 +1,13 @@
 """Rails about a pod's data and devices."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.cost import is_stateful
 from policies.values.evictions import Candidate, Refusal
-from policies.values.pods import SAFE_TO_EVICT, SAFE_VOLUMES, Pod, volume_names
+from policies.values.plans import RELIEF
+from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, volume_names
 from policies.values.volumes import Volume
 
 LOCAL_STORAGE: Final = "local-storage"
@@ -18,31 +20,38 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     usually set it), and PersistentVolumeClaims that the pod owns or that are being deleted. A pod can be evicted once
     all such volumes are marked as disposable, which only these can do:
 
-    * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, or those up to `maxSizeLimit`.
+    * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, those up to `maxSizeLimit`, or those
+      `matching` by mount path, volume name and owner kind.
     * The pod annotation `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`, for the named
       emptyDir and hostPath volumes; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` for all of them.
     """
     pod = candidate.pod
-    released = _released(pod, context) if pod.node_volumes else ()
-    volumes = [name for name in pod.local_storage if name not in released]
-    if volumes:
-        return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {', '.join(volumes)}{_hint(pod, volumes)}")
+    if pod.local_storage and (kept := _kept_volumes(candidate, context)):
+        return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {_described(kept, pod)}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
     return Refusal(LOCAL_STORAGE, f"claims that would be deleted with the pod: {', '.join(claims)}") if claims else None
 
 
-def _released(pod: Pod, context: EvictionContext) -> set[str]:
-    """Return the names of the volumes that the pod's annotations or the policy mark as disposable."""
+def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, list[str]]:
+    """Return the volumes that neither annotations nor the policy release, each with the mount paths that keep it."""
+    pod, ref = candidate.pod, context.ref(candidate)
     safe = pod.annotations.get(SAFE_TO_EVICT) == "true"
     named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
-    discarded = context.policy.eviction.discard_empty_dirs
-    return {one.name for one in pod.node_volumes if safe or one.name in named or discarded.cover(one)}
+    discarded, kind = context.policy.eviction.discard_empty_dirs, ref.kind if ref else ""
+    kept: dict[str, list[str]] = {name: [] for name in pod.local_storage}
+    for volume in pod.node_volumes:
+        if safe or volume.name in named or discarded.cover(volume, owner_kind=kind):
+            kept.pop(volume.name, None)
+        else:
+            kept[volume.name] = [*filter(None, discarded.unmatched(volume, owner_kind=kind))]
+    return kept
 
 
-def _hint(pod: Pod, volumes: list[str]) -> str:
-    """Return a hint about `eviction.discardEmptyDirs` if it could cover all these volumes."""
+def _described(kept: Mapping[str, list[str]], pod: Pod) -> str:
+    """List volumes with their paths, and name `eviction.discardEmptyDirs` if it could cover them all."""
+    text = ", ".join(f"{name} at {' and '.join(paths)}" if paths else name for name, paths in kept.items())
     empty_dirs = {one.name for one in pod.node_volumes if not one.host_path}
-    return " (emptyDir, not covered by eviction.discardEmptyDirs)" if empty_dirs.issuperset(volumes) else ""
+    return f"{text} (emptyDir, not covered by eviction.discardEmptyDirs)" if empty_dirs.issuperset(kept) else text
 
 
 def _claims_deleted_with_pod(candidate: Candidate, context: EvictionContext) -> Iterator[str]:
@@ -67,6 +76,27 @@ def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | No
     if not claims or context.policy.eviction.evict_pods_with_claims:
         return None
     return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod uses PVC {', '.join(claims)}")
+
+
+STATEFUL_SET: Final = "stateful-set"
+
+
+def check_stateful_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """With `eviction.statefulSetsForLoad: opt-in`, a StatefulSet's pod is not moved for load or an SLO.
+
+    The annotation `bayplan.dev/move-for-load: "true"` on the StatefulSet or its pod opts in; the pod's takes
+    precedence. Plans for pending pods or kept room need no annotation, and weigh `eviction.moveCost`.
+    """
+    pod = candidate.pod
+    if context.policy.eviction.stateful_sets_for_load == "always" or not is_stateful(pod):
+        return None
+    for_load = candidate.needs_extender if context.section == "eviction" else candidate.rule == RELIEF
+    workload = context.workload(candidate)
+    annotations = {**(workload.annotations if workload else {}), **pod.annotations}
+    if not for_load or annotations.get(MOVE_FOR_LOAD) == "true":
+        return None
+    message = f'eviction.statefulSetsForLoad is opt-in, and {pod} is not annotated {MOVE_FOR_LOAD}: "true"'
+    return Refusal(STATEFUL_SET, message)
 
 
 NODE_BOUND_VOLUME: Final = "node-bound-volume"

@@ -6,11 +6,15 @@ backend. Protected pods stay in the ranking; the rails refuse them.
 
 import math
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from itertools import takewhile
 from typing import Final
 
+from policies.eviction.cost import move_cost
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import slack_by_pod
+from policies.model.policy import Policy
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
@@ -76,14 +80,33 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
         for pod in measured
     }
     working = [pod for pod in measured if not _holds_room(analysis, pod, score=scores[str(pod)])]
-    tried = apply_fall_back(working, fall_back=analysis.policy.eviction.fall_back)
+    eviction = analysis.policy.eviction
+    has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
+    # Without a minimum, a cheap pod goes first only if it closes the whole gap.
+    overload = _overload(analysis, node, resource, (*ranked.values(),), share=eviction.min_relief if has_minimum else 1)
+    ordered = _cheapest_first([ranked[pod.uid] for pod in working], overload, analysis.policy)
+    tried = apply_fall_back([one.pod for one in ordered], fall_back=eviction.fall_back)
+    by_uid = {one.pod.uid: one for one in ordered}
     return Proposal(
         rule=NAME,
         trouble=_trouble(analysis, node),
         node=node,
-        candidates=tuple(ranked[pod.uid] for pod in tried),
-        overload=_overload(analysis, node, resource, tuple(ranked.values())),
+        candidates=tuple(by_uid[pod.uid] for pod in tried),
+        overload=overload if has_minimum else None,
     )
+
+
+def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy: Policy) -> list[Candidate]:
+    """Order the candidates that suffice alone by `eviction.moveCost`. They come largest first, and ties stay so."""
+    enough = [*takewhile(overload.suffices, candidates)]
+    costs = {one.pod.uid: move_cost(one.pod, policy) for one in enough}
+    noted = [
+        replace(one, reason=f"{one.reason}, and costs less to move than {enough[0].pod}")
+        if costs[one.pod.uid] < costs[enough[0].pod.uid]
+        else one
+        for one in enough
+    ]
+    return [*sorted(noted, key=lambda one: costs[one.pod.uid]), *candidates[len(enough) :]]
 
 
 def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
@@ -92,16 +115,15 @@ def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
     return analysis.policy.eviction.placeholder_room and idle and looks_like_placeholder(pod)
 
 
-def _overload(analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...]) -> Overload | None:
-    """Return what a move off the node must achieve; None where the policy asks for no minimum.
+def _overload(
+    analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...], *, share: float
+) -> Overload:
+    """Return what a move off the node must achieve to remove a share of its excess load.
 
     Pressure is assumed to fall linearly to 0 at the gate. Non-additive scores only show which pods stand out, so for
     those a victim also needs `minRelief` of the highest pod score.
     """
     policy, scores = analysis.policy, analysis.pod_scores[resource]
-    share = policy.eviction.min_relief
-    if policy.eviction.net_gain == "off" or share == 0:
-        return None
     additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]
     gap = score - (1.0 - policy.buoyancy.deschedule_below)
     pressure, over_gate = analysis.contention.pressure_on(node, resource)

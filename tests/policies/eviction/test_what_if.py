@@ -10,6 +10,7 @@ from policies.eviction.rails.order import RAILS, Rail
 from policies.eviction.what_if import EvictionCase, judge_eviction, nearest_changes
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState, Refusal
+from policies.values.pods import NodeVolume
 from tests.builders import NOW, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_record, make_slo, steady
 from tests.policies.scoring.histories import make_grid
@@ -85,3 +86,8 @@ def test_a_bare_pod_is_not_judged_by_a_workload_that_it_does_not_have():
 @pytest.mark.parametrize(("load", "proposed"), [(None, None), (0.1, False), (1.2, True)])
 def test_a_node_without_signals_is_not_taken_for_idle(load, proposed):
     assert judge_eviction(make_case(load=load), UID).proposed is proposed
+
+
+def test_the_mount_paths_that_would_release_a_volume_are_named():
+    case = make_case(local_storage=("work",), node_volumes=(NodeVolume(name="work", mounts=("/srv/{a}", "/work")),))
+    assert leaves(case)["eviction.discardEmptyDirs.matching lists /srv/{a}, /work"] == ()

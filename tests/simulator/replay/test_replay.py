@@ -232,7 +232,10 @@ def test_a_pod_decodes_to_what_was_recorded(kind):
     pod = make_pod(
         groups=(Group(kind=kind, namespace="default", name="train-0", singly=singly, whole=kind == "JobSet"),),
         local_storage=("cache", "logs", "inline"),
-        node_volumes=(NodeVolume(name="cache", memory=True, size_limit=5), NodeVolume(name="logs", host_path=True)),
+        node_volumes=(
+            NodeVolume(name="cache", memory=True, size_limit=5, mounts=("/cache", "/srv")),
+            NodeVolume(name="logs", host_path=True),
+        ),
         disks=(Attachment("ebs.csi.aws.com", "vol-1"),),
         constraints=Constraints(node_features=("UserNamespacesHostNetworkSupport", "VolumeBindMountOptions")),
         preempts=False,

@@ -7,11 +7,12 @@ from hypothesis import strategies as st
 
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
+from policies.model.eviction import Eviction
 from policies.model.policy import Policy
-from policies.values.pods import Constraints, Pod
+from policies.values.pods import Constraints, Owner, Pod
 from policies.values.resources import CPU, PODS
 from policies.values.signals import NodeStanding
-from tests.builders import GIB, make_cluster, make_node, make_pod, make_resources
+from tests.builders import GIB, make_cluster, make_node, make_pod, make_resources, make_workload
 from tests.descheduler.plans.problems.loaded import loaded_policy, standing
 from tests.descheduler.plans.problems.paper import eligible, make_situation, paper_cluster
 
@@ -245,3 +246,26 @@ def test_an_empty_cluster_is_an_empty_problem() -> None:
     problem = build(make_situation(make_cluster())).problem
 
     assert (problem.sites, problem.items, problem.tiers, problem.resources) == ((), (), 0, ("cpu", "memory"))
+
+
+def with_database(**eviction: Any) -> Any:
+    """Return a context in which either `db-0` or `web` must leave n1 for the pending pod."""
+    db = make_pod("db-0", cpu=400, owner=Owner("StatefulSet", "db"), labels={"controller-revision-hash": "r1"})
+    pods = [db, make_pod("web", cpu=400), make_pod("new", cpu=600, node=None, owner=Owner("ReplicaSet", "new-rs"))]
+    workload = make_workload("db", kind="StatefulSet", wanted=1, update_revision="r1")
+    cluster = make_cluster([make_node("n1", cpu=1000), make_node("n2", cpu=500)], pods, [workload])
+    return make_situation(cluster, loaded_policy().model_copy(update={"eviction": Eviction(**eviction)}))
+
+
+def test_a_move_weighs_what_it_costs() -> None:
+    found = build(with_database(move_cost={"stateful_set": 4}))
+
+    weights = {pod.name: item.weight for pod, item in zip(found.pods, found.problem.items, strict=True)}
+    assert weights == {"db-0": 4, "web": 1, "new": 1}
+
+
+def test_a_stateful_set_that_has_not_opted_in_stays_during_a_relief() -> None:
+    context = with_database(stateful_sets_for_load="opt-in")
+
+    assert build(context).fixed == {}
+    assert build(context, relief={"uid-web"}).fixed["uid-db-0"].rail == "stateful-set"

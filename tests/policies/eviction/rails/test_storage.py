@@ -2,16 +2,18 @@
 
 import pytest
 
+from bayplan.policy import load_preset
 from policies.eviction.rails.order import first_plan_refusal, first_refusal, under_plan
+from policies.eviction.rails.storage import check_local_storage, check_stateful_set
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.values.evictions import Candidate
-from policies.values.pods import DO_NOT_DISRUPT, EVICT, SAFE_TO_EVICT, SAFE_VOLUMES
+from policies.values.pods import DO_NOT_DISRUPT, EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, Owner
 from sources.kube.decode_pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.reading import parse_snapshot
 from sources.snapshots.snapshot import Snapshot, dump_snapshot
-from tests.builders import make_cluster, make_node, make_pod
+from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.policies.situations import make_situation
 from tests.raw import raw_pod
 
@@ -88,3 +90,87 @@ def test_a_volume_protects_where_a_snapshot_does_not_tell_its_kind():
 def test_a_size_needs_a_unit_of_bytes(size):
     with pytest.raises(PolicyErrors, match=r"invalid size .*: expected"):
         discarding(f"maxSizeLimit: {size}")
+
+
+RECOMMENDED = load_preset("recommended").policy
+
+
+def mounting(*mounts, init=(), kind="Deployment"):
+    """Return a snapshot of a pod with emptyDirs, mounted as `name:path` or `name:path:subPath`."""
+
+    def container(some):
+        keys = ("name", "mountPath", "subPath")
+        return {
+            "name": "main",
+            "volumeMounts": [dict(zip(keys, one.split(":"), strict=False)) for one in some if ":" in one],
+        }
+
+    volumes = [{"name": name, "emptyDir": {}} for name in dict.fromkeys(one.split(":")[0] for one in (*mounts, *init))]
+    spec = {"volumes": volumes, "containers": [container(mounts)], "initContainers": [container(init)]}
+    pod = decode_pod(raw_pod(patch={"spec": spec}))
+    return Snapshot(cluster=make_cluster([make_node("n1")], [pod], [make_workload(kind=kind)]))
+
+
+def storage_refusal(snapshot, policy=RECOMMENDED):
+    (pod,) = snapshot.cluster.pods.values()
+    candidate = Candidate(pod=pod, node=pod.node, rule="buoyancy", reason="")
+    refusal = check_local_storage(candidate, make_situation(snapshot.cluster, policy=policy))
+    return refusal and refusal.message
+
+
+SHOP = ("empty-dir:/tmp:tmp-dir", "empty-dir:/opt/bitnami/shop/conf:app-conf-dir")
+
+
+@pytest.mark.parametrize(
+    ("snapshot", "kept"),
+    [
+        (mounting("tmp:/tmp/"), None),
+        (mounting("tmp:/tmp", kind="StatefulSet"), None),
+        (
+            mounting("istio-data:/var/lib/istio/data", "istio-envoy", init=["linkerd-proxy-init-xtables-lock:/run"]),
+            None,
+        ),
+        (mounting(*SHOP, init=["empty-dir:/emptydir"]), None),
+        (mounting(*SHOP, kind="StatefulSet"), "empty-dir at /opt/bitnami/shop/conf"),
+        (mounting(*SHOP, "empty-dir:/bitnami/shop/data:app-data-dir"), "empty-dir at /bitnami/shop/data"),
+        (mounting("own:/opt/bitnami/shop/conf"), "own at /opt/bitnami/shop/conf"),
+        (mounting("tmp:/tmp", init=["tmp:/restore"]), "tmp at /restore"),
+        (mounting("tmp:/tmp/kafka-logs"), "tmp at /tmp/kafka-logs"),
+        (mounting("tmp:/run/../srv", "tmp:/var/cache/shop/orders"), "tmp at /srv and /var/cache/shop/orders"),
+        (mounting("tmp:/tmp", "data:/var/lib/mysql"), "data at /var/lib/mysql"),
+        (mounting("tmp"), "tmp"),
+    ],
+)
+def test_recommended_releases_a_volume_only_if_all_its_mounts_are_scratch_space(snapshot, kept):
+    saved = dump_snapshot(mask(snapshot, salt="salt"))
+
+    expected = kept and f"local storage on n1: {kept} (emptyDir, not covered by eviction.discardEmptyDirs)"
+    assert storage_refusal(snapshot) == storage_refusal(parse_snapshot(dump_snapshot(snapshot), file="s")) == expected
+    assert bool(storage_refusal(parse_snapshot(saved, file="masked.json"))) == bool(kept)
+    assert b"shop" not in saved
+
+
+def test_an_owner_kind_alone_releases_all_empty_dirs_of_that_kind():
+    policy = discarding("matching: [{ownerKinds: [Deployment]}]")
+
+    assert storage_refusal(mounting("data:/data"), policy) is None
+    assert storage_refusal(mounting("data:/data", kind="StatefulSet"), policy)
+
+
+@pytest.mark.parametrize("path", ["run", "/run/", "/", "/run*", "/a/**", "/a/../b", "/a//b"])
+def test_a_mount_path_is_absolute_with_stars_for_whole_segments(path):
+    with pytest.raises(PolicyErrors, match=r"invalid mount path .*: expected an absolute path"):
+        discarding(f"matching: [{{paths: ['{path}']}}]")
+
+
+def test_an_entry_without_a_condition_is_rejected():
+    with pytest.raises(PolicyErrors, match="expected paths, names or ownerKinds"):
+        discarding("matching: [{paths: []}]")
+
+
+@pytest.mark.parametrize(("rule", "refused"), [("relief", True), ("plan", False), ("keep-room", False)])
+def test_only_a_relief_plan_moves_a_stateful_set_for_load(rule, refused):
+    pod = make_pod("db-0", owner=Owner("StatefulSet", "db"))
+    context = under_plan(make_situation(make_cluster([make_node("n1")], [pod]), policy=RECOMMENDED))
+
+    assert bool(check_stateful_set(Candidate(pod=pod, node="n1", rule=rule, reason=""), context)) is refused

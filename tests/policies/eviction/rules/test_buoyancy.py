@@ -282,3 +282,22 @@ def test_pod_must_stand_out_where_scores_do_not_add_up(additive, enough):
     (proposal,) = hot(policy=make_policy("cpu", signal={"additive": additive})).proposals()
 
     assert [one.pod.name for one in proposal.candidates if proposal.overload.suffices(one)] == enough
+
+
+@pytest.mark.parametrize(
+    ("settings", "web_uses", "order"),
+    [
+        ({}, 0.4, ["db-0", "files", "web"]),
+        ({"move_cost": {"stateful_set": 4, "claims": 3}}, 0.4, ["web", "files", "db-0"]),
+        ({"move_cost": {"stateful_set": 4, "claims": 3}}, 0.2, ["files", "db-0", "web"]),
+        ({"move_cost": {"stateful_set": 4, "claims": 3}, "min_relief": 0}, 0.4, ["files", "db-0", "web"]),
+    ],
+)
+def test_the_cheapest_of_the_pods_that_would_do_is_proposed_first(settings, web_uses, order) -> None:
+    pods = make_pod("db-0", owner=Owner("StatefulSet", "db")), make_pod("files", claims=("files",)), make_pod("web")
+    use = {"cpu": {"db-0": 1.6, "files": 0.8, "web": web_uses}}
+
+    (proposal,) = hot(pods=pods, use=use, policy=make_policy("cpu", **settings)).proposals()
+
+    assert names(proposal) == order
+    assert proposal.candidates[0].reason.endswith("costs less to move than default/db-0") == bool(settings)

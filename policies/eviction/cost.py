@@ -1,0 +1,15 @@
+"""What it costs to move a pod, relative to a pod without state."""
+
+from policies.model.policy import Policy
+from policies.values.pods import Pod
+
+
+def is_stateful(pod: Pod) -> bool:
+    """Return whether a StatefulSet controls the pod, be it of Kubernetes or of another API group."""
+    return pod.owner is not None and pod.owner.kind.partition(".")[0] == "StatefulSet"
+
+
+def move_cost(pod: Pod, policy: Policy) -> int:
+    """Return the highest cost in `eviction.moveCost` that applies to a pod, or 1."""
+    costs = policy.eviction.move_cost
+    return max(costs.stateful_set if is_stateful(pod) else 1, costs.claims if pod.claims or pod.disks else 1)
