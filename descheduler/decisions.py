@@ -183,6 +183,7 @@ _EVENT_REASONS: Final = {
     DecisionKind.UNKNOWN: "EvictionUnknown",
     DecisionKind.REFUSED: "EvictionRefused",
 }
+_UNDONE: Final = "SurgeUndone"
 _VERBS: Final = {
     DecisionKind.EVICTED: "evicted",
     DecisionKind.OBSERVED: "would be evicted",
@@ -243,7 +244,7 @@ def describe_surge(record: EvictionRecord) -> str:
 
 
 def _surge_events(record: EvictionRecord, workloads: Mapping[WorkloadRef, Workload]) -> Iterator[Notice]:
-    reason, message = "Evicted" if record.counts else "SurgeUndone", describe_surge(record)
+    reason, message = "Evicted" if record.counts else _UNDONE, describe_surge(record)
     pod = Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid)
     yield events.about_pod(pod, reason=reason, message=message)
     yield from _to_workload(record.workload, workloads, reason, message, record.name)

@@ -26,7 +26,7 @@ from policies.placement.preempt import PreemptDecision, PreemptionOption, decide
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.verdicts import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView, plan_may_come
-from policies.scope import owners, steered_nodes
+from policies.scope import confining_nodes, owners, steered_nodes
 from policies.scoring.node_scores import Ratings
 from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
@@ -179,6 +179,7 @@ class ExtenderHandler:
             plan=plan,
             kept_room=kept_room,
             preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
+            confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
         )
 
     def _plan_first(self, pod: Pod) -> bool:

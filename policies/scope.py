@@ -138,3 +138,14 @@ def steered_nodes(records: Iterable[EvictionRecord], *, now: float, avoid_source
         if steers(record, now=now, avoid_source=avoid_source):
             nodes[record.node] = max(record.at, nodes.get(record.node, record.at))
     return nodes
+
+
+def confining_nodes(records: Iterable[EvictionRecord], *, now: float) -> frozenset[str]:
+    """Return the nodes that open surges of one workload confine their unbound replacements to."""
+    return frozenset(
+        node
+        for record in records
+        if record.surge and record.surge.confined and now < record.surge.deadline
+        if record.surging and record.verification.node is None
+        for node in record.alternatives
+    )

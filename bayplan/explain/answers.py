@@ -168,7 +168,16 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
         "declined": [{"rule": one.rule, "trouble": one.trouble, "why": str(one.refusal)} for one in verdict.declined],
         "rails": [{"rail": one.rail, "message": one.message} for one in verdict.refusals],
         "destination": verdict.destination,
+        "surge": _surge(case, pod, verdict),
     }
+
+
+def _surge(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Json | None:
+    """Say whether a pod is detached or could surge; None where surging is off and has left no mark."""
+    if pod.detached is None and not case.context.policy.eviction.surge.enabled:
+        return None
+    until = None if pod.detached is None else rfc3339(pod.detached.deadline)
+    return {"possible": verdict.no_surge is None, "whyNot": verdict.no_surge, "detachedUntil": until}
 
 
 def _outcome(verdict: EvictionVerdict) -> str:
@@ -260,6 +269,7 @@ def _records(records: Iterable[EvictionRecord]) -> list[Json]:
             "before": dict(one.verification.before),
             "after": dict(one.verification.after),
             "helped": _helped(one),
+            "surge": one.surge and {"phase": one.surge.phase, "cause": one.surge.cause, "message": one.surge.message},
         }
         for one in sorted(records, key=lambda one: one.at, reverse=True)
     ]

@@ -35,6 +35,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     if eviction:
         yield from _section("Rules", _rules(eviction))
         yield from _section("Rails that protect it", _rails(eviction) or ["none"])
+        yield from _section("Surge", _surge(eviction.get("surge")))
         yield from _section("What would change that", [*_what_if(eviction["whatIf"])] or ["none of the changes tried"])
         yield from _section("Its replacement", answer.get("replacement", ()))
     if answer.get("standing"):
@@ -72,12 +73,18 @@ def _headline(answer: _Json) -> str:
         if refused and eviction["verdict"] != "stays":
             return f"{subject} on {answer['node']}: no rail protects it now, but the last cycle refused ({refused[0]})"
         destination = f"; it could move to {eviction['destination']}" if eviction["destination"] else ""
-        return f"{subject} on {answer['node']}: {_VERDICTS[eviction['verdict']]}{destination}"
+        return f"{subject} on {answer['node']}: {_verdict(eviction)}{destination}"
     if state := _node_state(answer):
         return f"{subject}: {state}"
     if answer["kind"] == "workload" and not answer["pods"] and not answer["pending"]:
         return f"{subject}: it has no pods"
     return f"{subject}: Pending" if answer["kind"] == "pod" else subject
+
+
+def _verdict(eviction: _Json) -> str:
+    if (eviction.get("surge") or {}).get("detachedUntil"):
+        return "it is detached, and serves until its replacement is Ready"
+    return _VERDICTS[eviction["verdict"]]
 
 
 def _section(title: str, lines: Iterable[str]) -> list[str]:
@@ -110,6 +117,14 @@ def _rails(eviction: _Json) -> list[str]:
     return _columns([(one["rail"], one["message"]) for one in eviction["rails"]])
 
 
+def _surge(surge: _Json | None) -> list[str]:
+    if surge is None:
+        return []
+    if surge["detachedUntil"]:
+        return [f"in progress; the pod is given back by {surge['detachedUntil']}, or by `bayplan give-back`"]
+    return ["possible: its replacement would start first" if surge["possible"] else f"not possible: {surge['whyNot']}"]
+
+
 def _what_if(changes: Iterable[_Json]) -> Iterator[str]:
     for one in changes:
         lifts = f"lifts {', '.join(one['lifts'])}; " if one["lifts"] else ""
@@ -119,7 +134,7 @@ def _what_if(changes: Iterable[_Json]) -> Iterator[str]:
 
 def _pods(pods: Iterable[_Json]) -> Iterator[str]:
     for one in pods:
-        yield f"{one['pod']} on {one['node']}: {_VERDICTS[one['verdict']]}"
+        yield f"{one['pod']} on {one['node']}: {_verdict(one)}"
         yield from (f"  {line}" for line in (*(() if one["proposed"] is None else _rules(one)), *_rails(one)))
 
 
@@ -220,6 +235,7 @@ def _records(records: Sequence[_Json], most: int | None) -> Iterator[str]:
             "policy": one["policyHash"],
             "expected on": one["destination"],
             "possible nodes": _some(one["alternatives"]),
+            "surge": one["surge"] and ": ".join(filter(None, (one["surge"]["phase"], one["surge"]["message"]))),
             "Eviction API": one["answer"],
             "landing": one["landing"],
             "replacement": one["replacement"] and f"{one['replacement']} on {one['replacementNode'] or 'no node'}",

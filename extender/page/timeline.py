@@ -77,7 +77,8 @@ def describe_record(record: EvictionRecord) -> Json:
     seen = record.verification
     return {
         "id": record.name,
-        "kind": _KINDS.get(record.state, "unconfirmed"),
+        "kind": _kind(record),
+        "surge": record.surge and ": ".join(filter(None, (record.surge.phase, record.surge.message))),
         "at": record.at,
         "pod": f"{record.namespace}/{record.pod}",
         "workload": record.workload and str(record.workload),
@@ -95,6 +96,12 @@ def describe_record(record: EvictionRecord) -> Json:
             "after": dict(seen.after),
         },
     }
+
+
+def _kind(record: EvictionRecord) -> str:
+    if record.surging:
+        return "surging"
+    return "undone" if record.surge and record.surge.cause else _KINDS.get(record.state, "unconfirmed")
 
 
 def describe_plan(plan: Plan) -> Json:
@@ -125,7 +132,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     if policy.plan.active:
         sections.append(("plan.eviction", policy.plan.eviction.limits, policy.carries_out_plans))
     for section, limits, enforced in sections:
-        counted = [one for one in records if one.counts or (not enforced and _observed_in_scope(one))]
+        counted = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
         for limit in limits:
             yield {"section": section} | _budget(limit, counted, now)
 

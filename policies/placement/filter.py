@@ -33,6 +33,7 @@ class Reason(StrEnum):
     SHUTS_OUT = "shuts-out"
     KEPT_ROOM = "kept-room"
     PLACEHOLDERS = "placeholders"
+    SURGE = "surge"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -47,6 +48,7 @@ TEXTS: Final = {
     Reason.SHUTS_OUT: "node(s) would lose a pod of Bayplan's active plan by anti-affinity",
     Reason.KEPT_ROOM: "node(s) had their room kept for larger pods by Bayplan",
     Reason.PLACEHOLDERS: "node(s) were refused by Bayplan so that this pod preempts a placeholder",
+    Reason.SURGE: "node(s) were not among those that Bayplan checked for this replacement's topology spread",
 }
 # The reasons that end with the plan.
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})
@@ -68,6 +70,7 @@ class PlacementView:
 
     `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
     `preemption` is set for a replacement that is to take the room of placeholders.
+    `confined_to` are the nodes where the replacement of a surge keeps its topology spread once the old pod is gone.
     """
 
     scope: PodScope
@@ -81,6 +84,7 @@ class PlacementView:
     passing: bool = False
     kept_room: Sequence[str] = ()
     preemption: ExpectedPreemption | None = None
+    confined_to: frozenset[str] = frozenset()
 
     @property
     def planned(self) -> bool:
@@ -187,6 +191,14 @@ def check_steering(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
     return Reason.STEERING, shut
 
 
+def check_surge(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes outside `confined_to` if one inside is left: kube-scheduler still counts the old pod."""
+    inside = view.confined_to
+    if not inside or not any(name in field.left for name in inside):
+        return Reason.SURGE, []
+    return Reason.SURGE, [name for name in field.left if name not in inside]
+
+
 def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes where the pod would take kept room, as long as an uncongested node is left.
 
@@ -210,6 +222,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_plan_anti_affinity,
     check_placeholders,
     check_steering,
+    check_surge,
     check_congestion,
     check_kept_room,
 )
@@ -239,7 +252,7 @@ class FilterDecision:
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
     plan = view.plan
-    if view.preemption is not None:
+    if view.preemption is not None or view.confined_to:
         return None
     if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
         return None

@@ -13,7 +13,7 @@ from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reas
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize
 from policies.plans.room import kept_room
-from policies.scope import PodScope, owners, steered_nodes
+from policies.scope import PodScope, confining_nodes, owners, steered_nodes
 from policies.scoring.node_scores import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
 from policies.values.formatting import format_share
@@ -88,6 +88,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),
         kept_room=kept_room(context).closed_to(pod) if pod is not None and policy.plan.keep_room else (),
         preemption=None if pod is None else expected_preemption(pod, records, now=context.now),
+        confined_to=confining_nodes(records, now=context.now),
     )
 
 

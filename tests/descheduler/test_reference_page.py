@@ -49,8 +49,9 @@ def test_every_state_and_landing_of_a_record_stands_there() -> None:
 def test_every_event_reason_stands_there() -> None:
     text = Path(plan_telling.__file__).read_text()
     of_plans = set(re.findall(r'"((?:Plan|WouldPlan|NoPlan)[A-Za-z]*)"', text)) - {"PlacementPlan"}
+    of_cycles = {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values(), decisions._UNDONE}
 
-    assert names("Events") == {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values(), *of_plans}
+    assert names("Events") == of_cycles | of_plans
 
 
 def test_every_phase_of_a_plan_stands_there() -> None:

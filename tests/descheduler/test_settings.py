@@ -220,7 +220,7 @@ SCENARIOS: Final = (
 # What the extender does with these is tested in tests/policies/placement/test_filter.py and tests/extender.
 OF_THE_EXTENDER: Final = {"buoyancy.maxRefusedNodes", "buoyancy.maxHold"}
 # It needs further rights: test_scalable_owners.py runs a cluster without and with it.
-WITH_A_COMPONENT: Final = {"eviction.scalableOwners"}
+WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners"}
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=str)

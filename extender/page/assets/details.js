@@ -114,7 +114,7 @@ function DecisionDetails({ id }) {
   const { decisions, time } = useContext(View);
   const one = decisions.find((decision) => decision.id === id);
   if (!one) return html`<${Empty}>This decision is no longer kept.<//>`;
-  const { before = {}, after = {}, ...outcome } = (one.kind === "evicted" && one.outcome) || {};
+  const { before = {}, after = {}, ...outcome } = (["evicted", "surging"].includes(one.kind) && one.outcome) || {};
   const facts = {
     Kind: html`<${Badge} tone=${KINDS[one.kind].tone}>${KINDS[one.kind].label}<//>`,
     Time: time(one.at) + (one.until > one.at ? `, repeated until ${time(one.until)}` : ""),
@@ -128,6 +128,7 @@ function DecisionDetails({ id }) {
     Reason: one.reason ?? one.trouble,
     Rail: link("rail", one.rail),
     Refusal: one.message,
+    Surge: one.surge,
     "Eviction API": one.answer,
     Outcome: outcome.landing,
     Replacement: outcome.pod && html`${link("pod", outcome.pod)} on ${link("node", outcome.node) ?? "no node"}`,

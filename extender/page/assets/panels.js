@@ -90,6 +90,8 @@ function Workloads() {
 const KINDS = {
   evicted: { label: "Evicted", tone: "accent", filter: "Evictions" },
   observed: { label: "Would evict", tone: "accent", filter: "Evictions" },
+  surging: { label: "Surging", tone: "good", filter: "Evictions" },
+  undone: { label: "Surge undone", tone: "warn", filter: "Evictions" },
   unconfirmed: { label: "Unconfirmed", tone: "warn", filter: "Evictions" },
   refused: { label: "Refused", tone: "warn", filter: "Refusals" },
   plan: { label: "Plan", tone: "plan", filter: "Plans" },
@@ -101,6 +103,7 @@ function decisionText(one) {
   if (one.kind === "event") return [null, one.reason];
   if (one.kind === "plan") return [planProgress(one), [one.phase, one.reason].filter(Boolean).join(": ")];
   const subject = (one.pod ?? one.workload ?? one.node ?? one.trouble ?? "") + (one.more ? ` and ${one.more} more` : "");
+  if (one.kind === "surging" || one.kind === "undone") return [subject, one.surge];
   if (one.kind !== "refused") return [subject, `${one.rule}: ${one.reason}`];
   return [subject, one.rail ? `${one.rail}: ${one.message}` : one.answer];
 }

@@ -1,0 +1,66 @@
+"""`bayplan give-back`, `explain` and the page's timeline, while a pod is detached."""
+
+import math
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from extender.page.timeline import describe_record
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure
+from tests.bayplan.test_explain import POLICY
+from tests.descheduler.surging import layout, pods, single, surge
+from tests.released.running import Cluster
+from tests.sources.http_fake import serve
+from tests.sources.kube.connections import kubeconfig
+
+
+@pytest.fixture
+def site(tmp_path):
+    """A cluster that may surge; `bayplan` runs a command there, `explain` that command for its oldest pod."""
+    site, cluster = single(), Cluster()
+    cluster.server = site.server
+    with serve(cluster):
+        text = POLICY.replace("http://prometheus.monitoring:9090", cluster.url)
+        (tmp_path / "policy").write_text(text + "eviction: {surge: {enabled: true}}\n")
+        config, name = str(kubeconfig(tmp_path, cluster.url)), pods(site)[0]["metadata"]["name"]
+        site.bayplan = lambda *words: CliRunner().invoke(main, [*words, "--kubeconfig", config], catch_exceptions=False)
+        site.explain = lambda: site.bayplan("explain", "pod", f"default/{name}", f"--policy={tmp_path}/policy").output
+        yield site
+
+
+def test_give_back_returns_the_pod_and_closes_its_record(site):
+    process = site.process()
+    process.run()
+    (moving,) = map(describe_record, process.keeper.read().records)
+
+    results = [site.bayplan("give-back", *flags) for flags in (["--dry-run"], [], [])]
+
+    (undone,) = map(describe_record, process.keeper.read().records)
+    assert [one.exit_code for one in results] == [0, 0, 0]
+    assert [one.output.partition(" ")[2] for one in results] == [
+        "would be given back\n",
+        "was given back\n",
+        "pod is detached\n",
+    ]
+    assert (layout(site), surge(site)["phase"]) == (["n1"], "Undone")
+    assert (moving["kind"], undone["kind"]) == ("surging", "undone")
+
+
+@pytest.mark.parametrize(("path", "code", "left"), [("*/evictionrecords*", 0, 1), ("*/pods/*", 1, 2)])
+def test_give_back_needs_the_pods_but_not_the_records(site, path, code, left):
+    site.process().run()
+    site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path=path, times=math.inf)
+
+    assert (site.bayplan("give-back").exit_code, len(layout(site))) == (code, left)
+
+
+def test_explain_says_whether_a_pod_can_surge_and_that_it_does(site):
+    possible = site.explain()
+    site.process().run()
+    moving = site.explain()
+
+    assert "possible: its replacement would start first" in possible
+    assert "ready-floor" not in possible.partition("What would change that")[0]
+    assert "it is detached, and serves until its replacement is Ready" in moving

@@ -1,0 +1,211 @@
+"""The transitions of a surge. `old` is the detached pod on n1, `new` its replacement on n2."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.eviction import moves
+from policies.eviction.moves import MoveState, after_refusal, is_stray, last_refusal, next_step
+from policies.values.cluster import Pdb
+from policies.values.controls import Controls, Pause
+from policies.values.evictions import RecordState, Refusal
+from policies.values.pods import NO_EVICT, Constraints, Owner, Phase, SpreadConstraint
+from policies.values.resources import LabelSelector, Operator, Requirement
+from policies.values.surges import SURGE, Cause, Detachment, Strategy, Surge, SurgePhase
+from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
+from tests.policies.situations import make_candidate, make_policy, make_record, make_situation
+
+WEB = LabelSelector((Requirement("app", Operator.IN, ("web",)),))
+BEGAN = NOW - 100
+ON = {"enabled": True}
+
+
+def record(phase=SurgePhase.DETACHED, *, left=500, **changes):
+    surge = Surge(phase=phase, started_at=BEGAN, deadline=NOW + left, generation=7)
+    return make_record("old", state=RecordState.INTENT, surge=surge, **changes)
+
+
+def state(*, old=(), new=(), more=(), nodes=(), workload=(), unreadable=(), **context):
+    """Return a state in which the pod may be evicted, but for the changes. None leaves a pod out."""
+    pods, failure, troubled = [*more], context.pop("failure", None), context.pop("troubled", ())
+    if old is not None:
+        pods.append(make_pod("old", **({"detached": Detachment(template_hash="abc")} | dict(old))))
+    if new is not None:
+        pods.append(make_pod("new", **({"node": "n2", "created_at": BEGAN + 1, "ready_since": NOW - 30} | dict(new))))
+    cluster = make_cluster(
+        [make_node(name, **dict(nodes).get(name, {})) for name in ("n1", "n2", "n3")],
+        pods,
+        [make_workload(**({"wanted": 1, "strategy": Strategy(generation=7)} | dict(workload)))],
+        unreadable=dict(unreadable),
+    )
+    context = make_situation(cluster, **({"policy": make_policy(surge=ON)} | context))
+    return MoveState(context=context, failure=failure, troubled=troubled)
+
+
+UNREADY = {"ready": False, "ready_since": None}
+PENDING = {"node": None, **UNREADY}
+CORDONED = {"n1": {"cordoned": True}}
+
+
+@pytest.mark.parametrize(
+    ("changes", "message", "cause"),
+    [
+        ({"new": None}, "has not created", Cause.NOT_CREATED),
+        ({"new": {"created_at": BEGAN - 60}}, "has not created", Cause.NOT_CREATED),
+        ({"new": {"terminating": True}}, "has not created", Cause.NOT_CREATED),
+        ({"new": {"owner": Owner("ReplicaSet", "web-rs", "another")}}, "has not created", Cause.NOT_CREATED),
+        ({"records": (make_record(replacement="new"),)}, "has not created", Cause.NOT_CREATED),
+        ({"new": PENDING | {"unschedulable_since": NOW - 29}}, "is not scheduled", Cause.UNSCHEDULABLE),
+        ({"new": PENDING | {"unschedulable_since": BEGAN, "nominated_node": "n2"}}, "not sched", Cause.UNSCHEDULABLE),
+        ({"new": UNREADY}, "is not Ready", Cause.NOT_READY),
+        ({"new": {"ready_since": NOW - 29}}, "has not been Ready for 30 s", Cause.NOT_READY),
+        ({"workload": {"strategy": Strategy(generation=7, min_ready_seconds=31)}}, "0 of 1 pods", Cause.REFUSED),
+        ({"workload": {"wanted": 2}, "more": [make_pod(**UNREADY)]}, "1 of 2 pods", Cause.REFUSED),
+        ({"old": UNREADY, "new": UNREADY, "nodes": {"n1": {"ready": False}}}, "is not Ready", Cause.NOT_READY),
+    ],
+)
+@pytest.mark.parametrize("phase", [SurgePhase.RECORDED, SurgePhase.EVICTING])
+def test_move_waits_until_its_deadline(changes, message, cause, phase):
+    waiting, late = (next_step(record(phase, left=left), state(**changes)).surge for left in (1, 0))
+
+    assert (waiting.phase, late.phase, late.cause) == (SurgePhase.DETACHED, SurgePhase.GIVING_BACK, cause)
+    assert message in waiting.message
+
+
+@pytest.mark.parametrize(
+    ("changes", "cause", "message"),
+    [
+        ({"new": {"node": "n1", **UNREADY}}, Cause.BAD_NODE, "the same node"),
+        ({"new": PENDING | {"nominated_node": "n1"}}, Cause.BAD_NODE, "the same node"),
+        ({"new": {"node": "n9"}}, Cause.BAD_NODE, "which is gone"),
+        ({"nodes": {"n2": {"cordoned": True}}}, Cause.BAD_NODE, "which is cordoned"),
+        ({"troubled": {"n2"}}, Cause.BAD_NODE, "which is overloaded"),
+        ({"new": None, "failure": "exceeded quota"}, Cause.NOT_CREATED, "exceeded quota"),
+        ({"new": PENDING | {"unschedulable_since": NOW - 30, "unscheduled": "full"}}, Cause.UNSCHEDULABLE, "full"),
+        ({"new": UNREADY, "nodes": CORDONED}, Cause.DRAIN, "n1 is cordoned"),
+        ({"workload": {"strategy": Strategy(generation=8)}}, Cause.WORKLOAD_CHANGED, "scaled, rolled out or edited"),
+        ({"old": {"owner": None}}, Cause.WORKLOAD_CHANGED, "was deleted"),
+        ({"old": {"annotations": {NO_EVICT: "true"}}}, Cause.HALTED, NO_EVICT),
+        ({"workload": {"annotations": {SURGE: "false"}}}, Cause.HALTED, SURGE),
+        ({"controls": Controls(pause=Pause())}, Cause.HALTED, "paused"),
+        ({"controls": Controls(rejection="bad")}, Cause.HALTED, "rejected"),
+        ({"observing": True}, Cause.HALTED, "observe"),
+        ({"policy": make_policy()}, Cause.HALTED, "enabled is false"),
+        ({"policy": make_policy(), "unreadable": {"pods": "500"}}, Cause.HALTED, "enabled is false"),
+        ({"old": {"detached": None}}, Cause.HALTED, "marks were removed"),
+        ({"old": UNREADY}, Cause.POD_ENDED, "no longer Ready"),
+    ],
+)
+def test_pod_is_given_back_at_once(changes, cause, message):
+    surge = next_step(record(), state(**changes)).surge
+
+    assert (surge.phase, surge.cause) == (SurgePhase.GIVING_BACK, cause)
+    assert message in surge.message
+
+
+@pytest.mark.parametrize(
+    ("before", "changes"),
+    [
+        (record(), {}),
+        (record(left=-100), {}),
+        (record(), {"nodes": CORDONED}),
+        (record(replacement="new", landed_on="n2"), {"troubled": {"n2"}}),
+        (record(alternatives=("n2",)), {"troubled": {"n2"}}),
+    ],
+)
+def test_move_lands_once_its_replacement_is_steady(before, changes):
+    step = next_step(before, state(**changes))
+
+    assert (step.surge.phase, step.verification.replacement, step.verification.node) == (SurgePhase.LANDED, "new", "n2")
+
+
+@pytest.mark.parametrize("old", [None, {"terminating": True}, {"phase": Phase.FAILED}])
+def test_pod_that_is_gone_counts_as_evicted_only_after_a_call(old):
+    called, other = (next_step(record(phase), state(old=old)) for phase in (SurgePhase.EVICTING, SurgePhase.LANDED))
+
+    assert (called.surge.phase, called.counts, called.ended_at) == (SurgePhase.DONE, True, NOW)
+    assert (other.surge.phase, other.counts, other.uses_limits) == (SurgePhase.ABANDONED, False, True)
+
+
+@pytest.mark.parametrize("unreadable", [{}, {"pods": "500"}])
+@pytest.mark.parametrize("phase", [SurgePhase.EVICTING, SurgePhase.GIVING_BACK])
+def test_phase_that_has_begun_to_act_is_kept(phase, unreadable):
+    assert next_step(record(phase), state(unreadable=unreadable)).surge.phase is phase
+
+
+def test_blind_move_takes_no_pod_for_gone_and_ends_at_its_deadline():
+    blind = state(old=None, unreadable={"pods": "500"})
+
+    phases = [next_step(record(SurgePhase.LANDED, left=left), blind).surge.phase for left in (1, 0)]
+
+    assert phases == [SurgePhase.DETACHED, SurgePhase.GIVING_BACK]
+
+
+def test_recorded_move_whose_pod_has_no_marks_uses_no_limit():
+    step = next_step(record(SurgePhase.RECORDED), state(old={"detached": None}))
+
+    assert not moves.ended(step, SurgePhase.UNDONE, now=NOW).uses_limits
+
+
+@pytest.mark.parametrize(
+    ("rail", "left", "nodes", "cause"),
+    [
+        ("pdb", 1, {}, None),
+        ("pdb", 0, {}, Cause.REFUSED),
+        ("pdb", 1, CORDONED, Cause.DRAIN),
+        ("scope", 1, {}, Cause.REFUSED),
+    ],
+)
+def test_only_a_refusal_that_may_pass_is_waited_for(rail, left, nodes, cause):
+    step = after_refusal(record(SurgePhase.LANDED, left=left), Refusal(rail, "no"), state(nodes=nodes))
+
+    assert (step.surge.cause, step.surge.phase is SurgePhase.LANDED) == (cause, cause is None)
+
+
+def last_rail(*, pdbs=(), **changes):
+    context = state(**changes).context
+    context = replace(context, cluster=replace(context.cluster, pdbs=pdbs))
+    refusal = last_refusal(moves.candidate_of(record(replacement="new"), make_pod("old")), context)
+    return refusal and refusal.rail
+
+
+def test_last_check_asks_the_rails_that_still_matter():
+    pdb = Pdb(namespace="default", name="web", selector=WEB, disruptions_allowed=1)
+
+    assert last_rail(pdbs=(pdb,), nodes=CORDONED) is None
+    assert last_rail(pdbs=(replace(pdb, disruptions_allowed=0),)) == "pdb"
+    assert last_rail(pdbs=(replace(pdb, never_allows=True),)) == "veto"
+    assert last_rail(policy=make_policy(surge=ON, protected_namespaces=("default",))) == "protected-namespace"
+    assert last_rail(old={"detached": None}) == "unreadable"
+
+
+@pytest.mark.parametrize(("node", "rail"), [("n2", None), ("n3", "topology-spread")])
+def test_replacement_must_keep_the_spread_without_the_old_pod(node, rail):
+    nodes = {name: {"labels": {"zone": zone}} for name, zone in (("n1", "a"), ("n2", "a"), ("n3", "b"))}
+    new = {"node": node, "constraints": Constraints(spread=(SpreadConstraint("zone", 1, WEB),))}
+
+    assert last_rail(nodes=nodes, new=new, more=[make_pod(node="n3")]) == rail
+
+
+@pytest.mark.parametrize(
+    ("move", "moving", "stray"),
+    [
+        ("own/a", {"own/a"}, [False, False]),
+        ("own/a", set(), [True, True]),
+        ("", set(), [True, True]),
+        ("own/a", None, [False, True]),
+        ("other/a", set(), [False, True]),
+    ],
+)
+def test_marked_pod_without_an_open_move_is_stray(move, moving, stray):
+    marks = Detachment(template_hash="abc", move=move, deadline=NOW)
+
+    assert [is_stray(marks, moving, namespace="own", now=now) for now in (NOW - 1, NOW)] == stray
+
+
+def test_deadline_leaves_time_for_min_ready_seconds():
+    context = state(workload={"strategy": Strategy(generation=3, min_ready_seconds=900)}).context
+
+    surge = moves.begin(make_candidate(make_pod("old")), context)
+
+    assert (surge.phase, surge.deadline, surge.generation) == (SurgePhase.RECORDED, NOW + 1500, 3)
