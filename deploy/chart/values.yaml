@@ -7,7 +7,7 @@ image:
   tag: ""  # default: the chart's appVersion
   pullSecrets: []  # names of Secrets
 
-# The policy is `policyText`, or else the preset, with `policy` merged over it. RBAC follows the result.
+# The policy is `policyText`, or else the preset, with `policy` merged over it. RBAC is derived from the result.
 preset: kubelet-psi  # `bayplan policy preset` lists them
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
@@ -22,26 +22,26 @@ scheduler:  # layout base
   resources: {}
 
 extender:  # in layout base these also apply to the scheduler's pod
-  replicas: 2  # control-plane-host has one on each host
+  replicas: 2  # ignored by control-plane-host, which runs one per host
   clusterIP: 10.96.99.99  # layout service: a free address of your Service range
   resources: {}
   nodeSelector: {}
   tolerations: []
 
 descheduler:
-  kind: CronJob  # or Deployment, a loop
+  kind: CronJob  # or Deployment, which runs continuously
   schedule: "*/2 * * * *"  # CronJob
   replicas: 2  # Deployment
   resources: {}
   nodeSelector: {}
   tolerations: []
 
-# For extender and descheduler, such as Prometheus' token or authority.
+# For extender and descheduler, for example to mount Prometheus' token or CA certificate.
 extraVolumes: []
 extraVolumeMounts: []
 podAnnotations: {}
 
-fixedUser: true  # false leaves user and groups to the cluster (OpenShift)
+fixedUser: true  # false lets the cluster assign user and group IDs (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
 surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
@@ -53,14 +53,14 @@ enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: tr
 page:
   enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
 
-# Who may read /explain, /nodes and the details of /readyz, which name pods of all namespaces.
+# Who may read /explain, /nodes and the details of /readyz, which reveal pod names from all namespaces.
 diagnosticsAccess: loopback  # users who may forward a port; `any` opens them to every pod
 
 networkPolicy:
   enabled: true
   extraEgressPorts: []  # as {port: 5353, protocol: UDP}; DNS, 443, 6443, 9090 and the port of Prometheus' URL are open
 
-monitoring:  # `labels` are those by which your Prometheus Operator or Grafana selects
+monitoring:  # set `labels` to match the selectors of your Prometheus Operator or Grafana
   podMonitor: {enabled: false, labels: {}}
   prometheusRule: {enabled: false, labels: {}}
   dashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
