@@ -219,12 +219,8 @@ class Cycle:
     def _observe(self, loaded: LoadedPolicy) -> CycleState:
         deps = self._deps
         with self._timed("ledger"):
-            ledger = self.settle()
             # Before anything that may fail: open moves need neither the snapshot nor signals.
-            if isinstance(ledger, Ledger):
-                ledger = self.moves.advance(ledger)
-            else:
-                self.moves.lose_track()
+            ledger = self.moves.advance(self.settle())
         with self._timed("snapshot"):
             cluster, known = observing.on_one_clock(deps.clusters.snapshot(), ledger)
             self.moves.sweep(cluster)

@@ -46,8 +46,13 @@ class CycleMoves:
         self._open: dict[str, EvictionRecord] = {}
         self._ended: list[EvictionRecord] = []
 
-    def advance(self, ledger: Ledger, *, recheck: LastCheck | None = None) -> Ledger:
-        """Take a step of every open move, and return the ledger with the results."""
+    def advance(
+        self, ledger: Ledger | LedgerUnreadable, *, recheck: LastCheck | None = None
+    ) -> Ledger | LedgerUnreadable:
+        """Take a step of every open move, and return the ledger with the results. Without one, of those last known."""
+        if isinstance(ledger, LedgerUnreadable):
+            self._step_all(recheck)
+            return ledger
         self._open = {record.name: record for record in ledger.records if record.surging}
         if not self._open:
             return ledger
@@ -91,20 +96,24 @@ class CycleMoves:
             return
         detached = [pod for pod in pods if pod.detached is not None and not pod.terminating]
         self._deps.metrics.detached.set(len(detached))
-        for _ in self.mover.sweep(pod for pod in detached if not self._is_followed(pod.uid)):
-            self._deps.metrics.strays.inc()
+        if others := [pod for pod in detached if not self._is_followed(pod.uid)]:
+            self._deps.metrics.strays.inc(len(self.mover.sweep(others, halted=self._is_halted())))
 
     def rescue(self, cause: str) -> None:
         """Look after detached pods when no cycle can run; none is evicted."""
         try:
-            self.advance(self._deps.keeper.read(), recheck=lambda *_: Refusal(READABLE, cause))
-        except LedgerUnreadable:
-            self._open = {}
+            ledger: Ledger | LedgerUnreadable = self._deps.keeper.read()
+        except LedgerUnreadable as error:
+            ledger = error
+        self.advance(ledger, recheck=lambda *_: Refusal(READABLE, cause))
         self.sweep(None)
 
-    def lose_track(self) -> None:
-        """Forget the open moves when the ledger cannot be read, so that their pods' deadlines decide."""
-        self._open = {}
+    def _is_halted(self) -> bool:
+        policy = self._deps.policy().policy
+        observing, controls = policy.eviction.mode == "observe", self._deps.controls.read(policy)
+        return moves.is_halted(
+            EvictionContext(cluster=Cluster(now=0.0), policy=policy, observing=observing, controls=controls)
+        )
 
     def _is_followed(self, uid: str) -> bool:
         return any(record.pod_uid == uid for record in self._open.values())

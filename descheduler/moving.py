@@ -139,7 +139,10 @@ class Mover(Undoer):
             record, step = self._evict(record, step, state, recheck=recheck, policy_hash=loaded.hash)
         if step.surging and surge_of(step).phase is SurgePhase.GIVING_BACK:
             return self._undo(record, step)
-        return self._store(record, step)
+        stored = self._store(record, step)
+        if not stored.counts:  # abandoned, or its record was closed or deleted meanwhile
+            self.give_back(stored, Cause.HALTED, "")
+        return stored
 
     def _evict(
         self, record: EvictionRecord, step: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str

@@ -29,13 +29,18 @@ class ObstacleFinder:
         found = {other: one for other, one in self._found.items() if now - one[0] < _CACHED_FOR}
         if fresh or key not in found:
             try:
-                found[key] = now, self._look(pod, patching=patching)
+                found[key] = now, self.look(pod, patching=patching)
             except (ApiError, MalformedObject) as error:
                 found[key] = now, f"what it depends on could not be read: {error}"
         self._found = found
         return found[key][1]
 
-    def _look(self, pod: Pod, *, patching: bool) -> str | None:
+    def look(self, pod: Pod, *, patching: bool) -> str | None:
+        """Answer as `find` does, without the cache.
+
+        Raises:
+            ApiError, MalformedObject: something could not be read.
+        """
         if patching and reviews.may_patch_pods(self._api, pod.namespace) is False:
             return f"the descheduler may not patch pods in {pod.namespace}; install the surge component"
         raw = detaching.read_pod(self._api, pod)

@@ -63,8 +63,11 @@ class Undoer:
         step = replace(step, resource_version=stored.resource_version)
         return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
-    def sweep(self, pods: Iterable[Pod]) -> list[Pod]:
-        """Give back those of some detached pods that have no open move, and return them."""
+    def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:
+        """Give back those of some detached pods that have no open move, and return them.
+
+        `halted` means that no move may go on, so the ledger is not needed to tell.
+        """
         pods = list(pods)
         if not pods or not self._leads():
             return []
@@ -72,7 +75,7 @@ class Undoer:
         try:
             moving = {self._mark(record) for record in self._keeper.read().records if record.surging}
         except LedgerUnreadable:
-            moving = None
+            moving = set() if halted else None
         given_back = []
         for pod in pods:
             marks = pod.detached

@@ -15,7 +15,9 @@ from policies.eviction.rails.cluster import PAUSED, READABLE, UNUSABLE_NODES
 from policies.eviction.rails.history import IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
+from policies.eviction.rails.surge import DETACHED
 from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, ROLLOUT, SOURCE_NODE
+from policies.eviction.surge import why_no_surge
 from policies.scope import PodScope, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Candidate, Refusal
@@ -28,7 +30,7 @@ _USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter m
 _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
-_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, SOURCE_NODE, IN_FLIGHT, STARTING})
+_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, SOURCE_NODE, IN_FLIGHT, STARTING, DETACHED})
 _LASTING_RAILS: Final = tuple(rail for rail in order.RAILS if rail.name not in _TRANSIENT)
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
 _FIXES: Final = {
@@ -153,6 +155,7 @@ def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
 def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
     workload = context.cluster.workload_of.get(pod.uid)
     candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
+    candidate = replace(candidate, surge=why_no_surge(candidate, context) is None)
     lasting = {
         ROLLOUT: context.workload(candidate) is None,  # a rollout ends, but an owner of an unknown kind stays unknown
         MIN_AGE: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,

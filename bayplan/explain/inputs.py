@@ -15,6 +15,7 @@ from bayplan.live import policy_or_default
 from descheduler import reporting
 from descheduler.events import COMPONENT
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
+from descheduler.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
@@ -41,6 +42,7 @@ from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
+from sources.kube.decode_fields import MalformedObject
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.leases import read_controls
@@ -189,7 +191,24 @@ class LiveInputs:
         scored = {row["node"] for row in counted if row["confidence"] != "unknown"}
         context = _context(cluster, policy, records, self.namespace, measured=scored)
         case = self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
-        return replace(case, context=replace(case.context, controls=self.controls))
+        obstacle = self._surge_obstacle(pods) if policy.eviction.surge.enabled else None
+        return replace(case, context=replace(case.context, controls=self.controls, surge_obstacle=lambda _: obstacle))
+
+    def _surge_obstacle(self, pods: Sequence[Pod]) -> str | None:
+        """Read what prevents a surge, for the pods of one ReplicaSet only: each takes several requests."""
+        unchecked = "the descheduler's right to patch pods"
+        owners, found = {pod.owner for pod in pods}, None
+        attached = [pod for pod in pods if pod.owner and pod.owner.kind == "ReplicaSet" and pod.detached is None]
+        if len(owners) > 1:
+            unchecked += ", Services, NetworkPolicies and quotas"
+        elif attached:
+            finder = ObstacleFinder(self._api, clock=SystemClock(), namespace=self.namespace)
+            try:
+                found = finder.look(attached[0], patching=False)
+            except (ApiError, MalformedObject) as error:
+                unchecked += f", Services, NetworkPolicies and quotas ({error})"
+        self.missing["surges"] = f"not checked: {unchecked}"
+        return found
 
     def _read_for_cluster_stop(self) -> None:
         """List all pods and controllers, but only if the ledger alone says that `pods-not-starting` may refuse."""

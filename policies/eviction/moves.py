@@ -161,6 +161,11 @@ def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | N
     return Refusal(SPREAD.name, f"the replacement on {placed.node} would exceed maxSkew without {candidate.pod}")
 
 
+def is_halted(context: EvictionContext) -> bool:
+    """Tell whether the policy or the controls stop every move."""
+    return any(_halts(context))
+
+
 def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str, now: float) -> bool:
     """Tell whether a detached pod has no open move. `moving` names this installation's, and is None if unknown.
 

@@ -64,3 +64,10 @@ def test_explain_says_whether_a_pod_can_surge_and_that_it_does(site):
     assert "possible: its replacement would start first" in possible
     assert "ready-floor" not in possible.partition("What would change that")[0]
     assert "it is detached, and serves until its replacement is Ready" in moving
+
+
+def test_explain_names_a_service_that_prevents_a_surge(site):
+    metadata, spec = {"name": "pinned", "namespace": "default"}, {"selector": pods(site)[0]["metadata"]["labels"]}
+    site.server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
+
+    assert "not possible: Service pinned selects on pod-template-hash" in site.explain()

@@ -184,9 +184,37 @@ def test_pod_is_given_back_at_once(change):
     assert is_controlled(pods(site)[0])
 
 
-def test_without_the_ledger_the_deadline_on_the_pod_decides():
+def without_ledger(*, restart):
     site, process = started()
     site.server.faults.add(Fail(Failure(500, "InternalError", "no")), path="*/evictionrecords*", times=math.inf)
+    if restart:
+        process.elector.release()
+    return site, site.process("b") if restart else process
+
+
+@pytest.mark.parametrize("restart", [False, True])
+def test_pause_gives_the_pod_back_without_the_ledger(restart):
+    site, process = without_ledger(restart=restart)
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert layout(site) == ["n1"]
+
+
+def test_record_that_is_deleted_during_a_single_run_leaves_no_pod_detached():
+    site = single()
+    name = pods(site)[0]["metadata"]["uid"]
+    site.clock.call_after(7, lambda: site.server.remove("evictionrecords", name, namespace=OWN))
+
+    site.process().cycle.run(site.loaded, surge_wait=150)
+
+    assert (len(layout(site)), is_controlled(pods(site)[0]), site.evictions()) == (1, True, [])
+
+
+@pytest.mark.parametrize("restart", [False, True])
+def test_without_the_ledger_the_deadline_decides(restart):
+    site, process = without_ledger(restart=restart)
 
     process.run(after=60)
     before = layout(site)

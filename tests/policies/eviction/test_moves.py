@@ -203,6 +203,10 @@ def test_marked_pod_without_an_open_move_is_stray(move, moving, stray):
     assert [is_stray(marks, moving, namespace="own", now=now) for now in (NOW - 1, NOW)] == stray
 
 
+def test_only_policy_and_controls_halt_every_move():
+    assert [moves.is_halted(state(observing=observing).context) for observing in (False, True)] == [False, True]
+
+
 def test_deadline_leaves_time_for_min_ready_seconds():
     context = state(workload={"strategy": Strategy(generation=3, min_ready_seconds=900)}).context
 
