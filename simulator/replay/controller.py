@@ -8,17 +8,20 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
+from policies.enrolment import with_enrolment
 from policies.feasibility.replacement import Replacements
 from policies.values.cluster import Cluster
 from policies.values.pods import Phase, Pod
 from policies.values.surges import TEMPLATE_HASH
 from simulator.kube.encoding import encode_pod
-from simulator.kube.objects import Raw, ServedKind, kind_of
+from simulator.kube.objects import Raw, ServedKind, kind_named, kind_of
 from simulator.kube.server import ApiServer
 from simulator.kube.store import Key, StoreChange, controller_of, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer
 from simulator.replay.objects import pdb_object, supporting_objects
+from simulator.services import OWN
 from sources.kube.decode_pods import decode_pod
+from sources.kube.enrolment import NAME, decode_enrolment
 from sources.recordings.reading import Recording
 
 _Manifests = dict[tuple[ServedKind, Key], Raw]
@@ -100,7 +103,7 @@ class ReplayController:
         self._replacements[pod.uid] += 1
         suffix, now = f"-r{self._replacements[pod.uid]}", writer.clock.now()
         name = pod.name if pod.owner is not None and pod.owner.kind == "StatefulSet" else pod.name + suffix
-        made = Replacements(self.state).of(pod)
+        made = Replacements(self._enrolled(writer)).of(pod)
         return replace(_pending(made, now), name=name, uid=pod.uid + suffix, created_at=now)
 
     def _follow_surge(self, pod: Pod, raw: Raw, writer: Writer) -> None:
@@ -116,6 +119,11 @@ class ReplayController:
     def _end_surge(self, uid: str, writer: Writer) -> None:
         if (key := self._surged.pop(uid, None)) is not None and writer.store.get(PODS, key) is not None:
             writer.delete(PODS, key, DeleteOptions())
+
+    def _enrolled(self, writer: Writer) -> Cluster:
+        """Return the recorded cluster with the namespaces that the replayed policy enrols."""
+        switch = writer.store.get(kind_named("enrolments"), (OWN, NAME))
+        return with_enrolment(self.state, None if switch is None else decode_enrolment(switch))
 
     def gets_ready(self, raw: Raw) -> bool:
         """Return whether a started pod becomes Ready. It does not while the recorded pod is bound but not Ready."""

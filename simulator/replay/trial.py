@@ -2,13 +2,16 @@
 
 import math
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from http import HTTPStatus
 from itertools import chain
 
 import numpy as np
 
+from policies.enrolment import next_scheduler, with_enrolment
 from policies.model.loading import dump
 from policies.model.policy import Policy, adaptive_queries, with_rate_windows
+from policies.values.enrolment import Enrolment
 from policies.values.pods import Pod
 from simulator.cluster import SimulatedCluster
 from simulator.controllers.standard import DisruptionController, Kubelets
@@ -73,7 +76,11 @@ class ReplayTrial:
             yield f"queries failed intermittently while recording, leaving gaps: {', '.join(failed)}"
         if self._series and self.policy.signals.step < recording.header.step:
             yield f"signals.step is shorter than the recording's {recording.header.step:g}s, so samples repeat"
-        yield from selection_warnings(self.policy, _all_pods(recording))
+        pods = _all_pods(recording)
+        if self.policy.scope.enrolment:
+            cluster = with_enrolment(recording.snapshot.cluster, Enrolment(enabled=True, working=True))
+            pods = [replace(pod, scheduler_name=next_scheduler(pod, cluster)) for pod in pods]
+        yield from selection_warnings(self.policy, pods)
 
     def _install(self) -> None:
         cluster, server, snapshot = self.cluster, self.cluster.server, self._recording.snapshot

@@ -253,3 +253,16 @@ def test_a_change_within_the_first_step_leaves_running_pods_where_they_are(file)
     assert recording.changes[0].at < recording.start + recording.header.step
 
     assert replay(recording, **NO_EVICTIONS).nodes == {"web-0": "n1", "web-1": "n2", "web-2": "n3", "web-3": "n2"}
+
+
+@pytest.mark.parametrize("masked", [False, True])
+def test_a_labelled_namespace_is_enrolled_if_the_policy_says_so(file, masked):
+    pods = [replace(pod, scheduler_name="default-scheduler") for pod in PODS]
+    state = replace(cluster(pods), namespace_labels={"default": {"bayplan.dev/enroll": "true"}})
+    recording = record(file, state, past=15, masked=masked)
+    scope = {"schedulerNames": ["bayplan-scheduler"]}
+    enforce = {"mode": "enforce"}
+
+    assert replay(recording, scope=scope, eviction=enforce).rails == {"scope"}
+    (eviction,) = replay(recording, scope=scope | {"enrolment": True}, eviction=enforce).outcome.evictions
+    assert eviction.verification.node == [*recording.snapshot.cluster.nodes][1]
