@@ -71,6 +71,7 @@ class Undoer:
         pods = list(pods)
         if not pods or not self._leads():
             return []
+        moving: set[str] | None
         # Read after the pods: a record is written before its pod is marked.
         try:
             moving = {self._mark(record) for record in self._keeper.read().records if record.surging}

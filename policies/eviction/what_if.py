@@ -382,6 +382,7 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
         yield _setting("buoyancy.descheduleBelow", [round(buoyancy.deschedule_below + sign * by, 3) for by in shares])
     yield _more_scratch_space(case, pod)
     switches = {"paused": not eviction.paused, "evictPodsWithClaims": True, "discardEmptyDirs.all": True}
+    switches |= {"surge.enabled": True, "surge.withoutProbe": True}
     for name, value in (switches | {"fallBack": "next", "netGain": "off"}).items():
         yield _setting(f"eviction.{name}", (value,), lambda value: str(value).lower())
     for path in ("eviction.protectedNamespaces", "scope.namespaces.exclude"):

@@ -71,3 +71,10 @@ def test_explain_names_a_service_that_prevents_a_surge(site):
     site.server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
 
     assert "not possible: Service pinned selects on pod-template-hash" in site.explain()
+
+
+def test_explain_offers_surging_for_a_single_replica(site, tmp_path):
+    policy = tmp_path / "policy"
+    policy.write_text(policy.read_text().replace("enabled: true", "enabled: false"))
+
+    assert "if eviction.surge.enabled is true: lifts ready-floor" in site.explain()
