@@ -49,8 +49,11 @@ class EnrolmentKeeper:
         return with_enrolment(cluster, self._keep(policy, labelled))
 
     def fail_open(self) -> None:
-        """Switch admission off if the scheduler is gone, for a process that has no valid policy or no snapshot."""
-        self._keep(None, [])
+        """Switch admission off if the scheduler is gone, for a process that cannot run a cycle.
+
+        It need not lead: each write has a precondition, and the leader would do the same.
+        """
+        replace(self, leads=lambda: True)._keep(None, [])  # noqa: SLF001  # a copy of this object
 
     def _keep(self, policy: Policy | None, labelled: list[str]) -> Enrolment | None:
         try:

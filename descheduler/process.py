@@ -131,6 +131,8 @@ class CycleRunner:
         if not self.elector.take(self.stop.wait) and loaded.policy.eviction.mode == "enforce":
             if self.elector.trouble is not None:
                 raise self.elector.trouble
+            if loaded.policy.scope.enrolment:  # an earlier run may hold the Lease for minutes, for a move or a plan
+                self.cycle.enrolment.fail_open()
             raise NotLeading(
                 f"the lease {self.elector.terms.name} is held by {self.elector.other or 'an unknown process'}"
             )
@@ -153,9 +155,8 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
             keeper = LedgerKeeper(api, namespace=namespace, writer=holder, clock=SystemClock())
             undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=elector.leads)
             undoer.give_back_all("the policy was rejected")
-            # The Lease is not renewed here, but nothing that failing open does needs a single writer.
             clock, wait = SystemClock(), threading.Event().wait
-            EnrolmentKeeper(api=api, namespace=namespace, clock=clock, leads=lambda: True, wait=wait).fail_open()
+            EnrolmentKeeper(api=api, namespace=namespace, clock=clock, leads=elector.leads, wait=wait).fail_open()
     finally:
         elector.release()
 

@@ -1,11 +1,13 @@
 """Enrolment with the shipped services in the simulated cluster: scope without a restart, and failing open."""
 
 import math
+import threading
+from dataclasses import replace
 
 import pytest
 
 from descheduler.evictor import AnswerKind, delete_unbound
-from descheduler.process import report_rejected_policy
+from descheduler.process import NotLeading, Process, report_rejected_policy
 from simulator.kube import writes
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, kind_named
@@ -142,6 +144,22 @@ def test_a_descheduler_that_cannot_start_on_its_policy_fails_open():
         shop.run(1)
 
         assert not switch(shop)["spec"]["enabled"]
+        assert None not in shop.places("web")
+
+
+def test_a_single_run_fails_open_while_an_earlier_one_holds_the_lease():
+    with Shop() as shop:
+        stranded(shop)
+        descheduler, shop.cluster.descheduler = shop.cluster.descheduler, None
+        descheduler.close()
+        shop.run(25)
+        runner = Process(replace(descheduler.process.setting, holder="next", stop=threading.Event())).assemble().runner
+        runner.elector.take = lambda _wait: False
+
+        with pytest.raises(NotLeading):
+            runner.once()
+        shop.run(1)
+
         assert None not in shop.places("web")
 
 
