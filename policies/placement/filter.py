@@ -34,6 +34,7 @@ class Reason(StrEnum):
     KEPT_ROOM = "kept-room"
     PLACEHOLDERS = "placeholders"
     SURGE = "surge"
+    LEFT_OUT = "left-out"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -49,6 +50,7 @@ TEXTS: Final = {
     Reason.KEPT_ROOM: "node(s) had their room kept for larger pods by Bayplan",
     Reason.PLACEHOLDERS: "node(s) were refused by Bayplan so that this pod preempts a placeholder",
     Reason.SURGE: "node(s) were not among those that Bayplan checked for this replacement's topology spread",
+    Reason.LEFT_OUT: "node(s) were not measured by Bayplan, which recently evicted a pod of this workload",
 }
 # The reasons that end with the plan.
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})
@@ -199,6 +201,14 @@ def check_surge(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[
     return Reason.SURGE, [name for name in field.left if name not in inside]
 
 
+def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes that are left out to a steered workload, as long as another uncongested node is left."""
+    left_out, below = view.ratings.left_out, view.ratings.below
+    if not (view.steered and left_out) or all(name in left_out or name in below for name in field.left):
+        return Reason.LEFT_OUT, []
+    return Reason.LEFT_OUT, [name for name in field.left if name in left_out]
+
+
 def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes where the pod would take kept room, as long as an uncongested node is left.
 
@@ -223,6 +233,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_placeholders,
     check_steering,
     check_surge,
+    check_left_out,
     check_congestion,
     check_kept_room,
 )
@@ -252,7 +263,7 @@ class FilterDecision:
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
     plan = view.plan
-    if view.preemption is not None or view.confined_to:
+    if view.preemption is not None or view.confined_to or (view.steered and view.ratings.left_out):
         return None
     if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
         return None

@@ -125,3 +125,12 @@ def test_an_outage_is_blindness_and_leaves_no_node_out(names):
 
         assert (gauge(cluster, "left_out_nodes"), gauge(cluster, "nodes", confidence="unknown")) == (0, 2)
         assert gauge(cluster, "signal_nodes", resource="cpu", state="fresh") == 0
+
+
+def test_replacement_avoids_a_node_that_is_left_out_although_it_is_the_emptiest():
+    with cluster_of("n1", "n2", "w1") as cluster:
+        deploy(cluster, "hog", "n1")
+        deploy(cluster, "web", "n1", "n2", "n2", cores=2)
+        install(cluster, seconds=60)
+
+        assert [pod["spec"].get("nodeName") for pod in pods(cluster, "web")] == ["n2"] * 3
