@@ -269,8 +269,8 @@ class Eviction(Section):
     )
     min_relief: Share = Field(
         default=0.5,
-        description="The share of a node's excess load (beyond `buoyancy.descheduleBelow`) that a move must remove, "
-        "alone or with other pods evictable within an hour. A pod using a quarter of its node always qualifies. Needs "
+        description="The share of a node's excess load (beyond 100% or a lower limit) that a move must remove, alone "
+        "or with other pods evictable within an hour. A pod using a quarter of its node always qualifies. Needs "
         "`netGain: required`; 0% disables it. Default 50%: a small pod beside a protected large one stays.",
     )
     placeholder_room: Flag = Field(

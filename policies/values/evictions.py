@@ -79,8 +79,9 @@ class Candidate:
 class Overload:
     """An oversubscribed node's contested resource, and the pods that use it, largest first.
 
-    `gap` is how far `score` exceeds the threshold, and `needed` how much of that a move must remove. `pressure` is the
-    part of `score` that is not usage. `leverage` is how far the score falls per unit of usage removed.
+    `gap` is how far `score` exceeds the threshold, or 1 if that is lower; `needed` is how much a move must remove.
+    `pressure` is the part of `score` that is not usage. `leverage` is how far the score falls per unit of usage
+    removed.
     """
 
     resource: str

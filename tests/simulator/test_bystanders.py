@@ -36,3 +36,14 @@ def test_set_that_has_begun_is_finished():
         shop.run(560)
 
         assert sorted(shop.evicted()) == ["a", "b", "c"]
+
+
+@pytest.mark.parametrize(("limit", "evicted"), [(-0.1, []), (-0.28, ["web"])], ids=["stays hot", "falls below it"])
+def test_limit_above_capacity_lets_no_bystander_go(limit, evicted):
+    with Shop() as shop:
+        shop.deploy("hog", "n1", uses=7.65)
+        shop.deploy("web", "n1", "n2", "n3", uses=0.48)
+        shop.install(buoyancy={"descheduleBelow": limit})
+        shop.run(35)
+
+        assert shop.evicted() == evicted

@@ -125,7 +125,8 @@ def _overload(
     """
     policy, scores = analysis.policy, analysis.pod_scores[resource]
     additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]
-    gap = score - (1.0 - policy.buoyancy.deschedule_below)
+    over_limit = score - (1.0 - policy.buoyancy.deschedule_below)
+    gap = max(over_limit, score - 1.0)  # a limit above 100% must not let smaller pods qualify
     pressure, over_gate = analysis.contention.pressure_on(node, resource)
     slope = min(_STEEPEST_PRESSURE, pressure / over_gate) if additive and over_gate > 0 else 0.0
     return Overload(
@@ -133,7 +134,7 @@ def _overload(
         additive=additive,
         score=score,
         gap=gap,
-        needed=share * (gap if additive else max(gap, scores[str(ranked[0].pod)])),
+        needed=min(over_limit, share * gap) if additive else share * max(over_limit, scores[str(ranked[0].pod)]),
         pressure=pressure,
         leverage=1.0 + slope,
         pods=ranked,
