@@ -10,19 +10,21 @@ from policies.values.cluster import Node
 from policies.values.signals import Freshness, SignalHistory
 
 EXCLUDED: Final = "matches scope.excludeNodes"
+_FARGATE: Final = "eks.amazonaws.com/compute-type", "fargate"
+_VIRTUAL: Final = "type", "virtual-kubelet"
+_WINDOWS: Final = "kubernetes.io/os", "windows"
 _VIRTUAL_TAINT: Final = "virtual-kubelet.io/provider"
+KIND_MARKS: Final = frozenset({*_FARGATE, *_VIRTUAL, *_WINDOWS, _VIRTUAL_TAINT})
 
 
 def unmeasurable_kind(node: Node) -> str | None:
     """Return the kind of a node on which the usual exporters cannot run, or None for any other node."""
-    labels = node.labels
-    if labels.get("eks.amazonaws.com/compute-type") == "fargate":
+    labels = node.labels.items()
+    if _FARGATE in labels:
         return "Fargate"
-    if labels.get("type") == "virtual-kubelet" or (
-        node.taints and any(one.key == _VIRTUAL_TAINT for one in node.taints)
-    ):
+    if _VIRTUAL in labels or (node.taints and any(one.key == _VIRTUAL_TAINT for one in node.taints)):
         return "virtual-kubelet"
-    return "Windows" if labels.get("kubernetes.io/os") == "windows" else None
+    return "Windows" if _WINDOWS in labels else None
 
 
 def excluded_nodes(nodes: Mapping[str, Node], policy: Policy) -> dict[str, str]:

@@ -18,6 +18,7 @@ from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.surge import DETACHED
 from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, ROLLOUT, SOURCE_NODE
 from policies.eviction.surge import why_no_surge
+from policies.node_scope import EXCLUDED
 from policies.scope import PodScope, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Candidate, Refusal
@@ -30,11 +31,12 @@ _USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter m
 _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
-_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, SOURCE_NODE, IN_FLIGHT, STARTING, DETACHED})
+_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, IN_FLIGHT, STARTING, DETACHED})
 _LASTING_RAILS: Final = tuple(rail for rail in order.RAILS if rail.name not in _TRANSIENT)
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
 _FIXES: Final = {
     LIMITS: "set each `max` in `{section}.limits` to 1 or more",
+    SOURCE_NODE: "narrow `scope.excludeNodes`",
     READY_FLOOR: "run more replicas, or lower `{section}.minReadyReplicas`",
     MIN_AGE: "lower `{section}.minPodAge`",
     PDB: "let the budgets allow a disruption: kubectl get pdb --all-namespaces",
@@ -157,15 +159,14 @@ def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
     candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
     candidate = replace(candidate, surge=why_no_surge(candidate, context) is None)
     lasting = {
+        SOURCE_NODE: context.view.left_out.get(candidate.node) == EXCLUDED,  # a drain ends, and series may appear
         ROLLOUT: context.workload(candidate) is None,  # a rollout ends, but an owner of an unknown kind stays unknown
         MIN_AGE: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,
     }
     rails = (rail for rail in _LASTING_RAILS if lasting.get(rail.name, True))
     yield from filter(None, (rail.check(candidate, context) for rail in rails))
-    if context.section != "eviction" and pod.grace_seconds > (most := context.policy.plan.max_grace):
-        yield Refusal(
-            order.MAX_GRACE, f"{pod} may take {pod.grace_seconds:.0f} s to end, plan.maxGrace is {most:.0f} s"
-        )
+    if context.section != "eviction":
+        yield from filter(None, [order.check_max_grace(candidate, context)])
 
 
 def _fix(installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:

@@ -188,9 +188,14 @@ class LiveInputs:
         self.missing["whole-cluster checks"] = (
             "only the descheduler checks destination, coverage, mixed clusters and load that has just left"
         )
-        scored = {row["node"] for row in counted if row["confidence"] != "unknown"}
-        context = _context(cluster, policy, records, self.namespace, measured=scored)
+        with_series = cluster.nodes.keys() - {row["node"] for row in rows if row.get("leftOut")}
+        context = _context(cluster, policy, records, self.namespace, measured=with_series)
         case = self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
+        # The extender's verdict comes first: one node's history does not show which series the others have.
+        if case.history is not None and not rows:
+            with_series -= set(measured) - nodes_with_series(case.history)
+            context = _context(cluster, case.context.policy, records, self.namespace, measured=with_series)
+            case = replace(case, context=context)
         obstacle = self._surge_obstacle(pods) if policy.eviction.surge.enabled else None
         return replace(case, context=replace(case.context, controls=self.controls, surge_obstacle=lambda _: obstacle))
 
@@ -241,9 +246,7 @@ class LiveInputs:
             self.missing |= {f"signal {name}": cause for name, cause in reader.failures().items()}
         finally:
             reader.close()
-        measured = nodes_with_series(history) | {name for name in cluster.nodes if name in case.context.measured}
-        policy = with_rate_windows(policy, history.rate_windows)
-        context = _context(cluster, policy, case.context.records, self.namespace, measured=measured)
+        context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
         return replace(case, context=context, history=history, pod_use=use)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:

@@ -16,6 +16,7 @@ from typing import Any, Final
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.model.loading import load
 from policies.model.scratch import MountMatch
+from policies.node_scope import KIND_MARKS
 from policies.values.cluster import REMOVAL_TAINTS, SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.pods import MOVE_FOR_LOAD, POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
@@ -71,6 +72,7 @@ _WORDS: Final = frozenset(
         "apps.kubernetes.io/pod-index",
         ENROLL,
         ENROLLED,
+        *KIND_MARKS,
         *REMOVAL_TAINTS,
         *VETO_KEYS,
         SURGE,

@@ -28,6 +28,7 @@ from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE, rendered
 from tests.raw import owner_reference, raw_lease, raw_node, raw_object, raw_pod, raw_workload
 
 PLANS = {"eviction": {"mode": "enforce"}, "plan": {"trigger": "periodic", "mode": "enforce"}}
+NOT_IN_A_POOL = {"key": "pool", "operator": "DoesNotExist"}
 NONE_ALLOWED = {"limits": [{"scope": "cluster", "max": 0, "window": "1m"}]}
 FRESH = 'bayplan_extender_signal_nodes{resource="cpu",state="fresh"} 1\n'
 
@@ -266,6 +267,7 @@ def test_timeout_is_compared_with_the_99th_percentile(late, begins):
         ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `eviction.minReadyReplicas`"),
         (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 4 pods could ever be evicted"),
         ({"plan": {"trigger": "periodic", "maxGrace": "1s"}}, "eviction", "raise `plan.maxGrace`"),
+        ({"scope": {"excludeNodes": [{"matchExpressions": [NOT_IN_A_POOL]}]}}, "eviction", "narrow `scope.exclu"),
         (
             {"scope": {"schedulerNames": ["x"], "namespaces": {"include": ["default"]}}},
             "scope",

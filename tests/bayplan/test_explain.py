@@ -15,6 +15,7 @@ from policies.values.controls import Pause
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from policies.values.signals import Confidence, NodeStanding
+from simulator.kube.objects import merged
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.leases import encode_pause
@@ -294,3 +295,13 @@ def test_replacements_that_fail_in_other_workloads_are_named(api):
         api.server.put(encode_record(record, OWN))
 
     assert "pods-not-starting" in explain("pod", "default/web-0")
+
+
+@pytest.mark.parametrize("why", [None, "Windows node without series"])
+def test_a_live_node_is_left_out_only_if_it_is_known_to_have_no_series(api, monkeypatch, why):
+    node = api.server.find("nodes", "n1")
+    api.server.put(merged(node, {"metadata": {"labels": {"kubernetes.io/os": "windows"}}}))
+    rows = [{"node": "n1", "unusable": None, "leftOut": why}, {"node": "n2", "unusable": None}]
+    monkeypatch.setattr(command.LiveInputs, "placement", lambda *_: {"nodes": rows} if why else None)
+
+    assert json.loads(explain("node", "n1", "-ojson"))["leftOut"] == why

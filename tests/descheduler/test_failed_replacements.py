@@ -113,6 +113,9 @@ def test_failures_in_two_workloads_stop_the_cluster_until_other_pods_start():
     assert len(site.evictions()) == 2
 
     assert set(run(site, DAY).values()) == {"pods-not-starting"}
+    (report,) = site.server.all("deschedulerreports")
+    assert report["status"]["state"] == "stopped"
+    assert report["status"]["cause"].startswith("pods-not-starting: replacements did not start in ")
 
     site.add("other", None, created_at=site.clock.now())
     set_ready(site, *unready(site, "other"))

@@ -245,10 +245,10 @@ def first_plan_refusal(
     `resting` maps each (workload, node) pair of a failed plan to the end of its cool-down.
     """
     refusal = first_refusal(candidate, context)
-    return refusal or _too_slow(candidate, context) or _failed_lately(candidate, context, resting)
+    return refusal or check_max_grace(candidate, context) or _failed_lately(candidate, context, resting)
 
 
-def _too_slow(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
     grace, most = candidate.pod.grace_seconds, context.policy.plan.max_grace
     if grace <= most:

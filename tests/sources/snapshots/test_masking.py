@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given
 
 from policies.feasibility.occupancy import attached_volumes, attachments, node_attach_limit
+from policies.node_scope import unmeasurable_kind
 from policies.values.cluster import Cluster, Taint, WorkloadRef
 from policies.values.pods import Constraints, Group, HostPort, Pod, PodTerm, Toleration
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
@@ -187,3 +188,18 @@ def test_pods_still_find_their_group() -> None:
 
     (pod,) = cluster.pods.values()
     assert [str(group) in cluster.groups for group in pod.groups] == [True]
+
+
+@pytest.mark.parametrize(
+    ("marks", "kind"),
+    [
+        ({"labels": {"eks.amazonaws.com/compute-type": "fargate"}}, "Fargate"),
+        ({"labels": {"type": "virtual-kubelet"}}, "virtual-kubelet"),
+        ({"taints": (Taint("virtual-kubelet.io/provider", "secretapp", "NoSchedule"),)}, "virtual-kubelet"),
+        ({"labels": {"kubernetes.io/os": "windows"}}, "Windows"),
+    ],
+)
+def test_node_that_cannot_be_measured_keeps_its_kind(marks, kind) -> None:
+    masked = mask(Snapshot(cluster=make_cluster([make_node(**marks)], [])), salt="s")
+
+    assert [*map(unmeasurable_kind, masked.cluster.nodes.values())] == [kind]
