@@ -216,8 +216,11 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
     if reason is not None:
         return giving_back(record, *reason)
     waiting = _why_waiting(new, workload, state)
+    evicting = surge_of(record).phase is SurgePhase.EVICTING
+    if waiting is not None and evicting and pod.ready:
+        # A call may still be under way, or a frozen leader about to make it. Only a write to the pod makes it fail.
+        return giving_back(record, *waiting)
     if waiting is None and pod.ready:
-        evicting = surge_of(record).phase is SurgePhase.EVICTING
         return in_phase(record, SurgePhase.EVICTING if evicting else SurgePhase.LANDED, message="")
     if waiting is None:
         # The ReplicaSet deletes its unready pod first, so the replacement stays.

@@ -64,7 +64,7 @@ CORDONED = {"n1": {"cordoned": True}}
         ({"old": UNREADY, "new": UNREADY, "nodes": {"n1": {"ready": False}}}, "is not Ready", Cause.NOT_READY),
     ],
 )
-@pytest.mark.parametrize("phase", [SurgePhase.RECORDED, SurgePhase.EVICTING])
+@pytest.mark.parametrize("phase", [SurgePhase.RECORDED, SurgePhase.LANDED])
 def test_move_waits_until_its_deadline(changes, message, cause, phase):
     waiting, late = (next_step(record(phase, left=left), state(**changes)).surge for left in (1, 0))
 
@@ -131,6 +131,12 @@ def test_pod_that_is_gone_counts_as_evicted_only_after_a_call(old):
 @pytest.mark.parametrize("phase", [SurgePhase.EVICTING, SurgePhase.GIVING_BACK])
 def test_phase_that_has_begun_to_act_is_kept(phase, unreadable):
     assert next_step(record(phase), state(unreadable=unreadable)).surge.phase is phase
+
+
+def test_eviction_in_doubt_is_fenced_when_the_replacement_loses_readiness():
+    step = next_step(record(SurgePhase.EVICTING), state(new=UNREADY)).surge
+
+    assert (step.phase, step.cause) == (SurgePhase.GIVING_BACK, Cause.NOT_READY)
 
 
 def test_blind_move_takes_no_pod_for_gone_and_ends_at_its_deadline():
