@@ -52,6 +52,10 @@ e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run th
 	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
 	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
 
+.PHONY: e2e-surge
+e2e-surge: $(INSTALLED) debian-packages build-control-plane ## the end-to-end tests of surges, with a kill after every write
+	E2E_EVERY_WRITE=1 $(BIN)/pytest -m e2e tests/e2e/test_surge.py
+
 .PHONY: e2e-nodes-short
 e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves CPU contention (90 s)
 	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move

@@ -1,8 +1,9 @@
 """`bayplan descheduler` that stops at a chosen moment of its work: `python -m tests.e2e.interrupted`.
 
 The first argument says when: `stop-before` or `stop-after` its first eviction, its second (`stop-before:2`), or the
-write that gives a plan a phase (`stop-before:Evicting`). The rest is the command line. The signal is real: the kernel
-stops the process in the middle of its work.
+write that gives a plan a phase (`stop-before:Evicting`), the patch that detaches a pod (`stop-after:detach`), or the
+third write to a pod or a record (`stop-after:write-3`). `lose-after` loses the answer instead of stopping. The rest is
+the command line. The signal is real: the kernel stops the process in the middle of its work.
 """
 
 import functools
@@ -14,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from bayplan import cli, descheduler
-from sources.kube.api import ApiResponse
+from sources.kube.api import ApiResponse, TimedOut
 from sources.kube.client import KubeClient
 
 # How a test starts this in the place of the command `bayplan`.
@@ -29,26 +30,39 @@ class Interrupted(KubeClient):
     def __init__(self, kubeconfig: Path | None, moment: str, *, trim: bool) -> None:
         super().__init__(kubeconfig, trim=trim)
         words, _, what = moment.partition(":")
-        self._when = words.removeprefix("stop-")
-        self._phase = "" if what.isdigit() else what
-        self._calls = int(what) if what.isdigit() else 1
+        self._how, _, self._when = words.partition("-")
+        self._what, _, number = ("", "", what) if what.isdigit() else what.partition("-")
+        self._calls = int(number or 1)
 
     def request(self, method: str, path: str, **options: Any) -> ApiResponse:
         """Make the call, and be interrupted where it is the one."""
-        ours = self._writes_phase(path, options.get("body")) if self._phase else path.endswith("/eviction")
+        ours = self._is_meant(method, path, options)
         self._calls -= ours
         self._interrupt("before", ours and self._calls == 0)
         answer = super().request(method, path, **options)
         self._interrupt("after", ours and self._calls == 0)
         return answer
 
+    def _is_meant(self, method: str, path: str, options: dict[str, Any]) -> bool:
+        writes = method != "GET" and "dryRun" not in (options.get("query") or {})
+        match self._what:
+            case "" | "eviction":
+                return path.endswith("/eviction")
+            case "detach":
+                return writes and method == "PATCH" and "/pods/" in path
+            case "write":
+                return writes and ("/pods/" in path or "/evictionrecords" in path)
+        return self._writes_phase(path, options.get("body"))
+
     def _writes_phase(self, path: str, body: Any) -> bool:
         written = body.get("status") if isinstance(body, dict) and "/placementplans" in path else None
-        return isinstance(written, dict) and written.get("phase") == self._phase
+        return isinstance(written, dict) and written.get("phase") == self._what
 
     def _interrupt(self, when: str, ours: object) -> None:
         if ours and when == self._when:
             self._when = ""
+            if self._how == "lose":
+                raise TimedOut("the answer was lost")
             os.kill(os.getpid(), signal.SIGSTOP)
             time.sleep(_TAKES_EFFECT)
 

@@ -1,0 +1,119 @@
+"""Surges on a real control plane, under the shipped rights. The independent auditor judges every case."""
+
+import json
+import os
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+
+import pytest
+import yaml
+
+from bayplan import cli
+from controlplane.observer import controller
+from tests.e2e.descheduling import LEASE
+from tests.e2e.interrupted import INTERRUPTED
+from tests.e2e.stopping import stopped, wait_stopped
+from tests.e2e.surge_cases import CASES, REFUSALS, stays
+from tests.e2e.surging import name_of, staged, surge_policy, surge_rights
+
+pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
+AT_ONCE = 14
+# `make e2e-surge` kills the descheduler after each write of a move, and not only after the patch.
+WRITES = [*(f"write-{number}" for number in range(1, 8)), "eviction"] if os.environ.get("E2E_EVERY_WRITE") else []
+
+
+@pytest.fixture(scope="module")
+def stage(plane, exporter, prometheus):
+    with staged(plane, exporter, prometheus) as made:
+        yield made
+
+
+def play(name, case):
+    try:
+        CASES[name](case)
+    finally:
+        case.cool()
+
+
+@pytest.fixture(scope="module")
+def played(stage, request):
+    """The selected cases, played side by side: each by its name, with the future of its outcome."""
+    selected = {getattr(item, "callspec", None) and item.callspec.params.get("name") for item in request.session.items}
+    cases = {name: stage.case() for name in CASES if name in selected}
+    with surge_rights(stage.plane), stage.descheduler(), ThreadPoolExecutor(AT_ONCE) as pool:
+        return {name: (case, pool.submit(play, name, case)) for name, case in cases.items()}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_case(played, name):
+    played[name][1].result()
+
+
+@pytest.mark.parametrize("name", [f"refused-{refusal}" for refusal in REFUSALS])
+def test_explain_names_the_reason_for_a_refusal(stage, played, name, capsys):
+    case, (_, reason) = played[name][0], REFUSALS[name.removeprefix("refused-")]
+    policy = stage.plane.run.write("surge-policy.yaml", yaml.safe_dump(surge_policy(stage.placing)))
+    options = f"--kubeconfig={stage.plane.admin_kubeconfig}", f"--policy={policy}", "--output=json"
+
+    with suppress(SystemExit):
+        cli.main(["explain", "pod", f"{case.app}/{name_of(case.old)}", *options])
+
+    assert reason in json.loads(capsys.readouterr().out)["eviction"]["surge"]["whyNot"]
+
+
+@pytest.fixture
+def case(stage):
+    """A single replica that is to move."""
+    made = stage.case().deploy().heat()
+    yield made
+    made.cool()
+
+
+def test_without_the_right_to_patch_nothing_is_written(stage, case):
+    with stage.descheduler():
+        stays(case, "patch")
+
+
+def test_observing_writes_nothing_to_the_pod(stage, case):
+    with surge_rights(stage.plane), stage.descheduler(mode="observe"):
+        case.wait(case.records, "the record")
+
+    assert (case.records()[0]["status"]["surge"]["phase"], case.writes()) == ("Observed", [])
+
+
+def finishes(case):
+    """Let any replacement become Ready, and assert that the move ends one way or the other, leaving no mark."""
+    case.wait(lambda: case.make_ready() and not case.open_moves(), "the move to end")
+    case.audit()
+
+
+@pytest.mark.parametrize("write", ["detach", *WRITES])
+def test_successor_ends_the_move_of_a_killed_descheduler(stage, case, write):
+    with surge_rights(stage.plane):
+        with stage.descheduler(launcher=(*INTERRUPTED, f"stop-after:{write}")) as process:
+            case.wait(lambda: case.make_ready() and stopped(process.program.pid), "the write")
+        with stage.descheduler():
+            finishes(case)
+
+
+def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, case):
+    with surge_rights(stage.plane), stage.descheduler(launcher=(*INTERRUPTED, "stop-before")) as old:
+        case.probe(case.replacement())
+        wait_stopped(old.program)
+        case.probe(case.replacement(), ready=False)
+        stage.plane.admin.delete(LEASE)
+        with stage.descheduler():
+            assert case.ended()["phase"] == "Undone"
+            old.program.resume()
+            (late,) = case.wait(case.scene.evictions, "the late call", interval=1)
+            case.audit()
+
+    assert late.code == 409
+    assert controller(case.current())
+
+
+def test_patch_without_an_answer_leaves_no_pod_detached(stage, case):
+    with surge_rights(stage.plane), stage.descheduler(launcher=(*INTERRUPTED, "lose-after:detach")):
+        case.ended()
+
+        assert [surge.end for surge in case.audit().surges] == ["given back"]
