@@ -22,6 +22,7 @@ from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.rules.departures import DESTINATION, GRACE, requests_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord, RecordState, Refusal, Scope, Verification, Victim
+from policies.values.surges import SurgePhase
 from sources.kube import api
 from sources.runtime import Clock
 
@@ -258,7 +259,11 @@ class _PendingEviction:
         # The rails that a surge waives must never be waived for a plain eviction.
         if mover is None:
             return Refusal(NO_SURGE, "this run cannot detach pods")
-        return mover.prepare(draft, victim.candidate, plan=self._options.plan)
+        prepared = mover.prepare(draft, victim.candidate, plan=self._options.plan)
+        # A plan may be observed while single evictions are enforced.
+        if self._options.observing and not isinstance(prepared, Refusal):
+            return moves.in_phase(prepared, SurgePhase.OBSERVED)
+        return prepared
 
     def _call(self) -> EvictionAnswer | Refusal:
         if self._surges() and self._options.mover is not None and self._record is not None:

@@ -331,7 +331,7 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
         (pdb, at)
         for at, pod in _running(layout)
         for pdb in budgets_of(pod, layout.context)
-        if not exempt_from_pdb(pod, pdb)
+        if pod.uid not in layout.partition.surge_only and not exempt_from_pdb(pod, pdb)
     )
     by_name = {str(pdb): pdb for pdb in layout.cluster.pdbs}
     for name, members in grouped((str(pdb), at) for pdb, at in chosen).items():
@@ -347,7 +347,8 @@ def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
             continue
         if most < math.inf:
             yield Budget(name=f"pods of {ref}", members=members, allowed=_free(members, layout))
-        ready = tuple(at for at in members if layout.pods[at].ready)
+        evictable = (at for at in members if layout.pods[at].uid not in layout.partition.surge_only)
+        ready = tuple(at for at in evictable if layout.pods[at].ready)
         yield Budget(name=f"ready floor of {ref}", members=ready, allowed=_above_floor(ref, layout))
 
 

@@ -13,6 +13,7 @@ from descheduler.controls import ControlsReader
 from descheduler.events import EventWriter
 from descheduler.evicting import EvictionGate
 from descheduler.ledger import LedgerKeeper
+from descheduler.moving import Mover
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting import Reporter
@@ -141,3 +142,15 @@ class PlanDependencies:
     def controls(self) -> ControlsReader:
         """The reader of the pause and the other controls."""
         return ControlsReader(api=self.api, namespace=self.namespace, clock=self.clock, rejection=self.rejection)
+
+    def mover(self) -> Mover:
+        """Return a mover for surges, which writes with the plans' keeper."""
+        return Mover(
+            self.api,
+            keeper=self.keeper,
+            clock=self.clock,
+            controls=self.controls,
+            policy=self.policy,
+            leads=self.leads,
+            stopping=self.stopping,
+        )

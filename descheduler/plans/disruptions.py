@@ -1,19 +1,21 @@
 """Evict the pods of a running plan one by one, and track the plan's progress."""
 
 import logging
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
 from descheduler.plans.context import ReadCluster
-from descheduler.plans.guard import AbortWatcher, PlanEvictions, PlanGuard, retry_transient
+from descheduler.plans.guard import EVICTION_REFUSED, AbortWatcher, PlanEvictions, PlanGuard, retry_transient
 from descheduler.plans.outcome import (
+    FAILED,
     PlanEnd,
     PlanStatusWriter,
     StopReason,
     aborted,
     overtaken,
 )
+from descheduler.plans.surges import PlanSurges
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
 from policies.plans.gains import left_by_itself
@@ -64,7 +66,7 @@ class PlanProgressMonitor:
 
     def end(self, progress: Progress, late: str) -> PlanEnd | None:
         """Return how a waiting plan must end, or None to keep waiting. `late` is the message for a timeout."""
-        stop_reason = overtaken(progress) or self._stop_reason()
+        stop_reason = self.check(progress)
         if stop_reason is not None:
             return aborted(stop_reason)
         within = self.loaded.policy.plan.realise_within
@@ -73,6 +75,10 @@ class PlanProgressMonitor:
             return None
         sampled = self.guard.deps.replicas.sampled(self.guard.plan.version)
         return PlanEnd(phase=PlanPhase.TIMED_OUT, word="timed-out", reason="; ".join(filter(None, (late, sampled))))
+
+    def check(self, progress: Progress) -> StopReason | None:
+        """Return why a waiting plan must stop, whatever its deadline."""
+        return overtaken(progress) or self._stop_reason()
 
     def _stop_reason(self) -> StopReason | None:
         """Return why a waiting plan must stop. A policy change is no reason: all evictions are done."""
@@ -89,7 +95,7 @@ class PlanProgressMonitor:
 
 
 class DisruptionRunner:
-    """Executes a plan's disruptions in order."""
+    """Executes a plan's disruptions in order. Surges run side by side, each within its own deadline."""
 
     def __init__(self, watch: PlanProgressMonitor, status: PlanStatusWriter) -> None:
         self._watch = watch
@@ -102,16 +108,30 @@ class DisruptionRunner:
             guard=watch.guard,
             overtaken=lambda: overtaken(watch.look()[1]),
         )
+        self._surges = PlanSurges(watch.guard, evicted=self._count)
 
     def take(self) -> StopReason | None:
         """Evict the pods one by one and return the first failure; steps that no longer gain anything are skipped."""
+        why = FAILED.reason
+        try:
+            stop_reason = self._take_steps() or self._await_surges()
+            if stop_reason is None:
+                return None
+            why = stop_reason.reason
+            # A surge that is undone has still cost a start, so the plan must not be tried again at once.
+            return replace(stop_reason, overtaken=False) if self._surges.begun else stop_reason
+        finally:
+            self._surges.give_back(why)
+
+    def _take_steps(self) -> StopReason | None:
         steps = self._watch.guard.plan.disruptions
         for step in steps:
-            stop_reason = retry_transient(self._deps, partial(self._evict, step))
+            # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
+            stop_reason = self._begin_surge(step) if step.surge else self._await_surges() or self._persist(step)
             if stop_reason is not None and stop_reason.word == NO_GAIN:
                 _LOG.info("plan %s skips a step: %s", self._watch.guard.plan.name, stop_reason.reason)
                 continue
-            if stop_reason is None:
+            if stop_reason is None and not step.surge:
                 progress = self._until_seen(step)
                 self._status.show(progress)
                 unseen = step in progress.standing and step is not steps[-1]
@@ -119,6 +139,40 @@ class DisruptionRunner:
             if stop_reason is not None:
                 return stop_reason
         return None
+
+    def _persist(self, step: PlanEntry) -> StopReason | None:
+        return retry_transient(self._deps, partial(self._evict, step))
+
+    def _begin_surge(self, step: PlanEntry) -> StopReason | None:
+        """Detach a step's pod. If that is refused, earlier steps may yet free the room, quota or workload it needs."""
+        if self._surges.open or self._watch.evicted_at:
+            stop_reason = self._evict(step)
+            if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED}:
+                return stop_reason
+            if (stop_reason := self._await_surges() or self._await_victims()) is not None:
+                return stop_reason
+        return self._persist(step)
+
+    def _await_surges(self) -> StopReason | None:
+        """Wait until the old pod of every open surge is evicted."""
+        while self._surges.open:
+            _, progress = self._watch.look()
+            self._status.show(progress)
+            if (stop_reason := self._watch.check(progress) or self._surges.advance()) is not None:
+                return stop_reason
+            self._deps.pause(_STEP_POLL)
+        return None
+
+    def _await_victims(self) -> StopReason | None:
+        """Wait until the pods evicted so far are gone."""
+        while True:
+            _, progress = self._watch.look()
+            left = [str(step) for step in (*progress.standing, *progress.ending) if step.uid in self._watch.evicted_at]
+            if not left:
+                return None
+            if (end := self._watch.end(progress, f"still terminating: {', '.join(left)}")) is not None:
+                return StopReason(word=end.word, reason=end.reason, overtaken=end.overtaken)
+            self._deps.pause(_STEP_POLL)
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
         self._let_newcomers_renew()
@@ -130,10 +184,15 @@ class DisruptionRunner:
             or self._scaled_away(step, cluster)
             or self._evictions.evict(step, cluster.pods.get(step.uid))
         )
-        if stop_reason is None:
-            self._watch.evicted_at[step.uid] = self._deps.clock.monotonic()
-            self._deps.metrics.evicted(step.action)
+        if stop_reason is None and step.surge:
+            self._surges.follow(step, self._evictions.detached[step.uid])
+        elif stop_reason is None:
+            self._count(step)
         return stop_reason
+
+    def _count(self, step: PlanEntry) -> None:
+        self._watch.evicted_at[step.uid] = self._deps.clock.monotonic()
+        self._deps.metrics.evicted(step.action)
 
     def _scaled_away(self, step: PlanEntry, cluster: Cluster) -> StopReason | None:
         if not left_by_itself(self._watch.guard.plan, step, cluster):

@@ -21,11 +21,12 @@ from descheduler.solver.solution import Stop
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import NO_EXTENDER, POLICY_REJECTED, READABLE
 from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.rails.workload import ROLLOUT
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, gains, validation
 from policies.values.cluster import Cluster
-from policies.values.evictions import Candidate, Refusal, Scope, Victim
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE, Plan, PlanEntry
 from policies.values.pods import Pod
 from sources.kube import api
@@ -38,12 +39,13 @@ _TRANSIENT_PAUSE: Final = 1.0
 
 _RETRY_FOR: Final = 5.0  # short, because the plan's reservations keep other pods waiting
 _GONE: Final = "gone"
+EVICTION_REFUSED: Final = "eviction-refused"
 _OVERTAKEN: Final = frozenset(
     {OVERTAKEN, validation.DRIFT, validation.PENDING_FIRST, validation.ROOM_GAIN, end_state.NO_ROOM, end_state.NO_NODE}
 )
 # A controller briefly reports that it is scaling, until it has replaced the previous victim.
 _TRANSIENT_RAILS: Final = frozenset(
-    {evicting.LEDGER, READABLE, NO_EXTENDER, PDB, ROLLOUT, gains.ABSENT, validation.DOOMED}
+    {evicting.LEDGER, READABLE, NO_EXTENDER, PDB, ROLLOUT, NO_SURGE, gains.ABSENT, validation.DOOMED}
 )
 
 
@@ -52,13 +54,14 @@ class PlanGuard:
     """The preconditions for continuing a plan. Each method returns a `StopReason`, or None to go on.
 
     `policy_hash` identifies the policy the plan was made under. `good_until` (monotonic seconds) is when the signals
-    behind it become stale.
+    behind it become stale; `confirmed_until` returns the same for newer signals that ask for the same relief.
     """
 
     deps: PlanDependencies
     plan: Plan
     policy_hash: str
     good_until: float = math.inf
+    confirmed_until: Callable[[], float] = lambda: -math.inf
 
     def check_all(self) -> StopReason | None:
         """Run all checks, after renewing the slot and rereading the replicas' Leases and the plan."""
@@ -93,7 +96,7 @@ class PlanGuard:
             return StopReason(word="policy-changed", reason="the policy has changed")
         if (rejection := self.deps.rejection()) is not None:
             return StopReason(word=POLICY_REJECTED, reason=f"the newest policy was rejected: {rejection}")
-        if self.deps.clock.monotonic() > self.good_until:
+        if self.deps.clock.monotonic() > max(self.good_until, self.confirmed_until()):
             old = self.deps.policy().policy.signals.stale_after
             return StopReason(word=STALE, reason=f"the nodes to relieve were measured more than {old:.0f} s ago")
         return None
@@ -240,7 +243,7 @@ class PlanEvictions:
     """Revalidates and evicts one plan's victims, counting each eviction against the following steps.
 
     `guard` is None for an observed plan. `overtaken` is checked before every try, because the cluster can change while
-    a step waits for a budget.
+    a step waits for a budget. A step that surges is only begun: `detached` then has its record, by the pod's UID.
     """
 
     def __init__(
@@ -260,6 +263,7 @@ class PlanEvictions:
         self._overtaken = overtaken
         self._steps = {step.uid: step for step in plan.disruptions}
         self._done: list[Victim] = []
+        self.detached: dict[str, EvictionRecord] = {}
 
     def evict(self, step: PlanEntry, pod: Pod | None) -> StopReason | None:
         """Evict a step's pod; return a stop reason unless the eviction is certain."""
@@ -275,6 +279,8 @@ class PlanEvictions:
             waited_for=_TRANSIENT_RAILS,
             good_for=float("inf"),
             draft=lambda chosen: evicting.draft_record(chosen, policy_hash=self._loaded.hash),
+            mover=deps.mover() if step.surge else None,
+            plan=self._plan.name,
         )
         eviction_deps = EvictionDependencies(
             keeper=deps.keeper,
@@ -297,10 +303,12 @@ class PlanEvictions:
             passing = refusal.rail in _TRANSIENT_RAILS and attempt.record is None
             reason = f"{step} not evicted: {refusal}"
             return StopReason(word=refusal.rail, reason=reason, passing=passing, overtaken=refusal.rail in _OVERTAKEN)
-        if answer is None or not attempt.happened:
-            return StopReason(word="eviction-refused", reason=f"{step} not evicted: {answer}")
+        if answer is not None and answer.kind is AnswerKind.DETACHED and attempt.record is not None:
+            self.detached[step.uid] = attempt.record
+        elif answer is None or not attempt.happened:
+            return StopReason(word=EVICTION_REFUSED, reason=f"{step} not evicted: {answer}")
         if answer.kind is AnswerKind.DENIED:
-            return StopReason(word="eviction-refused", reason=f"{step}: {answer}")
+            return StopReason(word=EVICTION_REFUSED, reason=f"{step}: {answer}")
         if answer.kind is AnswerKind.UNKNOWN and still_runs(self._deps.api, attempt.victim.candidate.pod) is not False:
             return StopReason(word="eviction-unknown", reason=f"{step}: the eviction's outcome is unknown: {answer}")
         self._done.append(attempt.victim)
@@ -330,7 +338,16 @@ class PlanEvictions:
         pod = cluster.pods.get(victim.candidate.pod.uid)
         if refusal is not None or pod is None:
             return refusal or Refusal(_GONE, f"{victim.candidate.pod} is gone")
+        if step.surge and (refusal := self._check_guard()) is not None:
+            return refusal
         return replace(victim, candidate=replace(victim.candidate, pod=pod))
+
+    def _check_guard(self) -> Refusal | None:
+        """Run the checks that the evictor runs for an eviction; detaching a pod does not pass through it."""
+        stop_reason = None if self._guard is None else self._guard.check_all()
+        if stop_reason is None:
+            return None
+        return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
 
     def _lost_replica(self) -> Refusal | None:
         """Ask the guard why no extender is alive: it knows which replica held the plan, and whether waiting helps."""
@@ -355,7 +372,9 @@ class PlanEvictions:
 
 def victim_of(step: PlanEntry, pod: Pod, *, rule: str) -> Victim:
     """Convert a plan entry to a `Victim` for `descheduler.evicting`."""
-    candidate = Candidate(pod=pod, node=step.source or "", rule=rule, reason=step.reason, workload=step.workload)
+    candidate = Candidate(
+        pod=pod, node=step.source or "", rule=rule, reason=step.reason, workload=step.workload, surge=step.surge
+    )
     return Victim(candidate=candidate, destination=step.target)
 
 

@@ -32,6 +32,7 @@ from policies.feasibility.occupancy import (
 )
 from policies.feasibility.replacement import Replacements
 from policies.plans.gains import GangNeed, gang_needs
+from policies.plans.surges import check_surge_instead
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
@@ -62,6 +63,7 @@ class PodPartition:
     `movable` pods are running and may be moved; `leaving` are the relief victims among them. `pending` pods may be
     placed. `standing` pods occupy a node and stay there: they are bound, nominated, or expected from an earlier
     eviction. By UID, `fixed` explains why a bound pod stays and `left_out` why a pending pod is not placed.
+    `surge_only` are the UIDs of the pods that only a surge lets past the Ready floor or a PDB.
     """
 
     movable: tuple[Pod, ...] = ()
@@ -70,6 +72,7 @@ class PodPartition:
     standing: tuple[Pod, ...] = ()
     fixed: Mapping[str, Refusal] = field(default_factory=dict)
     left_out: Mapping[str, Refusal] = field(default_factory=dict)
+    surge_only: frozenset[str] = frozenset()
 
 
 def partition_pods(
@@ -80,8 +83,7 @@ def partition_pods(
     live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
-    rule = RELIEF if relief else RULE
-    fixed = {pod.uid: why for pod in bound if (why := _held(pod, context, resting or {}, rule=rule)) is not None}
+    fixed, surge_only = _held(bound, context, resting or {}, rule=RELIEF if relief else RULE)
     fixed = _mistakable(bound, waiting, context.cluster) | fixed
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
     movable = [pod for pod in bound if pod.uid not in fixed]
@@ -94,14 +96,23 @@ def partition_pods(
         standing=(*standing, *_expected(context)),
         fixed=fixed,
         left_out=left_out,
+        surge_only=frozenset(surge_only - fixed.keys()),
     )
 
 
-def _held(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float], *, rule: str) -> Refusal | None:
-    """Return why a bound pod must stay: a rail, or a volume that it shares with another pod."""
-    candidate = Candidate(pod=pod, node=pod.node or "", rule=rule, reason="")
-    refusal = first_plan_refusal(candidate, context, resting=resting)
-    return refusal or next(_shared_volumes(pod, context, others=lambda _pod: True), None)
+def _held(
+    bound: Iterable[Pod], context: EvictionContext, resting: Mapping[WorkloadOnNode, float], *, rule: str
+) -> tuple[dict[str, Refusal], set[str]]:
+    """Return by UID why pods must stay (a rail, or a shared volume), and the pods that no plain eviction may take."""
+    fixed, refused = dict[str, Refusal](), set[str]()
+    for pod in bound:
+        candidate = Candidate(pod=pod, node=pod.node or "", rule=rule, reason="")
+        if (refusal := first_plan_refusal(candidate, context, resting=resting)) is not None:
+            refused.add(pod.uid)
+            refusal = check_surge_instead(refusal, candidate, context, resting=resting)
+        if (refusal := refusal or next(_shared_volumes(pod, context, others=lambda _pod: True), None)) is not None:
+            fixed[pod.uid] = refusal
+    return fixed, refused
 
 
 def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) -> dict[str, Refusal]:

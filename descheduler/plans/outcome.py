@@ -210,7 +210,7 @@ def _describe_entry(entry: PlanEntry, plan: Plan) -> str:
         case PlanAction.PLACE:
             what = f"goes to {entry.target}"
         case PlanAction.MOVE:
-            what = f"moves from {entry.source} to {entry.target}"
+            what = f"moves from {entry.source} to {entry.target}{', replacement first,' if entry.surge else ''}"
         case _:
             what = f"leaves {entry.source}"
     return f"{entry} {what} by plan {plan.name}. {entry.reason} (policy {plan.policy_hash})"

@@ -101,7 +101,7 @@ class PlanRun:
         if idle is not None:
             return idle
         installation.await_replica_liveness(deps)
-        if not installation.enter_gate(deps, "a blocking run"):
+        if not installation.enter_gate(deps, template.name):
             return PlanningResult(outcome=BUSY, detail="a cycle is evicting")
         try:
             return self._holding(template)
@@ -264,7 +264,18 @@ class PlanRun:
     def _guard(self, plan: Plan) -> PlanGuard:
         """Return a plan's guard; only a relief plan expires with its measurements."""
         until = good_until(self.request, self.loaded.policy) if self.request.trigger == RELIEF else math.inf
-        return PlanGuard(self.deps, plan, self.loaded.hash, good_until=until)
+        return PlanGuard(
+            self.deps, plan, self.loaded.hash, good_until=until, confirmed_until=partial(self._confirmed_until, plan)
+        )
+
+    def _confirmed_until(self, plan: Plan) -> float:
+        """Return until when later cycles vouch for a relief that surges, which may outlast its own measurements."""
+        newer = self.inquiry.queue.peek(RELIEF)
+        if newer is None or not any(entry.surge for entry in plan.entries):
+            return -math.inf
+        asked = self.request.relief.union(*self.request.otherwise)
+        victims = {entry.uid for entry in plan.disruptions if entry.uid in asked}
+        return good_until(newer, self.loaded.policy) if victims <= newer.relief.union(*newer.otherwise) else -math.inf
 
 
 @dataclass(slots=True)

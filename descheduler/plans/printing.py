@@ -153,6 +153,7 @@ def _room_answer(room: RoomDryRun) -> str:
 def _entry(entry: PlanEntry) -> dict[str, Any]:
     return {
         "action": entry.action,
+        "surge": entry.surge,
         "pod": str(entry),
         "from": entry.source,
         "to": entry.target,
@@ -263,7 +264,7 @@ def _plan(entries: Sequence[PlanEntry]) -> Table:
         pad_edge=False,
     )
     for number, entry in enumerate(entries, start=1):
-        cells = (str(number), entry.action, str(entry), entry.source or "-", entry.target or "-", entry.reason)
+        cells = (str(number), entry.verb, str(entry), entry.source or "-", entry.target or "-", entry.reason)
         table.add_row(*map(Text, cells), style=ACTIONS[entry.action])
     return table
 
@@ -352,7 +353,7 @@ def print_plan(plan: Plan, console: Console) -> None:
     print_plans((plan,), console)
     table = Table("action", *map(wrapping_column, ("pod", "from", "to", "why")), show_edge=False, pad_edge=False)
     for entry in plan.entries:
-        cells = (entry.action, str(entry), entry.source or "-", entry.target or "-", entry.reason)
+        cells = (entry.verb, str(entry), entry.source or "-", entry.target or "-", entry.reason)
         table.add_row(*(Text(cell) for cell in cells), style=ACTIONS[entry.action])
     console.print(Text(f"trigger: {plan.trigger}\n"))
     console.print(table)
@@ -389,6 +390,7 @@ def plan_as_dict(plan: Plan) -> dict[str, Any]:
 def _stored_entry(entry: PlanEntry) -> dict[str, Any]:
     return {
         "action": entry.action,
+        "surge": entry.surge,
         "pod": str(entry),
         "uid": entry.uid,
         "from": entry.source,

@@ -130,8 +130,8 @@ class BuiltProblem:
     """A problem and its sources: `pods` by item, `nodes` by site and `priorities` by tier.
 
     By UID, `fixed` explains why a bound pod is not an item, and `left_out` why a pending pod cannot be placed.
-    `ignored_resources` are requested by pods but not modelled. `arriving` is as in `ProblemLayout`, and
-    `preempts_up_to` as in `Plan`.
+    `ignored_resources` are requested by pods but not modelled. `arriving` is as in `ProblemLayout`,
+    `preempts_up_to` as in `Plan`, and `surge_only` as in `PodPartition`.
     """
 
     context: EvictionContext
@@ -144,6 +144,7 @@ class BuiltProblem:
     ignored_resources: frozenset[str] = frozenset()
     arriving: Mapping[str, Resources] = field(default_factory=dict)
     preempts_up_to: int | None = None
+    surge_only: frozenset[str] = frozenset()
 
 
 def build(
@@ -198,6 +199,7 @@ def build(
         ignored_resources=layout.occupancy.ignored,
         arriving=layout.arriving,
         preempts_up_to=highest,
+        surge_only=partition.surge_only,
     )
 
 

@@ -89,6 +89,10 @@ class PlanRequestQueue:
             if self._computing == KEEP_ROOM:
                 self.cancel()
 
+    def peek(self, trigger: str) -> PlanRequest | None:
+        """Return the waiting request of a trigger, and leave it in the queue."""
+        return self._waiting.get(trigger)
+
     def take(self, timeout: float, *, stop: threading.Event) -> PlanRequest | None:
         """Return the next request, waiting up to `timeout`. The queue is then busy until `done` is called."""
         if not self._waiting and not stop.is_set():

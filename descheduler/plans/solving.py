@@ -19,15 +19,18 @@ from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
 from descheduler.plans.room import build_for_room
+from descheduler.plans.surge_limits import NARROWINGS
 from descheduler.solver.opening import options_of
-from descheduler.solver.solution import Assignment, Proof, Solution, Solver, Stop, doing_nothing
+from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode, under_plan
+from policies.eviction.rails.surge import NO_SURGE
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.barriers import Barrier
 from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
 from policies.plans.room import kept_room, moves_left, why_not_quiet
+from policies.plans.surges import order_surges
 from policies.plans.validation import ROOM_LIMITS, check_room_gain
 from policies.values.cluster import NODES, PODS, newly_ready
 from policies.values.evictions import Refusal
@@ -43,6 +46,7 @@ NO_SUITABLE_NODE: Final = "no-suitable-node"
 MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building the problem used up the limit
 # Enough for the heuristic at 1,000 nodes; a longer repair is more likely to be invalidated in turn.
 REPAIR_SECONDS: Final = 0.25
+_FIRST_SHARE: Final = 2 / 3  # of the time that is left, for a solve that may have to be repeated
 
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
@@ -122,10 +126,9 @@ class PlanSolver:
         if question.start is not None:
             # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
             options, left = replace(options, start=_assignment_of(question.start, built)), question.time_limit
-        solution = self.solver().solve(built.problem, replace(options, time_limit=left), stop)
+        built, solution, answer = self._solve(built, replace(options, time_limit=left), template, stop)
         took = self.clock.monotonic() - began
         found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
-        answer = to_plan(built, solution, template)
         if question.for_room and isinstance(answer, Plan) and answer.entries:
             answer = check_room_gain(answer, question.context) or answer
         if isinstance(answer, Refusal):
@@ -135,6 +138,30 @@ class PlanSolver:
             # It would move pods for pending ones alone, which the policy has switched off.
             return replace(found, why_none=str(Proof.NOTHING_FOUND))
         return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
+
+    def _solve(
+        self, built: BuiltProblem, options: Options, template: Plan, stop: Stop
+    ) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
+        """Solve, narrowing the problem until the pods that may only surge can do so. Also return the last problem."""
+        narrowings, left = list(NARROWINGS if built.surge_only else ()), options.time_limit
+        while True:
+            began = self.clock.monotonic()
+            limit = max(MIN_SOLVE_SECONDS, left * _FIRST_SHARE) if narrowings else left
+            solution = self.solver().solve(built.problem, replace(options, time_limit=limit), stop)
+            answer = to_plan(built, solution, template)
+            if isinstance(answer, Refusal):
+                return built, solution, answer
+            answer, stuck = order_surges(answer, built.context, surge_only=built.surge_only)
+            if not stuck:
+                return built, solution, answer
+            if not narrowings or stop.is_set():
+                return (
+                    built,
+                    solution,
+                    Refusal(NO_SURGE, f"{stuck[0]} may only surge, and the solution does not let it"),
+                )
+            built = narrowings.pop(0)(built, stuck)
+            left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
 
 
 def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
@@ -329,7 +356,7 @@ class RequestSolver:
             return None  # only the next cycle can tell whether the node still needs relief
         question = replace(
             first,
-            context=context,
+            context=replace(context, surge_obstacle=first.context.surge_obstacle),
             time_limit=min(first.time_limit, REPAIR_SECONDS),
             solved=SolvedStates(),
             measured=first.measured if self._fresh else NOTHING_MEASURED,
@@ -383,6 +410,7 @@ class RequestSolver:
             records=ledger.records,
             own_namespace=deps.namespace,
             measured=deps.measured_nodes(),
+            surge_obstacle=deps.mover().obstacle,
         )
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)

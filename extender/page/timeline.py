@@ -117,7 +117,13 @@ def describe_plan(plan: Plan) -> Json:
         "reason": plan.reason,
         "done": {"place": plan.progress.placed, "move": plan.progress.moved, "evict": plan.progress.evicted},
         "steps": [
-            {"action": entry.action, "pod": str(entry), "source": entry.source, "target": entry.target}
+            {
+                "action": entry.action,
+                "pod": str(entry),
+                "source": entry.source,
+                "target": entry.target,
+                "surge": entry.surge,
+            }
             for entry in plan.entries
         ],
     }

@@ -108,7 +108,14 @@ class _BarrierFinder:
         """The pods the plan evicts, as candidates for the rails."""
         pods = self.context.cluster.pods
         return tuple(
-            Candidate(pod=pods[entry.uid], node=entry.source or "", rule="plan", reason="", workload=entry.workload)
+            Candidate(
+                pod=pods[entry.uid],
+                node=entry.source or "",
+                rule="plan",
+                reason="",
+                workload=entry.workload,
+                surge=entry.surge,
+            )
             for entry in self.entries
             if entry.disrupts
         )
@@ -168,7 +175,7 @@ class _BarrierFinder:
             (str(pdb), pdb.disruptions_allowed or 0)
             for victim in self.victims
             for pdb in budgets_of(victim.pod, self.context)
-            if not exempt_from_pdb(victim.pod, pdb)
+            if not (victim.surge or exempt_from_pdb(victim.pod, pdb))
         )
         for (name, allowed), count in sorted(drawn.items()):
             if count > allowed:
@@ -182,7 +189,7 @@ class _BarrierFinder:
     def _left_ready(self) -> int:
         """Return the fewest Ready replicas that any disrupted workload keeps."""
         ready = self.context.view.ready_of
-        gone = Counter(self.context.ref(victim) for victim in self.victims if victim.pod.ready)
+        gone = Counter(self.context.ref(victim) for victim in self.victims if victim.pod.ready and not victim.surge)
         return min((len(ready.get(ref, ())) - count for ref, count in gone.items()), default=_PLENTY)
 
     def _together(self) -> int:

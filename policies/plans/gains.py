@@ -218,9 +218,9 @@ def _reached(plan: Plan, ways: "_MoveGraph") -> set[str]:
 
 
 def victim_is_running(entry: PlanEntry, cluster: Cluster) -> bool:
-    """Return whether a step's pod still exists and has neither ended nor begun to terminate."""
+    """Return whether a step's pod exists and has not begun to leave: it is neither ending nor detached by a surge."""
     pod = cluster.pods.get(entry.uid)
-    return pod is not None and not pod.ended and not pod.terminating
+    return pod is not None and not pod.ended and not pod.terminating and not (entry.surge and pod.detached)
 
 
 def _waits(uid: str, cluster: Cluster) -> bool:

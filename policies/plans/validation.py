@@ -26,6 +26,7 @@ from policies.plans.reservations import (
     wanted_counts,
 )
 from policies.plans.room import kept_room, moved_lately, moves_left, newly_unschedulable
+from policies.plans.surges import check_target_is_free, why_order_fails
 from policies.values import cluster
 from policies.values.cluster import Cluster, ready_for
 from policies.values.evictions import Candidate, Refusal, Scope, Victim
@@ -60,6 +61,7 @@ def validate_plan(
         or _pointless(plan, context)
         or _placeholders_changed(plan, context)
         or check_end_state(plan, context.cluster, scheduler=context.policy.scheduler)
+        or _order_overtaken(plan, context)
         or check_room_plan(plan, context)
         or _closed_target(plan.disruptions, context)
         or _refused(plan, context, resting or {})
@@ -83,6 +85,7 @@ def validate_step(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Ref
         or _closed_target((entry,), context)
         or _still_worth(plan, entry, context)
         or first_plan_refusal(_candidate(entry, context.cluster), context)
+        or check_target_is_free(plan, entry, context)
     )
 
 
@@ -136,6 +139,11 @@ def _drifted(plan: Plan, cluster: Cluster) -> Refusal | None:
     pins = (_settled(entry, cluster) for entry in plan.pins.values())
     found = next((refusal for refusal in (*steps, *pins) if refusal is not None), None)
     return found or next(_miscounted(plan, cluster), None)
+
+
+def _order_overtaken(plan: Plan, context: EvictionContext) -> Refusal | None:
+    why = why_order_fails(plan, context)
+    return None if why is None else Refusal(DRIFT, why, Scope.NODE)
 
 
 def _placeholders_changed(plan: Plan, context: EvictionContext) -> Refusal | None:
@@ -371,4 +379,5 @@ def _candidate(entry: PlanEntry, cluster: Cluster) -> Candidate:
         rule=RULE,
         reason=entry.reason,
         workload=entry.workload,
+        surge=entry.surge,
     )

@@ -49,7 +49,7 @@ class PlanEntry:
     """What happens to one pod, in the order of the plan's steps.
 
     `source` is None for a placement, `target` None for an eviction. `controller` comes from the pod's `ownerReferences`
-    and is None for a bare pod. `reason` is a human-readable sentence.
+    and is None for a bare pod. `reason` is a human-readable sentence. With `surge`, the replacement starts first.
     """
 
     action: PlanAction
@@ -65,9 +65,15 @@ class PlanEntry:
     priority: int = 0
     grace_seconds: float = 0.0
     reason: str = ""
+    surge: bool = False
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.pod}"
+
+    @property
+    def verb(self) -> str:
+        """The action as it is shown to people."""
+        return "surge" if self.surge else self.action.value
 
     @property
     def disrupts(self) -> bool:

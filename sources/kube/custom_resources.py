@@ -286,6 +286,7 @@ def _encode_entry(entry: PlanEntry) -> dict[str, Any]:
             "hostPorts": _ports(entry.host_ports),
             "priority": entry.priority,
             "graceSeconds": entry.grace_seconds,
+            "surge": entry.surge or None,
             "reason": entry.reason,
         }
     )
@@ -387,6 +388,7 @@ def _decode_entry(raw: Mapping[str, Any]) -> PlanEntry:
         host_ports=_decode_ports(raw),
         priority=int(raw.get("priority") or 0),
         grace_seconds=float(raw.get("graceSeconds") or 0),
+        surge=bool(raw.get("surge")),
         reason=raw.get("reason") or "",
     )
 

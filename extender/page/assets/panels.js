@@ -204,7 +204,7 @@ function PlanMoves({ plan }) {
     </div>`)}
   </div>`;
   const pod = (step) => html`<li class=${tone(step)}>
-    ${link("pod", step.pod)}
+    ${link("pod", step.pod)}${step.surge ? " (surge)" : ""}
     <span class="unseen">${step.action} from ${step.source ?? "Pending"} to ${step.target ?? "no node"}</span>
   </li>`;
   const curve = (step, row) => {

@@ -96,6 +96,7 @@ spec:
                           address: {type: string, description: The address; 0.0.0.0 is all.}
                     priority: {type: integer, description: The pod's priority.}
                     graceSeconds: {type: number, description: The pod's termination grace period.}
+                    surge: {type: boolean, description: The replacement is Ready before the pod is evicted.}
                     reason: {type: string, description: Human-readable reason for this step.}
               quotas:
                 type: array

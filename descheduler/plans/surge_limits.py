@@ -1,0 +1,68 @@
+"""Narrows a problem whose solution needs a plain eviction of a pod that may only surge.
+
+A problem describes end states, so it cannot say "only to a node that is free beforehand". Solutions are checked for
+that instead, and the problem is narrowed by budgets and eligibility, which every solver knows.
+"""
+
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
+from typing import Final
+
+import numpy as np
+
+from descheduler.plans.problem import BuiltProblem
+from descheduler.solver.problem import Budget
+from policies.plans.surges import can_surge
+from policies.values.plans import PlanEntry
+
+
+def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
+    """Rule out swaps: such pods may go only where there is room now. Those that cannot surge at all stay."""
+    problem = built.problem
+    free = np.array([site.room for site in problem.sites], np.int64)
+    for item in problem.items:
+        if item.node is not None:
+            free[item.node] -= item.requests
+    sets = {sites: number for number, sites in reversed(list(enumerate(problem.eligibility)))}
+    eligibility, known = list(problem.eligibility), dict[tuple[int, tuple[int, ...]], int]()
+
+    def narrowed(eligible: int, requests: tuple[int, ...]) -> int:
+        if (eligible, requests) not in known:
+            fits = np.flatnonzero((np.maximum(free, 0) >= requests).all(axis=1)).tolist()
+            sites = tuple(sorted(set(problem.eligibility[eligible]).intersection(fits)))
+            if sites not in sets:
+                sets[sites] = len(eligibility)
+                eligibility.append(sites)
+            known[eligible, requests] = sets[sites]
+        return known[eligible, requests]
+
+    items = tuple(
+        replace(item, eligible=narrowed(item.eligible, item.requests)) if item.key in built.surge_only else item
+        for item in problem.items
+    )
+    built = replace(built, problem=replace(problem, items=items, eligibility=tuple(eligibility)))
+    nowhere = {item.key for item in items if item.key in built.surge_only and not eligibility[item.eligible]}
+    return _pin(built, nowhere | {step.uid for step in stuck if not can_surge(step, built.context)})
+
+
+def _pin_stuck(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
+    return _pin(built, {step.uid for step in stuck})
+
+
+def _pin_all(built: BuiltProblem, _stuck: Sequence[PlanEntry]) -> BuiltProblem:
+    return _pin(built, built.surge_only)
+
+
+def _pin(built: BuiltProblem, uids: Collection[str]) -> BuiltProblem:
+    problem = built.problem
+    members = tuple(at for at, item in enumerate(problem.items) if item.key in uids)
+    budgets = (Budget(name="pods that cannot surge", members=members, allowed=0),) if members else ()
+    return replace(built, problem=replace(problem, budgets=problem.budgets + budgets))
+
+
+# Applied in turn, each after a solution with stuck steps. The last leaves none possible.
+NARROWINGS: Final[tuple[Callable[[BuiltProblem, Sequence[PlanEntry]], BuiltProblem], ...]] = (
+    _to_free_nodes,
+    _pin_stuck,
+    _pin_all,
+)

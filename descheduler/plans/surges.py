@@ -1,0 +1,92 @@
+"""The surges that a running plan has begun. The `Mover` takes their steps, as it does for single moves."""
+
+import math
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Final
+
+from descheduler.ledger import Ledger
+from descheduler.observing import on_one_clock
+from descheduler.plans.guard import PlanGuard
+from descheduler.plans.outcome import StopReason
+from policies.eviction.context import EvictionContext
+from policies.eviction.moves import last_refusal, surge_of
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.order import under_plan
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
+from policies.values.plans import PlanEntry
+from policies.values.surges import Cause, SurgePhase
+from sources.kube import api
+
+SURGE_FAILED: Final = "surge-failed"
+_STEP_EVERY: Final = 2.0  # seconds; each step lists the workload's pods
+
+
+class PlanSurges:
+    """Advances a plan's open surges side by side. `evicted` is called with each step whose old pod was evicted."""
+
+    def __init__(self, guard: PlanGuard, *, evicted: Callable[[PlanEntry], None]) -> None:
+        # Measurements decide whether a move begins, not whether it ends.
+        self._guard = replace(guard, good_until=math.inf)
+        self._deps = guard.deps
+        self._evicted = evicted
+        self._mover = guard.deps.mover()
+        self._stepped_at = -math.inf
+        self.open: dict[PlanEntry, EvictionRecord] = {}
+        self.begun = False
+
+    def follow(self, step: PlanEntry, record: EvictionRecord) -> None:
+        """Add a step whose pod was just detached."""
+        self.open[step] = record
+        self.begun = True
+
+    def advance(self) -> StopReason | None:
+        """Take the steps that are due; return why the plan must end, if a surge has failed or must not go on."""
+        now = self._deps.clock.monotonic()
+        if now - self._stepped_at < _STEP_EVERY:
+            return None
+        self._stepped_at = now
+        for step in list(self.open):
+            if (stop_reason := self._guard.check_process() or self._advance(step)) is not None:
+                return stop_reason
+        return None
+
+    def give_back(self, why: str) -> None:
+        """Undo the open surges. One that fails is left to the cycles, which give back what an ended plan began."""
+        while self.open:
+            _, record = self.open.popitem()
+            self._mover.give_back(record, Cause.PLAN_ENDED, f"the plan {self._guard.plan.name} has ended: {why}")
+
+    def _advance(self, step: PlanEntry) -> StopReason | None:
+        record = self.open[step] = self._mover.advance(
+            self.open[step], recheck=self._recheck, records=self.open.values()
+        )
+        surge = surge_of(record)
+        if not record.surging:
+            del self.open[step]
+        if surge.phase is SurgePhase.DONE:
+            self._evicted(step)
+        elif not record.surging or surge.phase is SurgePhase.GIVING_BACK:
+            return StopReason(word=SURGE_FAILED, reason=f"the surge of {step} ended: {surge.message}")
+        return None
+
+    def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
+        """Ask the plan's rails on fresh state. A plan that must stop only postpones: its next poll gives back."""
+        deps, policy = self._deps, self._deps.policy().policy
+        try:
+            fresh = deps.reader.fresh(Victim(candidate=candidate, destination=None))
+        except api.ApiError as error:
+            return Refusal(READABLE, f"the cluster could not be read again: {error}")
+        if (stop_reason := self._guard.check_still_active()) is not None:
+            return Refusal(READABLE, stop_reason.reason)
+        cluster, ledger = on_one_clock(fresh, ledger)
+        context = EvictionContext(
+            cluster=cluster,
+            policy=policy,
+            observing=False,
+            records=ledger.records,
+            own_namespace=deps.namespace,
+            measured=deps.measured_nodes(),
+            controls=deps.controls.read(policy),
+        )
+        return last_refusal(candidate, under_plan(context))

@@ -1,0 +1,124 @@
+"""Which moves of a plan surge, and in which order. A move can surge once its target has room beside the old pod."""
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
+from policies.eviction.rails.surge import NO_SURGE
+from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.surge import explain_no_surge, why_no_surge
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import why_infeasible
+from policies.feasibility.replacement import Replacements, beside_original
+from policies.plans.gains import victim_is_running
+from policies.plans.reservations import place_for, remaining_counts, scale_requests, unbound_pins
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.plans import RULE, Plan, PlanEntry
+from policies.values.pods import Pod
+from policies.values.resources import Resources
+
+
+def check_surge_instead(
+    refusal: Refusal, candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float]
+) -> Refusal | None:
+    """Return why a pod that must not simply be evicted cannot surge either; None if it may move by a surge alone."""
+    if refusal.rail not in {READY_FLOOR, PDB} or not context.policy.eviction.surge.enabled:
+        return refusal
+    found = first_plan_refusal(replace(candidate, surge=True), context, resting=resting)
+    return explain_no_surge(refusal, found.message) if found is not None and found.rail == NO_SURGE else found
+
+
+class TargetRoom:
+    """The room on a plan's nodes as its remaining steps are taken. Pods that are on their way already count."""
+
+    def __init__(self, plan: Plan, context: EvictionContext) -> None:
+        self._pods = context.cluster.pods
+        self._replacements = Replacements(context.cluster, context.policy.scheduler)
+        self._occupancy = Occupancy(context.view, ignored=plan.ignored_resources)
+        for node, requests in _on_their_way(plan, context):
+            self._occupancy.place(Pod(namespace="", name="", uid=node, requests=requests), node)
+
+    def why_not_free(self, step: PlanEntry) -> str | None:
+        """Return why a move's replacement could not start on its target now, while the old pod runs."""
+        replacement = beside_original(self._replacements.of(self._pods[step.uid]))
+        refusal = why_infeasible(replacement, step.target or "", self._occupancy)
+        return None if refusal is None else f"{step} cannot start its replacement first: {refusal.message}"
+
+    def take(self, step: PlanEntry) -> None:
+        """Count a step as done, and its pod as gone."""
+        pod = self._pods[step.uid]
+        self._occupancy.leave(pod)
+        self._occupancy = self._occupancy.vacated_by((pod,))
+        if step.target is not None:
+            self._occupancy.place(self._replacements.of(pod), step.target)
+
+
+def _on_their_way(plan: Plan, context: EvictionContext) -> Iterator[tuple[str, Resources]]:
+    """Yield what may bind to each node at any moment: planned pending pods, and the replacements of steps taken."""
+    cluster, taken = context.cluster, {victim.candidate.pod.uid for victim in context.victims}
+    later = (step for step in plan.disruptions if step.uid not in taken and victim_is_running(step, cluster))
+    awaited = Counter(remaining_counts(plan, cluster.pods.values()))
+    awaited -= Counter(place for step in later if (place := place_for(step)) is not None)
+    yield from ((place.node, scale_requests(place.kind.requests, count)) for place, count in awaited.items())
+    yield from ((pin.target or "", pin.requests) for pin in unbound_pins(plan, cluster.pods.values()).values())
+
+
+def order_surges(
+    plan: Plan, context: EvictionContext, *, surge_only: Collection[str]
+) -> tuple[Plan, tuple[PlanEntry, ...]]:
+    """Mark the moves that surge, and order the steps so that many can. `surge_only` holds UIDs.
+
+    Also return the steps of `surge_only` pods that no order lets surge. A plan that has any must not be carried out.
+    """
+    able = {step.uid for step in plan.disruptions if can_surge(step, context)}
+    if not able:
+        return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
+    room, short = TargetRoom(plan, context), set[WorkloadRef | None]()
+    waiting = sorted(plan.disruptions, key=lambda step: step.uid not in surge_only)
+    steps: list[PlanEntry] = []
+    while waiting:
+        # A workload that has just lost a pod is not fully available.
+        possible = (step for step in waiting if step.uid in able and step.workload not in short)
+        free = next((step for step in possible if room.why_not_free(step) is None), None)
+        plain = (step for step in waiting if step.uid not in surge_only)
+        chosen = free or min(plain, key=lambda step: step.uid in able, default=None)
+        if chosen is None:
+            return plan, tuple(waiting)
+        if free is None:
+            short.add(chosen.workload)
+        waiting.remove(chosen)
+        room.take(chosen)
+        steps.append(replace(chosen, surge=free is not None))
+    if not any(step.surge for step in steps):
+        return plan, ()
+    placements = (entry for entry in plan.entries if not entry.disrupts)
+    # A replacement may take minutes to start, which is too long to hold every other pod.
+    return replace(plan, entries=(*steps, *placements), hold="reservations"), ()
+
+
+def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
+    """Tell whether a step could surge if its target had room."""
+    candidate = Candidate(pod=context.cluster.pods[step.uid], node=step.source or "", rule=RULE, reason="")
+    return step.target is not None and not (why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod))
+
+
+def why_order_fails(plan: Plan, context: EvictionContext) -> str | None:
+    """Return why one of a plan's surges would find no room when its turn comes."""
+    if not any(step.surge for step in plan.entries):
+        return None
+    room = TargetRoom(plan, context)
+    for step in plan.disruptions:
+        if step.surge and (why := room.why_not_free(step)) is not None:
+            return why
+        room.take(step)
+    return None
+
+
+def check_target_is_free(plan: Plan, step: PlanEntry, context: EvictionContext) -> Refusal | None:
+    """Refuse to start a surge whose replacement would have to wait for room, or preempt for it."""
+    why = TargetRoom(plan, context).why_not_free(step) if step.surge else None
+    return None if why is None else Refusal(NO_SURGE, why, Scope.NODE)

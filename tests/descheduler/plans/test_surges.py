@@ -1,0 +1,301 @@
+"""Plans whose moves start the replacement first: what is solved, in which order it runs, and what undoes it."""
+
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+
+from descheduler.plans.solving import PlanSolver
+from descheduler.solver.opening import open_solver
+from policies.plans.surges import order_surges, why_order_fails
+from policies.plans.validation import validate_plan
+from policies.values.plans import PlanAction, PlanEntry
+from policies.values.surges import DETACHED, SURGE
+from simulator.cluster import deployment
+from simulator.kube.objects import kind_named, merged
+from simulator.kube.writes import is_ready
+from sources.kube import custom_resources
+from tests.descheduler.builders import make_policy
+from tests.descheduler.plans.site import OWN, Site
+from tests.descheduler.surging import PROBE, surge_rights
+from tests.manifests import rights
+from tests.raw import raw_object
+
+
+class Surging(Site):
+    """Nodes of one core. `fewest` has the fewest Ready pods that each app has had; `meanwhile` runs once mid-surge."""
+
+    def __init__(self, nodes=2, **plan):
+        eviction = {"mode": "enforce", "surge": {"enabled": True}, "readyFor": "3s", "landingTimeout": "20s"}
+        rails = {"minPodAge": "0s"} | plan.pop("eviction", {})
+        policy = make_policy(
+            eviction=eviction, plan={"mode": "enforce", "trigger": "periodic", "eviction": rails} | plan
+        )
+        self.fewest, self.most_detached, self.meanwhile = {}, 0, None
+        super().__init__(policy=policy, rights=surge_rights())
+        self.node(*(f"n{at + 1}" for at in range(nodes)))
+
+    def deploy(self, app, cpu, *nodes, priority=0, starts_in=0, change=None):
+        """Add a Deployment that can surge, with its pods on these nodes, or one pending pod."""
+        raw = deployment(app, namespace="default", replicas=len(nodes) or 1, cores=cpu / 1000)
+        pod = raw["spec"]["template"]["spec"]
+        pod |= {"schedulerName": "bayplan-scheduler", "terminationGracePeriodSeconds": 4, "priority": priority}
+        pod["containers"][0] |= merged(PROBE, {"readinessProbe": {"initialDelaySeconds": starts_in}})
+        pod["containers"][0]["resources"] = {"requests": {"cpu": f"{cpu}m"}}
+        self.server.put(merged(raw, change or {}))
+        for made, node in zip(self.pods(app), nodes, strict=False):
+            self.server.bind(made["metadata"]["name"], node, "default")
+        self.clock.advance(starts_in + 1)
+        self.scheduler.step()
+        self.fewest |= {app: len(nodes)} if nodes else {}
+
+    def pods(self, app=None):
+        """Return the pods that are not terminating."""
+        live = (raw for raw in self.server.all("pods", "default") if "deletionTimestamp" not in raw["metadata"])
+        return [raw for raw in live if app in {None, raw["metadata"]["labels"]["app"]}]
+
+    def detached(self):
+        """Return how many pods are detached."""
+        return sum(DETACHED in raw["metadata"]["labels"] for raw in self.pods())
+
+    def wait(self, seconds):
+        """Let time pass, and take note."""
+        super().wait(seconds)
+        self.fewest = {app: min(least, sum(map(is_ready, self.pods(app)))) for app, least in self.fewest.items()}
+        self.most_detached = max(self.most_detached, self.detached())
+        if self.meanwhile and self.detached():
+            action, self.meanwhile = self.meanwhile, None
+            action()
+
+    def attempt(self):
+        """Make one attempt with the real solver."""
+        self.wait(3)
+        self.leader = self.process()
+        with closing(open_solver(self.policy.plan, resident=False)) as solver:
+            self.leader.planner.solver = PlanSolver(solver=lambda: solver, clock=self.clock)
+            return self.leader.attempt()
+
+    def patch(self, resource, key, change):
+        """Change an object."""
+        with self.server.writing() as writer:
+            writer.patch(kind_named(resource), key, change)
+
+    def surges(self):
+        """Return the phase and cause of each record's surge."""
+        found = (raw["status"].get("surge", {}) for raw in self.server.all("evictionrecords"))
+        return sorted((one.get("phase", ""), one.get("cause", "")) for one in found)
+
+
+NEVER = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
+NO_SURGE = {"metadata": {"annotations": {SURGE: "false"}}}
+NO_FLOOR = {"minReadyReplicas": 0}
+
+
+def one_move(*, web=None, **plan):
+    """`new` fits on n1 once the single replica of `web` has moved to n2."""
+    site = Surging(**plan)
+    site.deploy("web", 400, "n1", **(web or {}))
+    site.deploy("fixed", 500, "n2", change=NEVER)
+    site.deploy("new", 700)
+    return site
+
+
+def swap(*, change=None, **plan):
+    """`new` fits only if `a` and `b` change places."""
+    site = Surging(**plan)
+    site.deploy("a", 500, "n1")
+    site.deploy("b", 300, "n2", change=change)
+    site.deploy("fixed-1", 300, "n1", change=NEVER)
+    site.deploy("fixed-2", 500, "n2", change=NEVER)
+    site.deploy("new", 400)
+    return site
+
+
+def steps(result):
+    return [(entry.verb, entry.workload.name) for entry in result.plan.disruptions]
+
+
+def test_a_single_replica_moves_without_a_gap():
+    site = one_move(hold="all")
+
+    result = site.attempt()
+
+    assert (result.outcome, steps(result), result.plan.hold) == ("Completed", [("surge", "web")], "reservations")
+    assert site.places() == {"web": "n2", "fixed": "n2", "new": "n1"}
+    assert (site.fewest["web"], site.surges(), site.plan().progress.moved) == (1, [("Done", "")], 1)
+
+
+def test_a_budget_without_allowance_is_passed_only_by_a_surge():
+    site = one_move(eviction=NO_FLOOR)
+    spec = {"minAvailable": 1, "selector": {"matchLabels": {"app": "web"}}}
+    site.server.put(raw_object("policy/v1", "PodDisruptionBudget", "web", namespace="default") | {"spec": spec})
+
+    assert (site.attempt().outcome, site.fewest["web"]) == ("Completed", 1)
+
+
+def test_an_observed_plan_writes_to_no_pod():
+    site = one_move(mode="observe")
+
+    assert steps(site.attempt()) == [("surge", "web")]
+    assert (site.most_detached, site.evictions(), site.surges()) == (0, [], [("Observed", "")])
+
+
+def test_surges_run_side_by_side():
+    site = Surging()
+    site.deploy("a", 200, "n1")
+    site.deploy("b", 200, "n1")
+    site.deploy("fixed", 500, "n2", change=NEVER)
+    site.deploy("new", 900)
+
+    assert (site.attempt().outcome, site.most_detached, min(site.fewest.values())) == ("Completed", 2, 1)
+
+
+def test_two_pods_of_one_workload_surge_in_turn():
+    site = Surging(eviction={"victimsPerWorkload": 2, "minReadyReplicas": 2, "limits": []})
+    site.deploy("web", 200, "n1", "n1")
+    site.deploy("fixed", 500, "n2", change=NEVER)
+    site.deploy("new", 900)
+
+    assert (site.attempt().outcome, site.most_detached, site.fewest["web"]) == ("Completed", 1, 2)
+
+
+def test_a_surge_waits_until_the_step_before_has_freed_its_target():
+    site = Surging(nodes=3)
+    site.deploy("a", 500, "n1")
+    site.deploy("b", 300, "n2")
+    for node, cpu in (("n1", 300), ("n2", 450), ("n3", 700)):
+        site.deploy(f"fixed-{node}", cpu, node, change=NEVER)
+    site.deploy("new", 700)
+
+    result = site.attempt()
+
+    assert (result.outcome, steps(result)) == ("Completed", [("surge", "b"), ("surge", "a")])
+    assert (site.most_detached, min(site.fewest.values())) == (1, 1)
+
+
+def test_single_replicas_are_not_swapped():
+    site = swap()
+
+    result = site.attempt()
+
+    assert (result.plan, site.evictions()) == (None, [])
+    assert "plan.eviction.minReadyReplicas is 1, 0 would" in result.detail
+
+
+def test_a_solver_that_insists_on_a_swap_gets_no_plan():
+    site = swap()
+    names = {app: site.pods(app)[0]["metadata"]["uid"].removeprefix("uid-") for app in ("a", "b", "new")}
+    site.solver.goes = {names["a"]: "n2", names["b"]: "n1", names["new"]: "n1"}
+
+    result = site.process().attempt()
+
+    assert (result.outcome, result.plan, len(site.solver.asked)) == ("refused", None, 4)
+
+
+def test_an_order_that_the_cluster_has_overtaken_is_refused():
+    site = one_move(mode="observe")
+    computed = site.attempt().computed
+    plan, context = computed.plan, computed.question.context
+    assert validate_plan(plan, context) is None
+
+    # The room that a victim frees is there in the end, but not before its step.
+    (fixed,) = (pod for pod in context.cluster.pods.values() if pod.node == "n2")
+    large = replace(fixed, requests=fixed.requests + fixed.requests)
+    leaves = PlanEntry(action=PlanAction.EVICT, namespace="default", pod=fixed.name, uid=fixed.uid, source="n2")
+    context = replace(context, cluster=replace(context.cluster, pods={**context.cluster.pods, fixed.uid: large}))
+
+    assert why_order_fails(replace(plan, entries=(leaves, *plan.entries)), context) is None
+    assert "cannot start its replacement first: n2" in why_order_fails(
+        replace(plan, entries=(*plan.entries, leaves)), context
+    )
+
+    plain = replace(plan, entries=tuple(replace(entry, surge=False) for entry in plan.entries))
+    assert order_surges(plain, context, surge_only=()) == (plain, ())
+
+
+def test_a_swap_begins_with_the_pod_that_cannot_surge_anyway():
+    site = swap(change=NO_SURGE, eviction=NO_FLOOR)
+
+    result = site.attempt()
+
+    assert (result.outcome, steps(result)) == ("Completed", [("move", "b"), ("surge", "a")])
+    assert site.fewest["a"] == 1
+
+
+def test_a_single_replica_does_not_give_way_to_a_more_important_pod():
+    site = Surging(nodes=1)
+    site.scheduler.preemption = False
+    site.deploy("web", 600, "n1")
+    site.deploy("new", 600, priority=100)
+
+    assert (site.attempt().plan, site.evictions()) == (None, [])
+
+
+@pytest.mark.parametrize(("rails", "expected"), [({}, None), (NO_FLOOR, [("move", "web")])])
+def test_without_the_right_to_patch_the_ordinary_rails_decide(rails, expected):
+    site = one_move(eviction=rails)
+    site.rights = rights("descheduler")
+
+    result = site.attempt()
+
+    assert (result.plan and steps(result)) == expected
+
+
+def test_a_pod_that_stays_says_why_it_cannot_surge():
+    result = one_move(web={"change": NO_SURGE}).attempt()
+
+    assert any("no surge: annotation" in refusal.message for refusal in result.computed.built.fixed.values())
+
+
+def test_a_replacement_that_does_not_start_ends_the_plan_and_costs_no_service():
+    site = one_move(web={"starts_in": 100})
+    old = site.pods("web")[0]["metadata"]["uid"]
+
+    result = site.attempt()
+
+    assert (result.outcome, site.surges(), site.slot().plan) == ("Aborted", [("Undone", "not-ready")], None)
+    assert "is not Ready" in result.detail
+    assert ([raw["metadata"]["uid"] for raw in site.pods("web")], site.evictions()) == ([old], [])
+
+
+def depose(site):
+    site.leader.frozen = True
+    site.wait(20)
+    site.process("b")
+
+
+def pause(site):
+    site.policy = site.policy.model_copy(update={"eviction": site.policy.eviction.model_copy(update={"paused": True})})
+
+
+@pytest.mark.parametrize(
+    ("trouble", "reason"),
+    [
+        (lambda site: site.patch("placementplans", (OWN, site.plan().name), {"spec": {"abort": "no"}}), "abort"),
+        (lambda site: site.leader.stop.set(), "shutting down"),
+        (lambda site: setattr(site, "policy_hash", "other"), "the policy has changed"),
+        (lambda site: site.patch("nodes", ("", "n2"), {"spec": {"unschedulable": True}}), "n2"),
+        (lambda site: site.patch("deployments", ("default", "web"), NO_SURGE), SURGE),
+        (pause, "paused"),
+        (depose, "lease"),
+    ],
+)
+def test_whatever_ends_the_plan_gives_the_pod_back(trouble, reason):
+    site = one_move(web={"starts_in": 5})
+    site.meanwhile = lambda: trouble(site)
+
+    result = site.attempt()
+
+    assert (result.outcome, result.for_nothing) == ("Aborted", False)
+    assert reason in result.detail
+    assert (site.most_detached, site.detached(), site.evictions(), site.fewest["web"]) == (1, 0, [], 1)
+
+
+def test_a_single_replica_is_not_evicted_if_its_entry_loses_the_mark(monkeypatch):
+    """An outdated CRD prunes the field."""
+    encode = custom_resources._encode_entry
+    monkeypatch.setattr(custom_resources, "_encode_entry", lambda entry: encode(replace(entry, surge=False)))
+    site = one_move()
+
+    assert "ready-floor" in site.attempt().detail
+    assert site.evictions() == []
