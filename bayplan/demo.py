@@ -41,8 +41,8 @@ _PAGE_NOTES: Final = (
 _NEXT_STEPS: Final = """\
 Next steps:
   bayplan policy preset {preset}  # print the preset that the demo's policy is based on
-  make demo-cluster                            # run a demo on a real control plane (needs a checkout)
-  docs/install.md                              # install on your cluster (starts in observe mode)"""
+  make demo-cluster                  # run a demo on a real control plane (needs a checkout)
+  docs/install.md                    # install on your cluster (starts in observe mode)"""
 
 
 def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, height: int) -> RenderableType:
@@ -148,7 +148,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
         raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
     out, stop = console(), stop_on_signals()
-    policy = scenario.policy(preset_text(scenario.PRESET))
+    policy = scenario.policy(preset_text(scenario.DEMO_PRESET))
     alone, ours = ScenarioRun(None), ScenarioRun(policy)
     if html is not None:
         alone.open_recorder = partial(PageRecorder, name="kube-scheduler alone", policy=policy)
@@ -168,7 +168,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
         with _writing(html):
             write_page(html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES)
         out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
-    out.print(f"\n{_NEXT_STEPS.format(preset=scenario.PRESET)}", markup=False)
+    out.print(f"\n{_NEXT_STEPS.format(preset=scenario.DEMO_PRESET)}", markup=False)
     if not all(claim.true for claim in found):
         raise SystemExit(Exit.INTERNAL)
 

@@ -16,6 +16,7 @@ class GapMeter:
         self._wanted: dict[str, int] = {}
         self._ready: dict[str, set[str]] = defaultdict(set)
         self._short: set[str] = set()
+        self.were_short: set[str] = set()
         self._seconds, self._counted_until = 0.0, clock.monotonic()
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
@@ -31,6 +32,7 @@ class GapMeter:
             return
         self._count()
         (self._short.add if len(self._ready[app]) < self._wanted.get(app, 0) else self._short.discard)(app)
+        self.were_short |= self._short
 
     def take(self) -> float:
         """Return the seconds that workloads were short since the last call, summed over workloads."""

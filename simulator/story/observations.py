@@ -23,7 +23,10 @@ class ReportedDecision:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RecordedMove:
-    """One eviction record: the pod, why it was evicted, and where its replacement is."""
+    """One eviction record: the pod, why it was evicted, and where its replacement is.
+
+    `surge` is the phase of its surge, and empty for a plain eviction.
+    """
 
     pod: str
     workload: str
@@ -34,6 +37,7 @@ class RecordedMove:
     landing: str
     replacement: str
     node: str
+    surge: str = ""
 
 
 def decisions(report: Mapping[str, Any]) -> tuple[ReportedDecision, ...]:
@@ -65,6 +69,7 @@ def move(record: Mapping[str, Any]) -> RecordedMove:
         landing=status.get("landing", ""),
         replacement=status.get("replacement", {}).get("name", ""),
         node=status.get("node", ""),
+        surge=status.get("surge", {}).get("phase", ""),
     )
 
 

@@ -8,7 +8,7 @@ from typing import Final
 from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
 from simulator.story.observations import GroundTruth
 from simulator.story.run import SCENARIO_DURATION, STEP, ScenarioFrame, ScenarioRun
-from simulator.story.scenario import ENCODER, IMPORTER, OBJECTIVE, TRAINER
+from simulator.story.scenario import ENCODER, IMPORTER, INITIAL_WORKLOADS, OBJECTIVE, TRAINER
 
 
 def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertion]:
@@ -26,6 +26,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
         f"without Bayplan, the {OBJECTIVE * 1000:.0f} ms SLO is still missed at the end; with Bayplan, it is met",
         alone.last.missed and not ours.last.missed,
     )
+    yield _no_gap(ours)
     yield _veto(ours)
     yield _budget(ours)
     lost = len(ours.beginning) + TRAINER.replicas - len(ours.ending)
@@ -44,6 +45,18 @@ def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertio
         f"without Bayplan, {len(alone.last.waiting)} pods stay Pending despite {alone.last.free:.0f} free cores; "
         f"with Bayplan, a plan moves {moved} pods to fit them",
         len(alone.last.waiting) == TRAINER.replicas and not ours.last.waiting and moved > 0,
+    )
+
+
+def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
+    """Check that single replicas moved, and that no surge cost a workload a Ready pod."""
+    singles = {one.name for one in INITIAL_WORKLOADS if one.replicas == 1}
+    surged = [one.workload for one in ours.moves if one.surge]
+    alone = sum(name in singles for name in surged)
+    return ScenarioAssertion(
+        f"{len(surged)} pods moved by a surge, {alone} of them without a second replica; "
+        "their workloads never lacked a Ready pod",
+        alone > 0 and ours.short_workloads().isdisjoint(surged),
     )
 
 
@@ -85,7 +98,7 @@ class _Panel:
 
 
 _PANELS: Final = (
-    _Panel("pending pods", lambda seen: float(len(seen.waiting)), 4.0, None, ""),
+    _Panel("pending pods", lambda seen: float(len(seen.waiting)), 6.0, None, ""),
     _Panel("CPU demand on the busiest node", lambda seen: 100 * seen.demand[seen.fullest], 120.0, 100.0, " %"),
     _Panel("slowest frontend (99th percentile)", lambda seen: 1000 * seen.slowest, 800.0, 1000 * OBJECTIVE, " ms"),
 )

@@ -4,11 +4,13 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final
 
+from policies.values.surges import SurgePhase
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw
 from simulator.loads import DemandModel
 from simulator.page import PageRecorder
 from simulator.prometheus import RunningPod, running
+from simulator.scenarios.gaps import GapMeter
 from simulator.story import observations, scenario
 from simulator.story.observations import GroundTruth, RecordedMove, ReportedDecision, decisions, move
 from simulator.story.surges import PodSurge
@@ -63,6 +65,8 @@ class ScenarioRun:
         self.cluster = SimulatedCluster(
             seed=self.seed, machine=scenario.MACHINE, loads=DemandModel(profiles=scenario.PROFILES)
         )
+        self._gaps = GapMeter(self.cluster.clock)
+        self.cluster.server.join(self._gaps)
         self.cluster.server.put(*(node(name, cores=int(scenario.MACHINE.cores)) for name in scenario.NODES))
         for workload in scenario.INITIAL_WORKLOADS:
             self.cluster.server.put(*workload.objects())
@@ -78,6 +82,7 @@ class ScenarioRun:
             self.cluster.run(min(STEP, -at))
             yield ScenarioFrame(moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP), news=())
         self.beginning = self._pods()
+        self._gaps.were_short.clear()
         slow, hot = scenario.latency_surge(self.beginning), scenario.overload_surge(self.beginning)
         if self.policy is not None:
             self.cluster.install(self.policy)
@@ -97,6 +102,10 @@ class ScenarioRun:
             yield self.frames[-1]
         self.ending = self._pods()
         self.granted = len(self.granted_pods())
+
+    def short_workloads(self) -> set[str]:
+        """Return the workloads that had fewer Ready pods than they want at any moment after the warm-up."""
+        return self._gaps.were_short
 
     def granted_pods(self) -> list[str]:
         """Return the names of the pods whose eviction was requested from the API server."""
@@ -175,7 +184,11 @@ class ScenarioRun:
     def _move(self, now: RecordedMove, before: RecordedMove | None, at: float) -> Iterator[str]:
         if before is None:
             self.evicted[now.pod] = at
-            if now.rule != "plan":
-                yield f"  evicted: {now.pod} on {now.source}: {now.reason}"
-        elif now.landing == "Moved" != before.landing and now.rule != "plan":
+        if now.rule == "plan":
+            return
+        if before is None:
+            yield f"  {'surge started' if now.surge else 'evicted'}: {now.pod} on {now.source}: {now.reason}"
+        elif now.surge == SurgePhase.DONE != before.surge:
+            yield f"  its replacement {now.replacement} is Ready on {now.node}; only now is {now.pod} evicted"
+        elif now.landing == "Moved" != before.landing and not now.surge:
             yield f"  its replacement {now.replacement} runs on {now.node}"

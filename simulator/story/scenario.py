@@ -17,10 +17,17 @@ MACHINE: Final = Machine(cores=16.0)
 NODES: Final = tuple(f"node-{at}" for at in range(1, 13))
 # Cluster Autoscaler's annotation for opting out of eviction, which most clusters already use.
 VETO: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-PRESET: Final = "cadvisor-resctrl-perf"  # the demo's policy is this preset with a few changes
+DEMO_PRESET: Final = "recommended"  # the demo's policy is this preset with a few changes
+PRESET: Final = "cadvisor-resctrl-perf"  # measures every simulated resource; the default of `bayplan simulate`
 OBJECTIVE: Final = 0.25  # the frontend's p99 latency target, in seconds
-_RELIEVED: Final = 0.6  # the hot node's excess demand, as a fraction of its largest movable pod's
+_RELIEVED: Final = 0.5  # the hot node's excess demand, as a fraction of its largest movable pod's
 _BUSY: Final = 0.87  # CPU utilization that slows a service without oversubscribing the node
+
+_VOLUMES: Final = {"volumes": [{"name": "tmp", "emptyDir": {}}]}
+_CONTAINER: Final = {
+    "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}},
+    "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}],  # noqa: S108  # a path in a simulated container
+}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -37,14 +44,16 @@ class ScenarioWorkload:
     def objects(self) -> Iterator[Raw]:
         """Yield the Deployment and its PodDisruptionBudget."""
         annotations = {VETO: "false"} if self.vetoed else {}
-        yield cluster.deployment(
+        raw = cluster.deployment(
             self.name,
             namespace=NAMESPACE,
             replicas=self.replicas,
             cores=self.request,
             annotations=annotations,
-            spec=cluster.spread_over_nodes(self.name, strictly=False) | _beside(self.beside),
+            spec=cluster.spread_over_nodes(self.name, strictly=False) | _beside(self.beside) | _VOLUMES,
         )
+        raw["spec"]["template"]["spec"]["containers"][0].update(_CONTAINER)
+        yield raw
         yield cluster.budget(self.name, namespace=NAMESPACE)
 
 
@@ -55,21 +64,31 @@ def _beside(app: str) -> dict[str, Any]:
     return {"affinity": {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
 
 
-FRONTEND: Final = ScenarioWorkload(name="frontend", replicas=8, request=2.0, profile=Profile(cores=1.6, latency=0.03))
-ENCODER: Final = ScenarioWorkload(name="encoder", replicas=4, request=2.0, profile=Profile(cores=1.5), vetoed=True)
+FRONTEND: Final = ScenarioWorkload(name="frontend", replicas=4, request=2.0, profile=Profile(cores=1.6, latency=0.03))
+ENCODER: Final = ScenarioWorkload(name="encoder", replicas=2, request=12.0, profile=Profile(cores=7.0), vetoed=True)
 IMPORTER: Final = ScenarioWorkload(
     name="importer", replicas=1, request=1.0, profile=Profile(cores=0.7), vetoed=True, beside="frontend"
 )
-TRAINER: Final = ScenarioWorkload(name="trainer", replicas=3, request=8.0, profile=Profile(cores=3.0))
+TRAINER: Final = ScenarioWorkload(name="trainer", replicas=4, request=8.0, profile=Profile(cores=3.0))
+
+
+def _services(names: str, *, replicas: int, request: float) -> Iterator[ScenarioWorkload]:
+    for name in names.split():
+        yield ScenarioWorkload(name=name, replicas=replicas, request=request, profile=Profile(cores=0.7 * request))
+
+
+# In the order of creation: each node gets one of the first twelve, and an encoder fills its node beside that one.
 INITIAL_WORKLOADS: Final = (
-    FRONTEND,
-    ScenarioWorkload(name="search", replicas=12, request=3.0, profile=Profile(cores=2.2)),
+    *_services(
+        "wiki chat mail forum billing archive analytics registry tickets ledger maps exports", replicas=1, request=3.0
+    ),
     ENCODER,
-    ScenarioWorkload(name="reports", replicas=12, request=1.0, profile=Profile(cores=0.7)),
-    ScenarioWorkload(name="cart", replicas=12, request=1.5, profile=Profile(cores=1.0)),
-    ScenarioWorkload(name="catalogue", replicas=12, request=1.5, profile=Profile(cores=1.0)),
-    ScenarioWorkload(name="checkout", replicas=10, request=1.0, profile=Profile(cores=0.6)),
-    ScenarioWorkload(name="recommender", replicas=8, request=2.5, profile=Profile(cores=1.8)),
+    FRONTEND,
+    *_services("search recommender catalogue", replicas=2, request=3.0),
+    *_services("cart checkout accounts payments", replicas=3, request=1.5),
+    *_services("reviews pricing stock shipping coupons sessions gateway", replicas=2, request=1.5),
+    *_services("reports alerts notifier audit", replicas=2, request=1.0),
+    *_services("admin docs status newsletter sitemap", replicas=1, request=1.0),
     IMPORTER,
 )
 PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INITIAL_WORKLOADS, TRAINER)}
@@ -98,6 +117,7 @@ def policy(preset: str) -> str:
     objective = {"name": "frontend-p99", "selector": {"matchLabels": {"app": FRONTEND.name}}, "atMost": OBJECTIVE}
     changes = {
         "scope": {"schedulerNames": ["default-scheduler"]},
+        "signals": {"resources": {"memory": None, "io": None}},  # their pressure is not simulated
         "eviction": {"mode": "enforce"},
         "plan": {"mode": "enforce", "trigger": "scheduling-failure"},
         "slos": [objective | asked],

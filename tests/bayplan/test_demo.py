@@ -19,16 +19,16 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     file = tmp_path / "demo.svg"
     result = CliRunner().invoke(main, ["demo", "--picture", str(file), "--html", str(tmp_path / "demo.html")])
     assert result.exit_code == Exit.OK, result.output
-    assert len(re.findall(r"^true  ", result.output, re.MULTILINE)) == 7
+    assert len(re.findall(r"^true  ", result.output, re.MULTILINE)) == 8
     assert "FALSE" not in result.output
     assert "is dropped" not in caplog.text + result.output
     assert file.read_text().startswith("<svg")
     ends = [run["summaries"][-1] for run in recording_in(tmp_path / "demo.html")["runs"]]
     assert [(end["pending"], end["evicted"] > 0, end["slack"] > 0) for end in ends] == [
         (0, True, True),
-        (3, False, False),
+        (4, False, False),
     ]
-    again, told = ScenarioRun(scenario.policy(preset_text(scenario.PRESET))), []
+    again, told = ScenarioRun(scenario.policy(preset_text(scenario.DEMO_PRESET))), []
     for frame in again.tell():
         told += frame.news
         if any("plan Completed" in line for line in frame.news):
