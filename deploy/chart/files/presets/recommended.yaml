@@ -142,9 +142,12 @@ eviction:  # what every eviction must respect
     # Caches.
     - paths: [/cache, /var/cache, /var/cache/*, /.cache, /root/.cache, /home/*/.cache]
       ownerKinds: [Deployment]  # a StatefulSet's may take long to fill
-    # Bitnami's charts: generated configuration, logs, and the path by which init containers fill them.
+    # Bitnami's charts: generated configuration and certificates, logs, and where init containers fill them.
     - paths: [/opt/bitnami/*/conf, /opt/bitnami/*/etc, /bitnami/*/conf, /bitnami/*/rendered-conf,
-              /opt/bitnami/*/logs, /opt/bitnami/*/log, /emptydir]
+              /opt/bitnami/*/logs, /opt/bitnami/*/log, /emptydir,
+              /certs, /etc/ssl/certs, /app/config/gpg/keys, /opt/bitnami/metrics-server/apiserver.local.config,
+              /etc/nginx, /nginx, /ingress-controller, /etc/ingress-controller, /etc/ingress-controller/telemetry,
+              /usr/local/apisix, /opt/bitnami/kong/server, /.config, /.console, /.mongodb]
       names: [empty-dir]  # their volume for a read-only root file system
       ownerKinds: [Deployment]  # databases rewrite their configuration as they run
 steering:  # where a replacement goes
