@@ -105,7 +105,7 @@ def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str
     if not unlabelled:
         return "get enrolment to work: see the check `scope`"
     if not installation.policy.scope.enrolment:
-        return f"turn enrolment on (docs/install.md), then: {_label(unlabelled)}"
+        return f"turn enrolment on (docs/enrolment.md), then: {_label(unlabelled)}"
     return _label(unlabelled)
 
 

@@ -8,7 +8,7 @@ image:
   pullSecrets: []  # names of Secrets
 
 # The policy is `policyText`, or else the preset, with `policy` merged over it. RBAC is derived from the result.
-preset: kubelet-psi  # `bayplan policy preset` lists them
+preset: kubelet-psi  # begin with recommended, which also installs `surge` and `enrolment`; `bayplan policy preset` lists all
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
@@ -44,11 +44,12 @@ podAnnotations: {}
 fixedUser: true  # false lets the cluster assign user and group IDs (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
+# These two are on with preset: recommended, where they can work, and off otherwise. true or false overrides that.
 surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
-  enabled: false  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
+  enabled: null  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
 
 enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
-  enabled: false  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler
+  enabled: null  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler
 
 page:
   enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers

@@ -30,4 +30,4 @@ def test_chart_knows_every_policy_field_that_can_be_off():
     reference = (DEPLOY.parent / "docs/reference/policy.md").read_text()
     (fields,) = re.findall(r'\$fields := "(.*)"', (CHART / "templates/_policy.tpl").read_text())
 
-    assert set(fields.split("|")) == set(re.findall(r"^\| `\S*\.(\w+)` \|.*`off`", reference, re.MULTILINE))
+    assert set(fields.split("|")) == set(re.findall(r"^\* \*\*`(\w+)`\*\* \([^)]*\boff\b", reference, re.MULTILINE))

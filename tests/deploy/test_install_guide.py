@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from bayplan.cli import COMMANDS
+from bayplan.policy import preset_text
 from descheduler import decisions
 from descheduler.metrics import Metrics
 from extender.service import ExtenderService
@@ -63,7 +64,7 @@ def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
 
 def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_reaches() -> None:
     (script,) = re.findall(r"sed '([^']+)'", GUIDE)
-    enforcing = (DEPLOY / "common" / "policy.yaml").read_text().replace("mode: observe", "mode: enforce")
+    enforcing = (DEPLOY / "overlays/recommended/policy.yaml").read_text().replace("mode: observe", "mode: enforce")
     enforcing = enforcing.replace("prometheus.monitoring:9090", "thanos.metrics:10902")  # as step 3 asks
 
     edited = subprocess.run(["/bin/sed", script], check=True, input=enforcing, text=True, capture_output=True).stdout
@@ -71,3 +72,9 @@ def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_rea
 
     assert (made["eviction"]["mode"], made["plan"]["mode"]) == ("observe", "observe")
     assert made["signals"]["prometheus"]["url"] == "http://127.0.0.1:9090"
+
+
+def test_guide_installs_the_preset_recommended() -> None:
+    (copied,) = re.findall(r"cp (deploy/\S+) \.", GUIDE)
+
+    assert (ROOT / copied).read_text() == preset_text("recommended"), "run make docs"

@@ -286,3 +286,18 @@ def check_queries(monitor, extender, scene):
         return {rule["alert"] for rule in group["rules"] if monitor.query(rule["expr"])}
 
     wait_until(lambda: holding() <= {"BayplanExtenderSlow"}, "no alert", seen=holding)
+
+
+@pytest.mark.parametrize(
+    ("values", "components"),
+    [
+        ({}, set()),
+        ({"preset": "recommended"}, {"surge", "enrolment"}),
+        ({"preset": "recommended", "surge": {"enabled": False}}, {"enrolment"}),
+        ({"preset": "recommended", "layout": "service"}, {"surge"}),
+    ],
+)
+def test_the_preset_recommended_brings_its_components(values, components):
+    roles = {raw["metadata"]["name"] for raw in render(**values).values() if raw["kind"] == "ClusterRole"}
+
+    assert {name for name in ("surge", "enrolment") if f"bayplan-{name}" in roles} == components

@@ -51,14 +51,18 @@ class GuidedInstallation:
         if not self.base:
             self.doctor += f" --scheduler-config {self.path}/scheduler-configuration.yaml"
         self.host_files = cluster.nodes[HOST].root / "etc/kubernetes/bayplan"
-        self._components = components
+        self._components = components if self.base else (*components, "surge")
         self._helm = helm
 
     def install(self):
         """Steps 3 and 4, with those on the control-plane host."""
         copy, check = guide.commands("3.")
-        self.run(copy if self.base else copy.replace("deploy/common", self.path), check)
-        (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay().replace("deploy/base", self.path))
+        self.run(copy)
+        if not self.base:
+            self.checkout.set_policy(scope={"schedulerNames": [self.scheduler], "enrolment": False})
+        self.run(check)
+        overlay = guide.overlay().replace("deploy/overlays/recommended", self.path)
+        (self.checkout.folder / "kustomization.yaml").write_text(overlay)
         if self._components:
             for line in ("components:", *(f"- deploy/components/{name}" for name in self._components)):
                 self.checkout.edit("kustomization.yaml", f"# {line}", line)
@@ -106,11 +110,14 @@ class GuidedInstallation:
     def remove(self):
         """Step 11."""
         self.run(guide.command("11.", "delete cronjob"))
+        if self.base:
+            self.run(guide.command("11.", "enrolment stop"))
         if self.host_files.exists():
             self._reconfigure({})
             shutil.rmtree(self.host_files)
         self.run(guide.command("11.", "get evictionrecords"))
         self.run(*([guide.command("11.", "delete -k")] if self._helm is None else guide.commands("11.")))
+        self.run(guide.command("11.", "give-back"))
 
     def _reconfigure(self, section):
         """Give kubeadm this `scheduler` section, and wait until the restarted kube-scheduler leads."""

@@ -41,12 +41,14 @@ def shop(cluster):
     with closing(Scene(cluster.plane)) as scene:
         for app, replicas, cores in (("encoder", 3, 0.005), ("single", 1, 0.02)):
             shape = workload(f"-cores={cores}", schedulerName="bayplan-scheduler", tolerations=TOLERATIONS)
-            deploy(scene, app, [HOST] * replicas, shape)
+            deploy(scene, app, [HOST] * replicas, shape, strategy="Recreate" if app == "single" else "RollingUpdate")
         yield scene
 
 
-def deploy(scene, app, nodes, shape):
-    scene.create(objects.deployment(app, len(nodes), shape))
+def deploy(scene, app, nodes, shape, *, strategy):
+    body = objects.deployment(app, len(nodes), shape)
+    body["spec"]["strategy"] = {"type": strategy}  # Recreate forbids a surge
+    scene.create(body)
     wait(lambda: len(scene.pods(app)) == len(nodes), f"the pods of {app}")
     for pod, node in zip(scene.pods(app), nodes, strict=True):
         binding = {"metadata": {"name": pod["metadata"]["name"]}, "target": {"name": node}}

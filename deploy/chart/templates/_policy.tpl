@@ -7,6 +7,7 @@
       | replace "bayplan-system" .Release.Namespace -}}
     {{- if ne .Values.layout "base" -}}
       {{- $text = regexReplaceAll "schedulerNames: .*" $text "schedulerNames: [default-scheduler]" -}}
+      {{- $text = regexReplaceAll "  enrolment: true.*\n" $text "" -}}
     {{- end -}}
   {{- end -}}
   {{- $policy := fromYaml $text -}}
@@ -20,4 +21,17 @@
     {{- $text = regexReplaceAll (printf "(?m)^( +(?:%s)): false$" $fields) $text "${1}: 'off'" -}}
   {{- end -}}
   {{- $text -}}
+{{- end -}}
+
+{{/* "true" if the component surge is installed. Unless it is set, it comes with the preset recommended. */}}
+{{- define "bayplan.surge" -}}
+  {{- $set := (.Values.surge).enabled -}}
+  {{- if ternary $set (eq .Values.preset "recommended") (kindIs "bool" $set) }}true{{ end -}}
+{{- end -}}
+
+{{/* The same for the component enrolment, which the preset brings only where it can work. */}}
+{{- define "bayplan.enrolment" -}}
+  {{- $set := (.Values.enrolment).enabled -}}
+  {{- $works := and (eq .Values.layout "base") (semverCompare ">=1.36-0" .Capabilities.KubeVersion.Version) -}}
+  {{- if ternary $set (and $works (eq .Values.preset "recommended")) (kindIs "bool" $set) }}true{{ end -}}
 {{- end -}}

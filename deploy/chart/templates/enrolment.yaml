@@ -1,5 +1,5 @@
 {{- /* Before anything is uninstalled, stop admission and recreate the enrolled pods that wait for a node. */ -}}
-{{- if (.Values.enrolment).enabled -}}
+{{- if include "bayplan.enrolment" . -}}
   {{- if ne .Values.layout "base" -}}
     {{- fail "enrolment needs layout=base; in the other layouts the cluster's own scheduler calls the extender" -}}
   {{- end -}}

@@ -2,7 +2,7 @@
 Gives all detached pods back when the release is uninstalled, or upgraded to surge.enabled=false. It runs afterwards,
 when the descheduler has lost the right to detach another pod, so it brings its own account, rights and fence.
 */ -}}
-{{- $enabled := (.Values.surge).enabled | default false -}}
+{{- $enabled := eq (include "bayplan.surge" .) "true" -}}
 {{- if or $enabled (and .Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "bayplan-surge")) -}}
   {{- $name := "bayplan-give-back" -}}
   {{- $hook := dict "helm.sh/hook" (ternary "post-delete" "post-upgrade" $enabled) -}}

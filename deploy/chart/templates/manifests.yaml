@@ -7,8 +7,8 @@
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
 {{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
-{{- if (.Values.enrolment).enabled }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
-{{- if (.Values.surge).enabled }}{{ $folders = append $folders "components/surge" }}{{ end -}}
+{{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
+{{- if include "bayplan.surge" . }}{{ $folders = append $folders "components/surge" }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
 {{- /* A budget for a single replica would block every drain. */ -}}
 {{- if lt (int .Values.extender.replicas) 2 }}{{ $omitted = append $omitted "PodDisruptionBudget" }}{{ end -}}

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from bayplan.policy import load_preset
-from bayplan.trials.commands import _default_policy
+from bayplan.trials.commands import _default_policy, _enforcing
 from policies.model.document import PolicyErrors
 from simulator.prometheus import SimulatedPrometheus
 from simulator.replay.trial import ReplayTrial
@@ -62,6 +62,24 @@ def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path,
     assert (real.workload.name, real.rule) == evicted
     assert (replayed.pod, replayed.rule) == (real.pod, real.rule)
     assert replayed.at == pytest.approx(real.at, abs=16)
+
+
+def test_recommended_relieves_an_ordinary_cluster_without_a_gap():
+    outcome = run(shipped("ordinary-cluster", _enforcing(load_preset("recommended").policy), duration=420))
+
+    assert len(outcome.evictions) == 1
+    assert outcome.measures["oversubscribedNodeSeconds"] <= 300
+    assert outcome.measures["belowWantedWorkloadSeconds"] == 0
+
+
+@pytest.mark.parametrize("preset", ["kubelet-psi", "cadvisor-resctrl-perf"])
+def test_the_other_presets_still_leave_an_ordinary_cluster_alone(preset):
+    trial = shipped("ordinary-cluster", _enforcing(load_preset(preset).policy), duration=330)
+    outcome = run(trial)
+
+    assert outcome.evictions == []
+    assert {rail for _, rail in outcome.refusals} == {"ready-floor"}
+    assert all(call.user != "descheduler" for call in trial.cluster.server.calls.of("patch", "pods"))
 
 
 def test_outages_evict_nothing_and_keep_no_pod_waiting():
