@@ -65,7 +65,7 @@ def test_a_pod_under_two_pdbs_or_an_unknown_one_is_fixed() -> None:
     unknown = Pdb(namespace="default", name="one", selector=EVERYBODY, disruptions_allowed=None)
 
     assert built(*replicas(1), pdbs=(one, two)).fixed["uid-web-0"].message.startswith("several PDBs")
-    assert "not known" in built(*replicas(1), pdbs=(unknown,)).fixed["uid-web-0"].message
+    assert "cannot tell" in built(*replicas(1), pdbs=(unknown,)).fixed["uid-web-0"].message
 
 
 def test_a_plan_takes_one_pod_of_a_workload() -> None:
