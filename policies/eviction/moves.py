@@ -119,8 +119,9 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
     if surge.phase is SurgePhase.GIVING_BACK:
         return record
     if pod.detached is None:
-        never, removed = (Cause.NOT_DETACHED, "the pod was never detached"), (Cause.HALTED, "its marks were removed")
-        return giving_back(record, *(never if surge.phase is SurgePhase.RECORDED else removed))
+        # Not NOT_DETACHED, which uses no limit: the patch of a leader that froze may still arrive.
+        why = "it was interrupted before the patch" if surge.phase is SurgePhase.RECORDED else "its marks were removed"
+        return giving_back(record, Cause.HALTED, why)
     return _while_detached(record, pod, state)
 
 

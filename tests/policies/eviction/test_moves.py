@@ -147,10 +147,10 @@ def test_blind_move_takes_no_pod_for_gone_and_ends_at_its_deadline():
     assert phases == [SurgePhase.DETACHED, SurgePhase.GIVING_BACK]
 
 
-def test_recorded_move_whose_pod_has_no_marks_uses_no_limit():
+def test_recorded_move_whose_pod_has_no_marks_uses_limits_as_its_patch_may_still_arrive():
     step = next_step(record(SurgePhase.RECORDED), state(old={"detached": None}))
 
-    assert not moves.ended(step, SurgePhase.UNDONE, now=NOW).uses_limits
+    assert moves.ended(step, SurgePhase.UNDONE, now=NOW).uses_limits
 
 
 @pytest.mark.parametrize(

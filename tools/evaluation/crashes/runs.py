@@ -90,11 +90,12 @@ def run(seed: int) -> CrashRun:
             _advance(cluster, deschedulers, _TROUBLE)
             deschedulers.immortal = disturbances.stopped = True
             loads.surges = {}
-            for _ in range(math.ceil(_LONGEST_SURGE / LASTS)):
+            ends = cluster.clock.monotonic() + _LONGEST_SURGE
+            while True:
                 _advance(cluster, deschedulers, LASTS)
                 audit = audit_evictions(history.changes, log.requests, _rules(frozenset(deschedulers.lives)))
                 records = [one["metadata"]["name"] for one in server.all("evictionrecords") if _is_open(one)]
-                if not audit.findings and not records:
+                if not (audit.findings or records) or cluster.clock.monotonic() >= ends:
                     break
     counts = Counter(f"surges {surge.end or 'left detached'}" for surge in audit.surges)
     findings = (*audit.findings, *(f"the record {name} is still open" for name in records))
