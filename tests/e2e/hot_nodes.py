@@ -98,6 +98,7 @@ def _policy(made: Homes) -> dict[str, object]:
                 {"scope": "cluster", "max": 50, "window": "10m"},
             ],
             "minPodAge": "0s",
+            "minRelief": "0%",  # the homes are heated by load that belongs to no pod
             "readyFor": "1s",
         },
     }

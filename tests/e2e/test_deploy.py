@@ -198,7 +198,7 @@ def test_record_comes_back_from_the_server_as_it_was_written(base: Layout) -> No
     assert without_server_fields(decode_record(made)) == without_server_fields(record)
     assert without_server_fields(decode_record(patched)) == without_server_fields(after)
     table = base.plane.kubectl("-n", NAMESPACE, "get", "evrec")
-    assert table.split()[:8] == ["NAME", "NAMESPACE", "POD", "NODE", "RULE", "STATE", "LANDING", "AGE"]
+    assert table.split()[:9] == ["NAME", "NAMESPACE", "POD", "NODE", "RULE", "STATE", "LANDING", "SURGE", "AGE"]
     assert "Moved" in table
 
 

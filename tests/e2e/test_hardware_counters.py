@@ -136,5 +136,5 @@ def test_replayed_counters_name_the_pod_that_takes_most_of_what_is_contested(pla
         takes = {key.removeprefix("pod."): one for key, one in line["evidence"].items() if key.startswith("pod.")}
         assert takes == pytest.approx(TAKES[name], abs=CLOSE), name
     assert order == ORDER, printed
-    # Every workload has one pod only, and the preset is as it is shipped.
-    assert {line["rail"] for line in printed["decisions"]} == {"ready-floor"}
+    # Every template names its node, so a replacement could only return.
+    assert {line["rail"] for line in printed["decisions"]} == {"template"}

@@ -102,5 +102,6 @@ def writes(plans: Planning, person: str) -> list[AuditedRequest]:
     requests = [*plans.scene.plane.audit.requests()]
     ours = [one for one in requests if one.user in plans.rules.users and one.subresource != "eviction"]
     assert ours
-    assert [one for one in ours if one.namespace != OWN and one.resource != "events"] == []
+    elsewhere = {"events", "selfsubjectaccessreviews"}  # a review is a question, and stores nothing
+    assert [one for one in ours if one.namespace != OWN and one.resource not in elsewhere] == []
     return [one for one in requests if one.user == person]
