@@ -19,7 +19,7 @@ MOVE = move({"spec": RECORD, "status": {"landing": "Moved"}})
 
 def test_surges_of_the_cluster_demo_overload_one_node_and_slow_another():
     model = DemandModel(profiles=load.PROFILES)
-    load.hot_node_surge(PODS).apply(model)
+    load.hot_node_surge(PODS, app="encoder").apply(model)
     load.slow_service_surge(PODS, besides={"n1"}).apply(model)
 
     for moment in range(0, 360, 10):

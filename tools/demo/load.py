@@ -1,4 +1,4 @@
-"""The demo's eight workloads and their surges, and the thread that exports the simulator's load model as metrics.
+"""The demo's workloads and their load surges, and the thread that exports the simulator's load model as metrics.
 
 Surges are sized from the actual placement so that one move is enough; Bayplan has to find that move.
 """
@@ -8,7 +8,7 @@ import time
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from types import TracebackType
-from typing import Any, Final, Self
+from typing import Final, Self
 
 from controlplane import objects
 from controlplane.api import Api, ApiRefusedError
@@ -21,95 +21,79 @@ from simulator.story.scenario import NAMESPACE, VETO
 from simulator.story.surges import PodSurge, size_surge
 
 SCHEDULER: Final = "bayplan-scheduler"
-_HOST: Final = "kubernetes.io/hostname"
+_APART: Final = {"placement": "apart"}
+_APART_TERM: Final = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": _APART}}
+_REPELS: Final = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [_APART_TERM]}}
+_CONTAINER: Final = {
+    "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}},
+    "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}],  # noqa: S108  # a path in a container that never runs
+}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DemoWorkload:
-    """A Deployment whose pods each request `request` CPUs and normally use `cores`.
+    """A workload that knows nothing of Bayplan. Its pods request and normally use `cores`, and have a `/tmp`.
 
-    `latency` is the p99 latency on an idle node, for a workload that serves requests.
-    `apart` allows one pod per node. `never_with` names a workload for required anti-affinity, `rather_with` one for
-    preferred affinity.
+    `latency` is the p99 latency on an idle node, for a workload that serves requests. Pods that are `apart` share no
+    node with each other.
     """
 
     name: str
     replicas: int
     cores: float
-    request: str
     latency: float | None = None
+    stateful: bool = False
     vetoed: bool = False
     apart: bool = False
-    never_with: str = ""
-    rather_with: str = ""
 
-    def deployment(self) -> Object:
-        """Return the Deployment."""
-        annotations = {VETO: "false"} if self.vetoed else {}
-        shape = PodShape(cpu=self.request, scheduler=SCHEDULER, annotations=annotations, spec=self._spread())
-        return objects.deployment(self.name, self.replicas, shape)
-
-    def budget(self) -> Object:
-        """Return its PodDisruptionBudget."""
-        return objects.pdb(self.name, app=self.name, maxUnavailable=1)
-
-    def _spread(self) -> dict[str, Any]:
-        """Return the affinity and topology spread fields of the pod spec."""
-        apart = [_near(self.name)] if self.apart else []
-        never = [_near(self.never_with)] if self.never_with else []
-        affinity: dict[str, Any] = {
-            "podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": apart + never}
-        }
-        if self.rather_with:
-            wish = {"weight": 100, "podAffinityTerm": _near(self.rather_with)}
-            affinity["podAffinity"] = {"preferredDuringSchedulingIgnoredDuringExecution": [wish]}
-        even = {"topologyKey": _HOST, "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}
-        selector = {"labelSelector": {"matchLabels": {"app": self.name}}}
-        return {"affinity": affinity, "topologySpreadConstraints": [even | selector]}
+    def objects(self) -> Iterator[Object]:
+        """Yield the workload, its PodDisruptionBudget, and an autoscaler for a Deployment of several replicas."""
+        shape = PodShape(
+            cpu=f"{self.cores * 1000:.0f}m",
+            labels=_APART if self.apart else {},
+            annotations={VETO: "false"} if self.vetoed else {},
+            spec={"volumes": [{"name": "tmp", "emptyDir": {}}], **({"affinity": _REPELS} if self.apart else {})},
+        )
+        body = (objects.stateful_set if self.stateful else objects.deployment)(self.name, self.replicas, shape)
+        body["spec"]["template"]["spec"]["containers"][0].update(_CONTAINER)
+        yield body
+        yield objects.pdb(self.name, app=self.name, minAvailable=max(1, self.replicas - 1))
+        if self.replicas > 1 and not self.stateful:
+            target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name}
+            spec = {"scaleTargetRef": target, "minReplicas": self.replicas, "maxReplicas": 2 * self.replicas}
+            kind = {"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler"}
+            yield kind | {"metadata": {"name": self.name}, "spec": spec}
 
 
-def _near(app: str) -> Object:
-    return {"topologyKey": _HOST, "labelSelector": {"matchLabels": {"app": app}}}
+def _services(names: str, *, replicas: int, cores: float) -> Iterator[DemoWorkload]:
+    return (DemoWorkload(name=name, replicas=replicas, cores=cores) for name in names.split())
 
 
-# In creation order: a workload comes after those that its affinity terms refer to.
-FRONTEND: Final = DemoWorkload(name="frontend", replicas=6, cores=0.8, request="800m", latency=0.03, apart=True)
-SEARCH: Final = DemoWorkload(name="search", replicas=8, cores=2.0, request="2", apart=True)
-ENCODER: Final = DemoWorkload(
-    name="encoder",
-    replicas=3,
-    cores=1.0,
-    request="1",
-    vetoed=True,
-    apart=True,
-    never_with="frontend",
-    rather_with="search",
-)
-REPORTS: Final = DemoWorkload(name="reports", replicas=11, cores=0.4, request="400m")
+FRONTEND: Final = DemoWorkload(name="frontend", replicas=3, cores=0.8, latency=0.03, apart=True)
+DATABASE: Final = DemoWorkload(name="database", replicas=1, cores=1.0, stateful=True, apart=True)
+ENCODER: Final = DemoWorkload(name="encoder", replicas=1, cores=1.0, vetoed=True, apart=True)
+# In the order of creation, so that each node gets one of the first eight.
 WORKLOADS: Final = (
+    *_services("search wiki chat mail forum billing analytics registry", replicas=1, cores=2.0),
     FRONTEND,
-    SEARCH,
+    DATABASE,
     ENCODER,
-    REPORTS,
-    DemoWorkload(name="cart", replicas=8, cores=0.4, request="400m"),
-    DemoWorkload(name="catalogue", replicas=10, cores=0.5, request="500m"),
-    DemoWorkload(name="checkout", replicas=6, cores=0.5, request="500m"),
-    DemoWorkload(name="recommender", replicas=8, cores=0.7, request="700m"),
+    DemoWorkload(name="queue", replicas=3, cores=0.3, stateful=True),
+    *_services(
+        "cart checkout catalogue accounts payments reviews pricing stock shipping reports", replicas=2, cores=0.25
+    ),
+    *_services("admin docs status blog invoices returns surveys exports", replicas=1, cores=0.2),
+    *_services("webhooks maps feeds alerts notifier audit sitemap", replicas=1, cores=0.1),
 )
+# Created once the namespace is enrolled. It is never moved, so steering does not affect what the extender says of it.
+NEWCOMER: Final = DemoWorkload(name="calendar", replicas=1, cores=0.1)
 PODS: Final = sum(workload.replicas for workload in WORKLOADS)
-
-
-def workload_objects() -> Iterator[Object]:
-    """Yield all objects in the order in which they are to be created."""
-    for workload in WORKLOADS:
-        yield workload.budget()
-        yield workload.deployment()
-
+DEPLOYMENTS: Final = sum(not workload.stateful for workload in (*WORKLOADS, NEWCOMER))
 
 CPUS: Final = 8
 MACHINE: Final = Machine(cores=CPUS)
 PROFILES: Final[Mapping[str, Profile]] = {
-    workload.name: Profile(cores=workload.cores, latency=workload.latency) for workload in WORKLOADS
+    workload.name: Profile(cores=workload.cores, latency=workload.latency) for workload in (*WORKLOADS, NEWCOMER)
 }
 
 # Demand / capacity of the hot node once its second largest consumer is evicted.
@@ -118,28 +102,27 @@ _RELIEVED: Final = 0.8
 _HOT: Final = 1.03
 # Full enough for a slow service, and not oversubscribed.
 _SLOW: Final = 0.84
-_KEPT: Final = frozenset(workload.name for workload in WORKLOADS if workload.vetoed)
+_KEPT: Final = frozenset(workload.name for workload in WORKLOADS if workload.vetoed or workload.stateful)
 
 
 class NoSuitableNodeError(RuntimeError):
     """No node has the mix of pods that a surge needs."""
 
 
-def hot_node_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose a surge of a pod with an eviction veto that oversubscribes its node.
+def hot_node_surge(pods: Iterable[RunningPod], *, app: str) -> PodSurge:
+    """Choose a surge of a protected single replica, sized so that moving its largest neighbour relieves the node.
 
     Raises:
-        NoSuitableNodeError: there is no such node.
+        NoSuitableNodeError: it has no neighbour that is large enough.
     """
     nodes = _by_node(pods)
-    surges = filter(None, map(_heating, nodes.values()))
-    chosen = max(surges, key=lambda surge: surge.ratio, default=None)
-    if chosen is None:
-        raise NoSuitableNodeError(
-            f"no node has an {ENCODER.name} pod, no {FRONTEND.name} pod, and a pod whose eviction "
-            f"would relieve the node: {_summary(nodes)}"
-        )
-    return chosen
+    for here in nodes.values():
+        largest = max((PROFILES[pod.app].cores for pod in here if pod.app not in _KEPT), default=0.0)
+        ratio = _RELIEVED + largest / CPUS
+        busy = next((pod for pod in here if pod.app == app), None)
+        if busy is not None and ratio >= _HOT:
+            return size_surge(busy, ratio, pods=here, profiles=PROFILES, machine=MACHINE)
+    raise NoSuitableNodeError(f"{app} has no neighbour whose eviction would relieve its node: {_summary(nodes)}")
 
 
 def slow_service_surge(pods: Iterable[RunningPod], *, besides: Collection[str]) -> PodSurge:
@@ -152,7 +135,7 @@ def slow_service_surge(pods: Iterable[RunningPod], *, besides: Collection[str]) 
     surges = filter(None, map(_slowing, nodes.values()))
     chosen = min(surges, key=lambda surge: surge.cores, default=None)
     if chosen is None:
-        raise NoSuitableNodeError(f"no node has both a {FRONTEND.name} pod and a {REPORTS.name} pod: {_summary(nodes)}")
+        raise NoSuitableNodeError(f"no node has a {FRONTEND.name} pod and room to get busy: {_summary(nodes)}")
     return chosen
 
 
@@ -163,20 +146,9 @@ def _by_node(pods: Iterable[RunningPod]) -> dict[str, list[RunningPod]]:
     return nodes
 
 
-def _heating(pods: list[RunningPod]) -> PodSurge | None:
-    """Return a surge of the vetoed pod, sized so that evicting the largest other pod relieves the node."""
-    vetoed = next((pod for pod in pods if pod.app == ENCODER.name), None)
-    movable = [PROFILES[pod.app].cores for pod in pods if pod.app not in _KEPT]
-    if vetoed is None or not movable or any(pod.app == FRONTEND.name for pod in pods):
-        return None
-    surge = size_surge(vetoed, _RELIEVED + max(movable) / CPUS, pods=pods, profiles=PROFILES, machine=MACHINE)
-    largest = ENCODER.cores + surge.cores > max(movable)
-    return surge if largest and surge.ratio >= _HOT else None
-
-
 def _slowing(pods: list[RunningPod]) -> PodSurge | None:
-    """Return the surge of a batch pod that makes the service beside it slow."""
-    batch = next((pod for pod in pods if pod.app == REPORTS.name), None)
+    """Return the surge of a neighbour that makes the service beside it slow."""
+    batch = next((pod for pod in pods if pod.app != FRONTEND.name), None)
     if batch is None or not any(pod.app == FRONTEND.name for pod in pods):
         return None
     surge = size_surge(batch, _SLOW, pods=pods, profiles=PROFILES, machine=MACHINE)

@@ -1,155 +1,18 @@
-# The policy of `make demo-cluster`: the preset kubelet-psi with shorter times. Each change is marked "Demo:".
-# Do not copy these times: with them, a short load spike moves pods.
-apiVersion: bayplan.dev/v1alpha1  # the version of this format
-kind: Policy  # the document type
-scope:  # which pods Bayplan places and evicts
-  namespaces:  # by namespace
-    exclude: [kube-system, bayplan-system, monitoring]  # leave Bayplan's own dependencies alone
-  podSelector: {}  # every pod of the other namespaces
-  schedulerNames: [bayplan-scheduler]  # the scheduler of the base layout; or default-scheduler
-signals:  # where values come from
-  source: prometheus  # required for the queries below
-  prometheus:  # how to reach it
-    url: http://prometheus.invalid:9090  # Demo: replaced with the address of the demo's Prometheus
-    timeout: 5s  # per query; a third of step
-  step: 2s  # Demo: not 15s. Two scrapes of the demo's Prometheus
-  staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
-  minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
-  nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
-  resources:  # the contended resources
-    cpu:  # use, plus pressure where use is high
-      # Share of CPU time in use. Waiting for IO counts as idle.
-      node: >-
-        1 - avg by (node, instance) (sum without (mode) (
-        rate(node_cpu_seconds_total{mode=~"idle|iowait",$selector}[$rateWindow])))
-      # PSI some: share of time in which at least one task waited for a CPU.
-      pressure: max by (node, instance) (rate(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow]))
-      gate: 0.7  # pressure on an emptier node comes from the pods' own limits, not from neighbours
-      # Cores used: the pod's own row (container="") or the sum of its containers. Duplicate series count once.
-      # rate() reads low if the kubelet's samples are unevenly spaced, deriv() if a counter resets, so take the larger.
-      pod: >-
-        max by (namespace, pod) (
-        rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
-        or label_replace(
-        deriv(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow]), "of", "slope", "", "")
-        or sum by (namespace, pod) (max by (namespace, pod, container) (
-        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow]))))
-      podPer: allocatable  # cores are divided by the node's allocatable cores
-      # Cores used per workload; its name is the pod's name without the generated suffixes.
-      workload: >-
-        sum by (namespace, workload) (label_replace(label_replace(
-        max by (namespace, pod) (
-        rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
-        or sum by (namespace, pod) (max by (namespace, pod, container) (
-        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow])))),
-        "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
-        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
-      # Seconds since the newest sample of use or pressure, whichever is older; rates themselves look fresh for minutes.
-      # Demo: [1m:1s] twice, not [5m:15s]. A 15 s step would overstate a sample's age by up to 15 s.
-      age: >-
-        time() - min by (node, instance) (
-        label_replace(max by (node, instance) (max_over_time(timestamp(
-        node_cpu_seconds_total{cpu="0",mode="idle",$selector})[1m:1s])), "of", "use", "", "")
-        or label_replace(max by (node, instance) (max_over_time(timestamp(
-        node_pressure_cpu_waiting_seconds_total{$selector})[1m:1s])), "of", "pressure", "", ""))
-      # The same by pod. Demo: [1m:1s] for the same reason.
-      podAge: >-
-        time() - max by (namespace, pod) (max_over_time(timestamp(
-        container_cpu_usage_seconds_total{pod!="",$selector})[1m:1s]))
-      zero: 0  # an idle node
-      full: 1  # every core busy; pressure can lift the score above it
-      rateWindow: 10s  # Demo: not 1m. Ten scrapes, so that changes show quickly
-      additive: true  # cores of pods add up, so moves can be calculated
-    memory:  # reclaim and swapping
-      # PSI some: share of time in which at least one task waited for memory.
-      node: max by (node, instance) (rate(node_pressure_memory_waiting_seconds_total{$selector}[$rateWindow]))
-      # Pressure does not add up over containers: the pod's own row (container="") or the largest, never the sum.
-      pod: >-
-        max by (namespace, pod) (rate(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow])
-        or label_replace(
-        deriv(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow]), "of", "slope", "", ""))
-      podPer: one  # pressure is already a share
-      # Seconds since the newest sample.
-      age: >-
-        time() - max by (node, instance) (max_over_time(timestamp(
-        node_pressure_memory_waiting_seconds_total{$selector})[5m:15s]))
-      # The same by pod.
-      podAge: >-
-        time() - max by (namespace, pod) (max_over_time(timestamp(
-        container_pressure_memory_waiting_seconds_total{pod!="",$selector})[2m:15s]))
-      zero: 0  # no task waits
-      full: 1  # some task is always waiting
-      rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
-      additive: false  # pressures do not add up
-    io:  # disks
-      # PSI some: share of time in which at least one task waited for IO.
-      node: max by (node, instance) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow]))
-      # The pod's own row or the largest, never the sum.
-      pod: >-
-        max by (namespace, pod) (rate(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow])
-        or label_replace(
-        deriv(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow]), "of", "slope", "", ""))
-      podPer: one  # pressure is already a share
-      # Seconds since the newest sample.
-      age: >-
-        time() - max by (node, instance) (max_over_time(timestamp(
-        node_pressure_io_waiting_seconds_total{$selector})[5m:15s]))
-      # The same by pod.
-      podAge: >-
-        time() - max by (namespace, pod) (max_over_time(timestamp(
-        container_pressure_io_waiting_seconds_total{pod!="",$selector})[2m:15s]))
-      zero: 0  # no task waits
-      full: 1  # some task is always waiting
-      rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
-      additive: false  # pressures do not add up
-# Demo: one SLO for one workload.
+# What `make demo-cluster` changes in the preset recommended. Do not copy these times: with them, a short load spike
+# moves pods.
+signals:
+  step: 2s  # two scrapes of the demo's Prometheus
+  resources:
+    cpu: {rateWindow: 10s}
 slos:
-- name: frontend-p99  # the frontend's 99th percentile latency
+- name: frontend-p99
   selector: {matchLabels: {app: frontend}}
   indicator: max by (namespace, pod) (http_request_duration_seconds{quantile="0.99"})
   age: time() - max by (namespace, pod) (timestamp(http_request_duration_seconds{quantile="0.99"}))
   atMost: 250ms
-  window: 6s  # three evaluations are averaged; use a minute in production
-buoyancy:  # headroom is 1 minus the score of the most contended resource
-  filterBelow: 0.1  # a node with less headroom takes no new pods
-  descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
-  descheduleAfter: 6s  # Demo: not 3m. Four evaluations
-  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
-  includeSlack: score  # SLO breaches lower a node's score, but never get it refused
-  maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
-  maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
-eviction:  # what every eviction must respect
-  mode: enforce  # Demo: not observe. Pods are really moved
-  paused: false  # set to true to stop evictions during an incident
-  limits:  # rolling windows; all limits apply at once
-  - {scope: workload, max: 1, window: 10m}  # a moved pod needs minutes to show whether the move helped
-  - {scope: namespace, max: 5, window: 10m}  # spreads evictions across teams
-  - {scope: node, max: 1, window: 3m}  # choose the next victim on fresh samples
-  - {scope: cluster, max: 10, window: 10m}  # a wrong policy does little harm before the alerts are read
-  minReadyReplicas: 2  # one may fail while another moves
-  minPodAge: 0s  # Demo: not 5m. All pods are younger than that
-  readyFor: 5s  # Demo: not the default of 30s. A replacement counts as landed sooner
-  consecutive: 3  # consecutive evaluations that must breach an SLO
-  coolDown: {initial: 10m, factor: 2, max: 24h}  # per workload and node; grows while moves do not help
-  onlyIfNodeBelow: 0.3  # a breach on a node with more headroom is not a placement problem
-  maxBreachedShare: 50%  # nor is a breach by most replicas at once
-steering:  # where a replacement goes
-  avoidSource: 10m  # keep it off the node that its predecessor was evicted from
-plan:  # moving several pods together
-  trigger: off  # no automatic plans; try `bayplan plan solve` first
-  mode: observe  # only show plans; review them, then set enforce
-  relief: false  # no plans for congested nodes whose pods have no direct destination
-  blocking: false  # pods are placed while a plan is computed
-  price: 8  # the most disruptions that placing one more pod may cost
-  maxDisruptions: 20  # moves and evictions of one plan
-  maxGrace: 60s  # pods with a longer grace period are not moved
-  hold: reservations  # other pods may use any unreserved room
-  beforePreemption: 0s  # preemption goes first
-  eviction:  # overrides the eviction settings above
-    limits:  # single evictions count too
-    - {scope: workload, max: 1, window: 10m}  # one pod of a workload in a plan
-    - {scope: node, max: 5, window: 10m}  # five pods per node
-    - {scope: cluster, max: 40, window: 10m}  # two plans of the largest size
-    minReadyReplicas: 1  # one keeps serving while the other moves to reserved room
-    minPodAge: 5m  # Demo: not as above. No plan is made here
-    coolDown: {initial: 10m, factor: 2, max: 24h}  # as above
+  window: 6s
+buoyancy:
+  descheduleAfter: 6s
+eviction:
+  minPodAge: 0s  # all pods are younger than the preset's 5m
+  readyFor: 5s

@@ -5,10 +5,11 @@ The checks compare Bayplan's records with the audit log and the running pods.
 
 import math
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
-from demo.load import ENCODER
+from demo.load import DATABASE, DEPLOYMENTS, ENCODER
 from demo.observations import DemoObservation
+from policies.values.surges import SurgePhase
 from simulator.prometheus import RunningPod
 from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
 from simulator.story.observations import RecordedMove, ReportedDecision
@@ -132,24 +133,37 @@ class DemoFinalState:
 
     `beginning` has the pods before the first surge, and `granted` those evicted according to the audit log. `closed`
     maps each replacement to the extender's reason for refusing it the source node, empty if that node is allowed.
+    `edited` is whether the generation of any Deployment has changed.
     """
 
-    hot: Relief
-    slow: Relief
+    reliefs: tuple[Relief, ...]
     after: HealthSummary
     memory: DemoHistory
     pods: tuple[RunningPod, ...]
     granted: tuple[str, ...]
     closed: Mapping[str, str]
     beginning: tuple[RunningPod, ...]
+    edited: bool
 
 
 def checks(end: DemoFinalState) -> Iterator[ScenarioAssertion]:
     """Check every expected outcome."""
     running = {pod.short_name: pod for pod in end.pods}
-    moved = [end.hot.move, end.slow.move]
+    moved = [one.move for one in end.reliefs]
     vetoed = {pod for pod in end.beginning if pod.app == ENCODER.name}
-    yield check_vetoes(vetoed, running=end.pods, refused=end.memory.refused(end.hot.surge.pod.short_name, VETO_RAIL))
+    refused = all(end.memory.refused(pod.short_name, VETO_RAIL) for pod in vetoed)
+    yield replace(
+        check_vetoes(vetoed, running=end.pods, refused=refused),
+        sentence="the pod that opts out of eviction was not moved",
+    )
+    (database,) = (pod for pod in end.beginning if pod.app == DATABASE.name)
+    # A StatefulSet's pod would come back under the same name, so the audit log is asked too.
+    untouched = database in end.pods and database.short_name not in end.granted
+    yield ScenarioAssertion(f"{database.short_name} was not moved", untouched)
+    yield ScenarioAssertion(f"none of the {DEPLOYMENTS} Deployments was changed", not end.edited)
+    yield ScenarioAssertion(
+        "each pod was evicted only after its replacement was Ready", all(one.surge == SurgePhase.DONE for one in moved)
+    )
     yield check_evictions(end.granted, moves=moved, lost=len(end.beginning) - len(end.pods))
     for one in moved:
         yield ScenarioAssertion(

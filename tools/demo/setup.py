@@ -1,6 +1,7 @@
 """Starts and observes the demo's environment: control plane, Prometheus, Bayplan's services and workloads."""
 
 import contextlib
+import re
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ from typing import Any, Final
 import requests
 import yaml
 
+from bayplan.policy import preset_text
 from controlplane import build, objects
 from controlplane.api import Api
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
@@ -24,19 +26,17 @@ from demo.observations import DemoObservation
 from launching import cluster_objects
 from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
 from launching.services import Kind, Launch, ServiceProcess
+from policies.values.enrolment import ENROLL
+from simulator.kube.objects import merged
 from simulator.prometheus import RunningPod
 from simulator.story.observations import RecordedMove, decisions, move
-from simulator.story.scenario import NAMESPACE
+from simulator.story.scenario import DEMO_PRESET, NAMESPACE
 from simulator.story.surges import PodSurge
+from sources.kube.enrolment import NAME, enrolments_path
 
-NODES: Final = 12
+NODES: Final = 8
 POLICY: Final = Path(__file__).with_name("policy.yaml")
-_PLACEHOLDER: Final = "http://prometheus.invalid:9090"
-_SHIPPED: Final = ("namespace.yaml", "extender-rbac.yaml", "descheduler-rbac.yaml")
 Say = Callable[[str], None]
-
-# The workload used for `/explain`. It is never moved, so steering does not affect the answer.
-_ASKED_ABOUT: Final = "cart"
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,22 +72,24 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
     exporter.put("figures", feeder.figures.exposition)
     say("starting Prometheus, which scrapes a small exporter in place of node_exporter, cAdvisor and the services")
     prometheus = stack.enter_context(PrometheusProcess(plane.run, [scrape("figures", exporter.address)], interval="1s"))
-    install(plane)
-    say("starting the extender, and bayplan-scheduler: a stock kube-scheduler with the configuration from deploy/base")
-    extender = stack.enter_context(service(plane, "extender", policy(prometheus.url)))
-    plane.start_scheduler(SCHEDULER, scheduler_configuration(extender.url))
-    say(f"creating {len(load.WORKLOADS)} workloads with {load.PODS} pods; bayplan-scheduler places them")
+    say(f"creating {len(load.WORKLOADS)} workloads with {load.PODS} pods, all of default-scheduler")
     create_workloads(plane.admin)
-    say("starting the descheduler")
+    say("installing: kubectl apply -k deploy/overlays/recommended")
+    install(plane)
+    say("starting the extender, bayplan-scheduler (a stock kube-scheduler) and the descheduler, which only observes")
+    extender = stack.enter_context(service(plane, "extender", policy(prometheus.url)))
+    token = plane.service_account_token(OWN, SCHEDULER)
+    plane.start_scheduler(SCHEDULER, scheduler_configuration(extender.url), token=token)
     descheduler = stack.enter_context(service(plane, "descheduler", policy(prometheus.url)))
     return DemoEnvironment(plane, prometheus, feeder, extender, descheduler)
 
 
 def install(plane: ControlPlane) -> None:
-    """Apply the shipped namespace, RBAC and CRDs. KWOK cannot run the services, so they run as local processes."""
-    for part in _SHIPPED:
-        plane.kubectl("apply", "-f", str(DEPLOY / "common" / part))
+    """Apply the shipped overlay. KWOK cannot run its pods, so local processes take their place."""
+    plane.kubectl("apply", "-k", str(DEPLOY / "overlays/recommended"))
+    plane.kubectl("--namespace", OWN, "delete", "deployments,cronjobs", "--all")
     cluster_objects.install(plane)
+    plane.wait_established("enrolments.bayplan.dev")
 
 
 def service(plane: ControlPlane, kind: Kind, policy: str) -> ServiceProcess:
@@ -105,9 +107,12 @@ def service(plane: ControlPlane, kind: Kind, policy: str) -> ServiceProcess:
     return ServiceProcess(launch)
 
 
-def policy(prometheus: str) -> str:
-    """Return the demonstration's policy for a Prometheus at this URL."""
-    return POLICY.read_text().replace(_PLACEHOLDER, prometheus)
+def policy(prometheus: str, *, mode: str = "observe") -> str:
+    """Return the preset with the demo's changes, for a Prometheus at this URL."""
+    # Subqueries with a step of 15 s would overstate a sample's age by as much.
+    preset = yaml.safe_load(re.sub(r"\[\dm:15s\]", "[1m:1s]", preset_text(DEMO_PRESET)))
+    given = {"signals": {"prometheus": {"url": prometheus}}, "eviction": {"mode": mode}, "plan": {"trigger": "off"}}
+    return yaml.safe_dump(merged(merged(preset, yaml.safe_load(POLICY.read_text())), given))
 
 
 def scheduler_configuration(url: str) -> dict[str, Any]:
@@ -122,10 +127,14 @@ def create_workloads(api: Api) -> None:
     api.create("/api/v1/namespaces", {"metadata": {"name": NAMESPACE}})
     account = f"/api/v1/namespaces/{NAMESPACE}/serviceaccounts/default"
     wait_until(lambda: api.find(account), f"the default ServiceAccount of {NAMESPACE}")
-    for body in load.workload_objects():
+    for workload in load.WORKLOADS:
+        _deploy(api, workload)
+
+
+def _deploy(api: Api, workload: load.DemoWorkload) -> None:
+    for body in workload.objects():
         api.create(objects.collection(body, NAMESPACE), body)
-        if body["kind"] == "Deployment":
-            _wait_running(api, str(body["metadata"]["name"]), int(body["spec"]["replicas"]))
+    _wait_running(api, workload.name, workload.replicas)
 
 
 def _wait_running(api: Api, app: str, count: int) -> None:
@@ -133,7 +142,7 @@ def _wait_running(api: Api, app: str, count: int) -> None:
         lambda: len(load.running(api.items(load.PODS_PATH, labelSelector=f"app={app}"))) == count,
         f"{count} running pods of {app}",
         timeout=60,
-        interval=0.2,
+        interval=0.1,
         seen=lambda: [raw["status"] for raw in api.items(load.PODS_PATH, labelSelector=f"app={app}")],
     )
 
@@ -149,7 +158,7 @@ class LiveDemoCluster:
         """Return a fresh observation."""
         pods = self._api.items(load.PODS_PATH)
         status = (self._api.find(REPORT) or {}).get("status", {})
-        asked = next((pod["metadata"]["name"] for pod in pods if _app(pod) == _ASKED_ABOUT), "")
+        asked = next((pod["metadata"]["name"] for pod in pods if _app(pod) == load.NEWCOMER.name), "")
         records = sorted(self._api.items(RECORDS), key=lambda raw: str(raw["metadata"]["creationTimestamp"]))
         return DemoObservation(
             at=time.time(),
@@ -163,6 +172,30 @@ class LiveDemoCluster:
     def pods(self) -> tuple[RunningPod, ...]:
         """Return the running pods."""
         return tuple(load.running(self._api.items(load.PODS_PATH)))
+
+    def enrol(self) -> None:
+        """Label the namespace."""
+        self._stage.plane.kubectl("label", "namespace", NAMESPACE, f"{ENROLL}=true")
+
+    def is_enrolled(self) -> bool:
+        """Return whether the descheduler has seen admission work."""
+        return bool((self._api.find(enrolments_path(OWN, NAME)) or {}).get("status", {}).get("working"))
+
+    def deploy(self, workload: load.DemoWorkload) -> str:
+        """Create a workload of one pod, and return the scheduler that placed it."""
+        _deploy(self._api, workload)
+        (pod,) = self._api.items(load.PODS_PATH, labelSelector=f"app={workload.name}")
+        return str(pod["spec"]["schedulerName"])
+
+    def enforce(self) -> None:
+        """Set `eviction.mode: enforce` in the running services."""
+        for process in (self._stage.extender, self._stage.descheduler):
+            process.use(policy(self._stage.prometheus.url, mode="enforce"))
+
+    def generations(self) -> dict[str, int]:
+        """Return the generation of each Deployment."""
+        found = self._api.items(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments")
+        return {raw["metadata"]["name"]: raw["metadata"]["generation"] for raw in found}
 
     def heat(self, surge: PodSurge) -> None:
         """Apply a surge."""

@@ -1,17 +1,18 @@
-"""The demo's scenario: a calm cluster, a hot node, a slow service. It raises load and waits for Bayplan to act."""
+"""The demo's scenario: enrolment, two hot nodes, a slow service. It raises load and waits for Bayplan to act."""
 
 from collections.abc import Callable, Collection
 from typing import Final, Protocol
 
 from demo import load, results
 from demo.display import DemoClock, Display, sentence, status
-from demo.load import FRONTEND
+from demo.load import DATABASE, ENCODER, FRONTEND
 from demo.observations import DemoObservation
 from demo.results import DemoFinalState, DemoHistory, HealthSummary, Relief, Results
+from policies.values.enrolment import ENROLL
 from simulator.prometheus import RunningPod
 from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import RecordedMove, ReportedDecision
-from simulator.story.scenario import VETO
+from simulator.story.scenario import NAMESPACE, VETO
 from simulator.story.surges import PodSurge
 
 _LOOK_SECONDS: Final = 0.7
@@ -38,6 +39,26 @@ class DemoCluster(Protocol):
         """Return the running pods."""
         ...
 
+    def enrol(self) -> None:
+        """Label the namespace."""
+        ...
+
+    def is_enrolled(self) -> bool:
+        """Return whether the descheduler has seen admission work."""
+        ...
+
+    def deploy(self, workload: load.DemoWorkload) -> str:
+        """Create a workload of one pod, and return the scheduler that placed it."""
+        ...
+
+    def enforce(self) -> None:
+        """Set `eviction.mode: enforce`."""
+        ...
+
+    def generations(self) -> dict[str, int]:
+        """Return the generation of each Deployment."""
+        ...
+
     def heat(self, surge: PodSurge) -> None:
         """Apply a surge."""
         ...
@@ -60,20 +81,33 @@ class ClusterDemoScenario:
         self._clock = clock
         self._memory: DemoHistory | None = None
         self._beginning: tuple[RunningPod, ...] = ()
+        self._generations: dict[str, int] = {}
 
     def tell(self) -> Results:
         """Run the scenario until it ends or a step fails."""
         try:
+            self._enrol()
             self._calm()
-            hot = self._hot_node()
+            hot = self._hot_nodes()
             self._pause()
-            slow = self._slow_service(besides={hot.move.source, hot.move.node})
+            slow = self._slow_service(besides={node for one in hot for node in (one.move.source, one.move.node)})
             self._pause()
         except (StoryError, load.NoSuitableNodeError) as error:
             return self._results(failure=str(error))
-        return self._results(hot, slow)
+        return self._results(*hot, slow)
 
     # ------------------------------------------------------------------ chapters
+
+    def _enrol(self) -> None:
+        self._display.tell(f"kubectl label namespace {NAMESPACE} {ENROLL}=true; the policy is set to enforce")
+        self._cluster.enrol()
+        self._cluster.enforce()
+        self._until(lambda _: self._cluster.is_enrolled(), "admission to work")
+        scheduler = self._cluster.deploy(load.NEWCOMER)
+        self._display.tell(
+            f"the new Deployment {load.NEWCOMER.name} asks for default-scheduler; {scheduler} places its pod"
+        )
+        self._generations = self._cluster.generations()
 
     def _calm(self) -> None:
         self._display.tell(
@@ -84,20 +118,17 @@ class ClusterDemoScenario:
         self._memory = results.start_history(self._observe())
         self._beginning = self._cluster.pods()
 
-    def _hot_node(self) -> Relief:
-        surge = load.hot_node_surge(self._cluster.pods())
-        node, pod = surge.pod.node, surge.pod.short_name
-        self._heat(
-            surge,
-            f"{pod} needs {surge.cores:.1f} more cores, raising demand on {node} to {surge.ratio:.0%}. "
-            f"Its owner vetoes evictions ({VETO}: false)",
-        )
-        self._until(lambda sight: _less(sight.headroom(node), 0.0), f"{node} to be oversubscribed")
-        self._display.tell(f"{node} is oversubscribed: new pods are refused; if this lasts, a pod will be evicted")
-        move = self._evicted(node, rule="buoyancy")
-        self._until(lambda sight: _less(_CLEAR, sight.headroom(node)), f"{node} to recover")
-        self._display.tell(f"{node} has recovered")
-        return Relief(surge, self._landed(move))
+    def _hot_nodes(self) -> list[Relief]:
+        protected = {DATABASE: "It belongs to a StatefulSet", ENCODER: f"Its owner vetoes evictions ({VETO}: false)"}
+        surges = [load.hot_node_surge(self._beginning, app=workload.name) for workload in protected]
+        for surge, why in zip(surges, protected.values(), strict=True):
+            demand = f"raising demand on {surge.pod.node} to {surge.ratio:.0%}"
+            self._heat(surge, f"{surge.pod.short_name} needs {surge.cores:.1f} more cores, {demand}. {why}")
+        nodes = [surge.pod.node for surge in surges]
+        reliefs = [Relief(surge, self._landed(self._evicted(surge.pod.node, rule="buoyancy"))) for surge in surges]
+        self._until(lambda sight: all(_less(_CLEAR, sight.headroom(node)) for node in nodes), "both nodes to recover")
+        self._display.tell(f"{' and '.join(nodes)} have recovered")
+        return reliefs
 
     def _slow_service(self, *, besides: Collection[str]) -> Relief:
         surge = load.slow_service_surge(self._cluster.pods(), besides=besides)
@@ -124,7 +155,9 @@ class ClusterDemoScenario:
 
         sight = self._until(lambda seen: bool(accepted(seen)), f"an eviction from {node} by the rule {rule}")
         move = accepted(sight)[0]
-        self._display.tell(f"{move.pod} is evicted from {node}")
+        self._display.tell(
+            f"{move.pod} is evicted from {node}{', now that its replacement is Ready' if move.surge else ''}"
+        )
         return move
 
     def _landed(self, move: RecordedMove) -> RecordedMove:
@@ -169,21 +202,21 @@ class ClusterDemoScenario:
         sight = self._observe()
         memory = self._memory or results.start_history(sight)
         after = results.figures(sight)
-        found = () if failure else self._checks(*reliefs, after=after, memory=memory)
+        found = () if failure else self._checks(reliefs, after=after, memory=memory)
         return Results(memory=memory, after=after, checks=found, seconds=self._clock.seconds, failure=failure)
 
     def _checks(
-        self, hot: Relief, slow: Relief, *, after: HealthSummary, memory: DemoHistory
+        self, reliefs: tuple[Relief, ...], *, after: HealthSummary, memory: DemoHistory
     ) -> tuple[ScenarioAssertion, ...]:
         end = DemoFinalState(
-            hot=hot,
-            slow=slow,
+            reliefs=reliefs,
             after=after,
             memory=memory,
             pods=self._cluster.pods(),
             granted=self._cluster.granted(),
-            closed={one.replacement: self._cluster.closed(one) for one in (hot.move, slow.move)},
+            closed={one.move.replacement: self._cluster.closed(one.move) for one in reliefs},
             beginning=self._beginning,
+            edited=self._cluster.generations() != self._generations,
         )
         return tuple(results.checks(end))
 
