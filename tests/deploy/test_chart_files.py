@@ -29,5 +29,6 @@ def test_chart_has_the_version_of_the_package():
 def test_chart_knows_every_policy_field_that_can_be_off():
     reference = (DEPLOY.parent / "docs/reference/policy.md").read_text()
     (fields,) = re.findall(r'\$fields := "(.*)"', (CHART / "templates/_policy.tpl").read_text())
+    can_be_off = re.findall(r"^\* \*\*`(\w+)`\*\* \((?:[^)]*\boff\b|.*Default:? off\b)", reference, re.MULTILINE)
 
-    assert set(fields.split("|")) == set(re.findall(r"^\* \*\*`(\w+)`\*\* \([^)]*\boff\b", reference, re.MULTILINE))
+    assert set(fields.split("|")) == set(can_be_off)
