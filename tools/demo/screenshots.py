@@ -21,7 +21,7 @@ from simulator.prometheus import running
 from simulator.story import scenario
 
 _ROOT: Final = Path(__file__).parents[2]
-_HOT_NODE_FRAME: Final = "51"  # 13:00
+_HOT_NODE_FRAME: Final = "47"  # 12:00
 _NODES: Final = 204
 _SERVICES: Final = {"frontend": 0.03, "checkout": 0.02, "search": 0.012}  # latency in seconds on an idle node
 _REFRESHES: Final = 24
