@@ -43,7 +43,7 @@ def test_go_is_the_one_that_is_needed() -> None:
 
 
 def test_three_commands_set_up_the_quickest_first() -> None:
-    commands = re.findall(r"^    (make [\w-]+)", section("See it, test it"), flags=re.MULTILINE)
+    commands = re.findall(r"^    (make [\w-]+)", section("Install, run, test"), flags=re.MULTILINE)
 
     assert commands == ["make demo", "make demo-cluster", "make test"]
 
@@ -68,15 +68,13 @@ def test_quick_start_asks_for_objects_and_events_that_exist() -> None:
 
 # By link text: a pattern for the linked page, whose groups are the headline's figures in order.
 HEADLINES = {
+    "Deployments that may move": r"(?=(?s:.*?)\| all \| \d+ \| .*? \| (\d+) )(?s:.*?)\| all \| (\d+) ",
     "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms \| (\S+) / (\S+) ms",
-    "Filter call during a plan": r"\| filter, .* during a plan \| (\S+) / (\S+) ms \| (\S+) / (\S+) ms",
     "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) .*? \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
     "Extender memory": r"extender memory \| (\d+) MiB \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
     "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB(?s:.*)server with (\S+) nodes and (\S+) ",
     "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 3,
     "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",
-    "Plans within a limit": r"on (1,176) hosts after (\d+),.* (\d+) moves \| (?P<best>.*) \| (\S+) s.*bound (?P=best) ",
-    "Binding after an eviction": r"are bound\s(\S+) to (\S+) s after",
 }
 
 
@@ -87,8 +85,11 @@ def test_headline_figures_are_those_of_their_page(item):
     found = re.search(HEADLINES[name], (ROOT / page).read_text())
 
     assert found, f"{page} does not support this headline"
-    published = [figure for at, figure in enumerate(found.groups(), 1) if at != found.re.groupindex.get("best")]
-    assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == published
+    assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == [*found.groups()]
+
+
+def test_readme_is_short():
+    assert README.count("\n") <= 130
 
 
 def test_every_headline_is_in_the_readme():
