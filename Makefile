@@ -70,7 +70,7 @@ demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute,
 	$(DEMO)/bin/bayplan demo --picture build/demo.svg --html build/demo.html
 
 .PHONY: demo-cluster
-demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (90 s once built)
+demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (2 min once built)
 	$(BIN)/python -m demo
 
 .PHONY: bench
