@@ -151,7 +151,9 @@ def _trouble(analysis: SignalAnalysis, node: str) -> str:
     resource = analysis.contention.contested_on(node) or ""
     score = analysis.contention.scores_on(node)[resource]
     threshold = analysis.policy.buoyancy.deschedule_below
-    return f"{node} is at {format_share(score)} of {resource} (limit {format_share(1 - threshold)})"
+    pressure, _ = analysis.contention.pressure_on(node, resource)
+    part = f"{format_share(pressure)} of it for pressure; " if round(pressure, 2) > 0 else ""
+    return f"{node} is at {format_share(score)} of {resource} ({part}limit {format_share(1 - threshold)})"
 
 
 def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal) -> Proposal:

@@ -132,6 +132,19 @@ def test_fc_051_pressure_from_a_pods_own_limit_moves_nobody() -> None:
     assert buoyancy.propose(world) + soft_slo.propose(world) == ()
 
 
+def test_pressure_is_told_apart_from_use() -> None:
+    psi = ResourceSignal(
+        node="q", pressure="q", pod="q", pod_per="allocatable", age="q", pod_age="q", gate=0.7, additive=True
+    )
+    policy = make_policy("cpu").model_copy(update={"signals": Signals(resources={"cpu": psi})})
+    cluster = make_cluster([make_node("n1")], [make_pod("web-0")])
+    readings = ResourceReadings(node=make_grid({"n1": steady(0.9)}), pressure=make_grid({"n1": steady(0.6)}))
+
+    (proposal,) = buoyancy.propose(analyse_signals(cluster, make_history({"cpu": readings}), records=(), policy=policy))
+
+    assert proposal.trouble == "n1 is at 150% of cpu (60% of it for pressure; limit 100%)"
+
+
 def test_fc_052_after_an_eviction_pressure_is_looked_at_for_a_full_window_first() -> None:
     policy = make_policy(
         "psi", deschedule_below=0.5, filter_below=0.6, deschedule_after=0.0, signal={"additive": False}
