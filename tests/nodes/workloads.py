@@ -7,7 +7,7 @@ from controlplane.nodes.images import WORKLOAD_IMAGE
 from controlplane.objects import PodShape
 
 
-def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, **spec):
+def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, lifecycle=None, **spec):
     """Return the shape of a pod that serves with these flags; `spec` are further fields of its spec."""
     container = {
         "name": "main",
@@ -15,6 +15,7 @@ def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, **spec):
         "args": ["-serve", *flags],
         "resources": {"requests": {"cpu": cpu, "memory": "16Mi"}, "limits": limits or {}},
         "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
+        "lifecycle": lifecycle,
     }
     return PodShape(spec={"containers": [container], **spec})
 
