@@ -64,7 +64,7 @@ COMMANDS: Final = {
     ),
     "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
     "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
-    "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop and restart the enrolment of namespaces."),
+    "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."),
     "give-back": LazyCommand("bayplan.give_back", "give_back", "Return all detached pods to their ReplicaSets."),
     "explain": LazyCommand("bayplan.explain.command", "explain", "Explain why a pod is kept, evicted or Pending."),
     "page": LazyCommand("bayplan.page", "page", "Open the live page of nodes, workloads, decisions and plans."),

@@ -101,7 +101,8 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     --once is given.
 
     With --once in enforce mode, exits with status 4 if another process holds the leader Lease, and 5 if Bayplan's CRDs
-    are missing. Observe mode needs neither: without the Lease it writes only events, and without the CRDs nothing.
+    are missing. Observe mode needs neither: without the Lease it writes only events, and without the CRDs it writes
+    nothing.
     """
     set_up_logging(process.log_level, process.log_format)
     keep_freed_memory()

@@ -1,4 +1,4 @@
-"""`bayplan enrolment stop` and `start`: switch enrolment by hand, before uninstalling. Neither reads the policy."""
+"""`bayplan enrolment stop` and `start`: turn enrolment off and on manually. Neither reads the policy."""
 
 import threading
 from contextlib import suppress
@@ -22,17 +22,20 @@ _SETTLE_SECONDS: Final = 1.0  # for every API server to see the switch, and for 
 
 @click.group()
 def enrolment() -> None:
-    """Stop and restart the enrolment of labelled namespaces."""
+    """Stop or resume routing new pods to bayplan-scheduler.
+
+    This routing, called enrolment, applies to namespaces labelled bayplan.dev/enroll=true.
+    """
 
 
 @enrolment.command()
 @kubeconfig_option
 @namespace_option
 def stop(*, kubeconfig: Path | None, namespace: str) -> None:
-    """Send new pods to the default scheduler again, and recreate enrolled pods that have no node.
+    """Send new pods to the default scheduler again, and recreate enrolled pods that are still unscheduled.
 
-    Running pods are not touched. Run it before uninstalling with Kustomize, or afterwards; Helm does it by itself.
-    Exits with status 5 if an enrolled pod is left waiting.
+    Running pods are not touched. Run this command when you uninstall with Kustomize (before or after); `helm uninstall`
+    runs it for you. Exits with status 5 if an enrolled pod is left waiting.
     """
     wait = threading.Event().wait
     with cluster_connection(kubeconfig) as api:
@@ -42,22 +45,22 @@ def stop(*, kubeconfig: Path | None, namespace: str) -> None:
             wait(_SETTLE_SECONDS)
             answers = recreate_stranded(api, wait=wait)
             if not answers:
-                click.echo("No enrolled pod waits for a node")
+                click.echo("No enrolled pods are waiting for a node")
                 return
             for pod, answer in answers:
                 click.echo(f"{pod}: {'deleted, to be recreated' if answer.kind is AnswerKind.ACCEPTED else answer}")
         if left := sorted(map(str, kube.stranded_pods(api))):
-            raise ClusterUnreachable(f"enrolled pods still wait for a node: {', '.join(left)}")
+            raise ClusterUnreachable(f"enrolled pods are still waiting for a node: {', '.join(left)}")
 
 
 @enrolment.command()
 @kubeconfig_option
 @namespace_option
 def start(*, kubeconfig: Path | None, namespace: str) -> None:
-    """Undo `bayplan enrolment stop`. Admission resumes with the descheduler's next run."""
+    """Undo `bayplan enrolment stop`. New pods are enrolled again after the descheduler's next cycle."""
     with cluster_connection(kubeconfig) as api:
         if not _set_stopped(api, namespace, stopped=False):
-            raise click.UsageError(f"enrolment is not installed in {namespace}; give Bayplan's with --namespace")
+            raise click.UsageError(f"enrolment is not installed in {namespace}; set --namespace to Bayplan's namespace")
         click.echo("Enrolment may resume with the descheduler's next run")
 
 

@@ -20,8 +20,8 @@ from sources.runtime import SystemClock
 def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str) -> None:
     """Return all detached pods to their ReplicaSets, which then delete their surplus pods.
 
-    Needs the rights to list, get and patch pods. A running descheduler may start new surges: `bayplan pause` prevents
-    that. Exits with status 1 if a pod is still detached.
+    You need permission to list, get and patch pods. Run `bayplan pause` first to keep the descheduler from starting new
+    surges. Exits with status 1 if a pod is still detached.
     """
     with cluster_connection(kubeconfig) as api:
         if dry_run:

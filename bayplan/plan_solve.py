@@ -126,7 +126,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     """Compute and print a plan for SNAPSHOT or the live cluster, without changing anything.
 
     Also prints the objective values and bounds, and how many pods would be placed at other values of --price. If the
-    policy sets plan.keepRoom, also prints the room available and a plan to free any that is missing.
+    policy sets plan.keepRoom, also prints how much room is free and, if that is too little, a plan to free more.
     """
     if (snapshot is None) == (not live):
         given = "both" if live else "neither"

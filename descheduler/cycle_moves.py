@@ -29,7 +29,7 @@ POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replaceme
 
 
 class CycleMoves:
-    """Drives the surges that no running plan does. `troubled` holds the nodes in trouble as the last cycle saw them."""
+    """Advances the surges that are not part of a running plan. `troubled` holds the last cycle's troubled nodes."""
 
     def __init__(self, deps: CycleDependencies) -> None:
         self.mover = Mover(
@@ -49,7 +49,7 @@ class CycleMoves:
     def advance(
         self, ledger: Ledger | LedgerUnreadable, *, recheck: LastCheck | None = None
     ) -> Ledger | LedgerUnreadable:
-        """Take a step of every open move, and return the ledger with the results. Without one, of those last known."""
+        """Advance every open move and return the updated ledger. Without a ledger, advance the last known moves."""
         if isinstance(ledger, LedgerUnreadable):
             self._step_all(recheck)
             return ledger
@@ -64,7 +64,7 @@ class CycleMoves:
         self._open |= {record.name: record for record in records if record.surging}
 
     def poll(self, seconds: float) -> None:
-        """Advance the open moves until none is left, so many seconds have passed, or the process is stopping."""
+        """Advance the open moves until none is left, the time is up, or the process is stopping."""
         deps = self._deps
         ends = deps.clock.monotonic() + seconds
         while self._open and deps.leads() and deps.clock.monotonic() + POLL_SECONDS < ends:
@@ -73,7 +73,7 @@ class CycleMoves:
             self._step_all(None)
 
     def finish(self, seconds: float) -> None:
-        """End a single run: moves that need longer are left to the next one, unless this one is told to stop."""
+        """Finish a `--once` run. Unfinished moves are left to the next run, or undone if this one is terminated."""
         self.poll(seconds)
         if self._deps.stopping() and self._deps.leads():
             for record in list(self._open.values()):

@@ -32,7 +32,7 @@ def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
 
 
 def is_attached(raw: RawPod) -> bool:
-    """Tell whether a pod has the hash and the controller that detaching takes away."""
+    """Return whether a pod has the template hash and the controller reference that detaching removes."""
     labels, owners = raw["metadata"].get("labels") or {}, raw["metadata"].get("ownerReferences") or ()
     return TEMPLATE_HASH in labels and DETACHED not in labels and any(one.get("controller") for one in owners)
 
@@ -64,7 +64,7 @@ def detach(api: KubeApi, raw: RawPod, *, move: str, deadline: float, dry_run: bo
 
 
 def give_back(api: KubeApi, pod: Pod, *, move: str) -> bool:
-    """Restore the hash of a pod that this move has marked, so that its ReplicaSet adopts it; False if there is none.
+    """Restore a detached pod's hash so that its ReplicaSet adopts it. Return False if this move has no such pod.
 
     Raises:
         ApiError: the pod may still be detached.

@@ -1,6 +1,6 @@
-"""Keeps enrolment failing open: switches admission by the second scheduler's health, and frees pods that wait for it.
+"""Makes enrolment fail open: while the second scheduler is down, turns admission off and recreates its waiting pods.
 
-This is no eviction, since no running pod ends. It therefore goes on while the descheduler observes or is paused.
+No running pod is deleted, so this does not count as eviction and continues in observe mode and during a pause.
 """
 
 import logging
@@ -40,7 +40,7 @@ class EnrolmentKeeper:
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
         """Bring the switch up to date, and return the cluster with the namespaces in which admission works.
 
-        Where nothing points to enrolment, no call is made.
+        Makes no API call if there is no sign that enrolment is in use.
         """
         labelled = labelled_namespaces(cluster)
         waiting = (pod for pod in cluster.pods.values() if pod.node is None)
@@ -87,7 +87,7 @@ class EnrolmentKeeper:
         return wanted
 
     def _probe(self, namespaces: list[str], *, patient: bool) -> str:
-        """Return why admission is not known to work, or nothing."""
+        """Return why admission is not known to work, or an empty string if it works."""
         trouble = f"no namespace that may be enrolled has the label {ENROLL}=true"
         for namespace in namespaces[:_PROBED_NAMESPACES]:
             try:
@@ -129,7 +129,7 @@ def wait_for_admission(api: KubeApi, namespace: str, *, enrols: bool, wait: Call
 def recreate_stranded(
     api: KubeApi, *, wait: Callable[[float], bool], may_go_on: Callable[[], bool] = lambda: True
 ) -> list[tuple[Pod, evictor.EvictionAnswer]]:
-    """Delete the enrolled pods that have no node, so that their controllers create them anew. Admission must be off.
+    """Delete the enrolled pods that have no node, so that their controllers recreate them. Admission must be off.
 
     Raises:
         ApiError: pods cannot be listed.

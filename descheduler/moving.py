@@ -27,7 +27,7 @@ from sources.kube.surroundings import MoveReader
 from sources.runtime import Clock
 
 LastCheck: TypeAlias = Callable[[Candidate, Ledger], Refusal | None]
-"""Asks the rails on fresh state, right before an eviction. The ledger lacks the move's own record."""
+"""Checks the rails against fresh state just before an eviction. The ledger excludes the move's own record."""
 _MAY_EVICT: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
 # Waiting would not help after these answers.
 _FINAL_REFUSALS: Final = frozenset(
@@ -59,7 +59,7 @@ class Mover(Undoer):
     # ------------------------------------------------------------------ start
 
     def obstacle(self, pod: Pod, *, fresh: bool = False) -> str | None:
-        """Return why a pod cannot surge although a snapshot allows it. Observing sends no patch, even as a dry run."""
+        """Return why a pod cannot surge although a snapshot allows it. Observe mode skips the dry-run patch."""
         return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
 
     def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
@@ -79,7 +79,7 @@ class Mover(Undoer):
     def start(
         self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]
     ) -> tuple[EvictionRecord, EvictionAnswer]:
-        """Detach the pod of a record that was just written. `barred` is asked last, and must not wait."""
+        """Detach the pod of a record that was just written. `barred` is called last, and must not block."""
         if record.surge is None:
             text = "the CRD evictionrecords.bayplan.dev has no field status.surge; apply the current CRDs"
             answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
@@ -128,7 +128,8 @@ class Mover(Undoer):
     ) -> EvictionRecord:
         """Take an open move as far as it can go now, and return its record.
 
-        `troubled` holds the nodes where a replacement is of no use; `records` tell which pods replace other victims.
+        `troubled` holds the nodes where a replacement would not help; `records` show which pods replace other evicted
+        pods.
         """
         if not record.surging or not self._leads():
             return record

@@ -55,17 +55,17 @@ class ListedClusters:
         """List the cluster.
 
         Raises:
-            ApiError: nothing at all can be read.
+            ApiError: the cluster cannot be read at all.
         """
         lists = listing.list_kinds(self.api, self._kinds)
         self._pods = lists.listed.get(PODS)
         return lists.cluster()
 
     def fresh(self, _victim: Victim) -> Cluster:
-        """List the cluster again, unless the previous call did so moments ago. Never reuses an earlier `snapshot`.
+        """Read the cluster again. Only a very recent result of this method is reused, never one of `snapshot`.
 
         Raises:
-            ApiError: nothing at all can be read.
+            ApiError: the cluster cannot be read at all.
         """
         began = self.clock.monotonic()
         if self._last is None or began - self._last[0] >= _FRESH_FOR:

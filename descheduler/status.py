@@ -43,7 +43,7 @@ def status_of(
             causes.setdefault(State.STOPPED, str(refusal))
     if context.observing:
         halt = next(_halts(replace(context, observing=False)), None)
-        remark = "" if halt is None else f"; enforcing would be refused by {halt}"
+        remark = "" if halt is None else f"; in enforce mode, evictions would be refused by {halt}"
         return Status(causes | {State.OBSERVING: f"eviction.mode is observe{remark}"})
     return Status(causes or {State.ACTING: f"eviction.mode is enforce{pace}"})
 

@@ -1,4 +1,4 @@
-"""Gives detached pods back. It needs no policy, so it works where nothing else of the descheduler does."""
+"""Gives detached pods back. It needs no policy, so it works even when the rest of the descheduler cannot run."""
 
 import logging
 from collections.abc import Callable, Iterable
@@ -32,7 +32,7 @@ class Undoer:
         self._leads = leads
 
     def give_back_all(self, message: str) -> tuple[list[Pod], list[Pod]]:
-        """Undo every move, also other installations'. Return the pods given back, and those that are still detached.
+        """Undo every move, including those of other installations. Return the pods given back and those still detached.
 
         Raises:
             ApiError: the pods could not be listed.
@@ -64,9 +64,9 @@ class Undoer:
         return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
     def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:
-        """Give back those of some detached pods that have no open move, and return them.
+        """Give back each of the given detached pods that has no open move, and return those pods.
 
-        `halted` means that no move may go on, so the ledger is not needed to tell.
+        `halted` means that no move may continue, so the ledger is not consulted.
         """
         pods = list(pods)
         if not pods or not self._leads():

@@ -20,9 +20,9 @@ def excluded_namespaces(policy: Policy, own_namespace: str) -> tuple[str, ...]:
 
 
 def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace: str, live: bool) -> Enrolment:
-    """Return what admission should be told; `live` is whether the second scheduler is.
+    """Return the desired Enrolment. `live` is whether the second scheduler is running.
 
-    Without a valid policy nothing says which namespaces are protected, so enrolment can only be switched off.
+    Without a valid policy the protected namespaces are unknown, so enrolment can only be switched off.
     """
     gone = "" if live else f"{SECOND_SCHEDULER} does not renew its Lease"
     if policy is None:
@@ -82,7 +82,7 @@ def scheduler_by_enrolment(pod: Pod, cluster: Cluster) -> str | None:
 
 
 def next_scheduler(pod: Pod, cluster: Cluster) -> str:
-    """Return the scheduler by which a pod is in scope or not: its own, unless enrolment changes its replacement's."""
+    """Return the scheduler name to check against the scope: the pod's, or its replacement's if enrolment changes it."""
     return scheduler_by_enrolment(pod, cluster) or pod.scheduler_name
 
 

@@ -109,11 +109,11 @@ def doctor(
     namespace: str,
     output: str,
 ) -> None:
-    """Find what keeps Bayplan from working.
+    """Diagnose an installation and suggest fixes.
 
-    Prints each finding with its fix, causes first, and changes nothing. Exits with status 0 if there are at most
-    warnings, 9 if there is an error, 10 if there is none but some checks could not run, and 5 if the cluster is
-    unreachable.
+    Prints each finding with its fix, root causes first, and changes nothing. Exits with status 0 if it finds no errors
+    (even with warnings), 9 if it finds an error, 10 if it finds none but some checks could not run, and 5 if the
+    cluster is unreachable.
     """
     url = None if prometheus_url is None else checked_prometheus_url(prometheus_url)
     with cluster_connection(kubeconfig) as api:

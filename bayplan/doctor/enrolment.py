@@ -1,4 +1,4 @@
-"""Checks that the label `bayplan.dev/enroll` has the effect that it asks for."""
+"""Checks that the label `bayplan.dev/enroll` takes effect."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
@@ -19,7 +19,7 @@ _SETTING: Final = "set `scope.enrolment: true` in the policy"
 
 
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
-    """Find labels without effect, and why admission does not enrol the labelled namespaces."""
+    """Report labels that have no effect, and why labelled namespaces are not being enrolled."""
     cluster, policy = installation.cluster(), installation.policy
     for name, labels in sorted(cluster.namespace_labels.items()):
         if labels.get(ENROLL, "true") not in {"true", "false"}:
@@ -56,7 +56,7 @@ def _obstacles(installation: InstallationReader) -> Iterator[tuple[str, str]]:
         return
     installed = is_installed(installation)
     if not installed:
-        yield "the component `enrolment` is not installed, or only in part", _INSTALL
+        yield "the component `enrolment` is not installed, or is incomplete", _INSTALL
     if not scope.enrolment:
         yield "the policy does not turn enrolment on", _SETTING
     elif installed:

@@ -74,7 +74,10 @@ def extender_rights(policy: Policy, own: str) -> Iterator[NeededRight]:
 
 
 def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequence[str] = ()) -> Iterator[NeededRight]:
-    """Yield what a descheduler in the namespace `own` needs; `optional` are API paths of optional kinds in use."""
+    """Yield the permissions needed by a descheduler installed in the namespace `own`.
+
+    `optional` lists the API paths of the optional kinds that are in use.
+    """
     paths = (*(kind.path for kind in DESCHEDULER_KINDS if not kind.optional), *optional)
     yield from _rights("list" if once else "list watch", *map(_resource, paths))
     yield from _common_rights(policy)

@@ -80,7 +80,7 @@ def _fix(message: str) -> str:
 
 
 def check_signals(installation: InstallationReader) -> Iterator[Finding]:
-    """Run every query from here. If the source is unreachable, use the extender's results for the same probes."""
+    """Run every query from this machine. If Prometheus is unreachable, report the extender's results instead."""
     policy = _from_here(installation)
     listed = replace(installation.cluster(NODES, PODS), now=installation.clock.now())
     report = probe_signals(

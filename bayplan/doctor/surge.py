@@ -1,4 +1,4 @@
-"""Checks the component `surge`: its rights, their fence, and pods that were left detached."""
+"""Checks the component `surge`: its permissions, the admission policy that limits them, and pods left detached."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -17,7 +17,7 @@ _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
 
 
 def check_component(installation: InstallationReader) -> Iterator[Finding]:
-    """Find surging without its rights, and the right to patch pods without its fence."""
+    """Report missing permissions for surges, and permission to patch pods that no admission policy restricts."""
     policy = installation.policy
     namespaces = policy.scope.namespaces.include or ("",)
     for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):
@@ -49,7 +49,7 @@ def _why_unfenced(installation: InstallationReader, account: str) -> str | None:
 
 
 def check_detached(installation: InstallationReader) -> Iterator[Finding]:
-    """Find pods that no descheduler gave back when their move ran out."""
+    """Report pods that are still detached after their move's deadline."""
     pods, now = installation.cluster().pods.values(), installation.clock.now()
     overdue = [
         str(pod)

@@ -250,7 +250,7 @@ class LiveInputs:
         return replace(case, context=context, history=history, pod_use=use)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
-        """Open the policy's Prometheus, through the API server if it is a Service and this is no pod."""
+        """Open the policy's Prometheus, through the API server if it is a Service and we run outside a pod."""
         settings = self.loaded.policy.signals.prometheus
         settings = settings.model_copy(update={"timeout": max(settings.timeout, min_timeout)})
         proxied = None if in_pod() else ProxiedPrometheus.find(self._api, settings, own_namespace=self.namespace)

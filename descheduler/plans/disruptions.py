@@ -81,7 +81,7 @@ class PlanProgressMonitor:
         return overtaken(progress) or self._stop_reason()
 
     def _stop_reason(self) -> StopReason | None:
-        """Return why a waiting plan must stop. A policy change is no reason: all evictions are done."""
+        """Return why a waiting plan must stop. Policy changes are ignored, as all evictions are done."""
         deps = self.guard.deps
         if deps.stopping():
             return StopReason(word="stopping", reason="the descheduler is shutting down")

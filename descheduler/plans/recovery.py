@@ -27,7 +27,10 @@ _PAUSE_AFTER_ROOM_FAILURE: Final = 300.0  # the longest back-off of other plans,
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UnwrittenResult:
-    """A finished plan whose status is not stored yet, its reason label, and whether metrics have counted it."""
+    """A finished plan whose status has not been written yet.
+
+    `word` is its `reason` label in metrics, and `counted` is whether the metrics already include it.
+    """
 
     plan: Plan
     word: str

@@ -244,7 +244,7 @@ class PendingExplanation:
 
     def __str__(self) -> str:
         if not self.barriers:
-            return "no limit, floor or budget is the cause: there is too little room, or immovable pods occupy it"
+            return "not blocked by a limit, floor or budget: there is too little room, or immovable pods occupy it"
         counts = (("move", self.moves), ("eviction", self.evictions))
         steps = " and ".join(f"{count} {name}{'s' if count > 1 else ''}" for name, count in counts if count)
         more = len(self.pods) - _NAMED

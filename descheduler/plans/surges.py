@@ -52,7 +52,7 @@ class PlanSurges:
         return None
 
     def give_back(self, why: str) -> None:
-        """Undo the open surges. One that fails is left to the cycles, which give back what an ended plan began."""
+        """Undo the open surges. If that fails, a later cycle undoes them, because their plan has ended."""
         while self.open:
             _, record = self.open.popitem()
             self._mover.give_back(record, Cause.PLAN_ENDED, f"the plan {self._guard.plan.name} has ended: {why}")
@@ -71,7 +71,7 @@ class PlanSurges:
         return None
 
     def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
-        """Ask the plan's rails on fresh state. A plan that must stop only postpones: its next poll gives back."""
+        """Check the plan's rails against fresh state. If the plan must stop, wait: its next poll undoes the surge."""
         deps, policy = self._deps, self._deps.policy().policy
         try:
             fresh = deps.reader.fresh(Victim(candidate=candidate, destination=None))

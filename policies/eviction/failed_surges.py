@@ -1,4 +1,4 @@
-"""What the ledger's failed surges say about a workload. They cost no service, but are evidence all the same."""
+"""Finds a workload's failed surges in the ledger. They cause no downtime, but suggest that another would fail too."""
 
 from dataclasses import dataclass
 

@@ -1,4 +1,4 @@
-"""The transitions of a surge: from its record and the present state, the record as it should be next.
+"""The transitions of a surge: computes its next record from the current one and the cluster's state.
 
 Nothing here acts. `descheduler/moving.py` stores each step, evicts a Landed pod and gives back one that is GivingBack.
 """
@@ -54,9 +54,9 @@ _Reason: TypeAlias = tuple[Cause, str]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MoveState:
-    """What one step is decided on. The context's cluster needs only the workload, its pods and their nodes.
+    """The inputs of one step. The context's cluster needs only the workload, its pods and their nodes.
 
-    `failure` is why the ReplicaSet cannot create a pod. `troubled` holds the nodes that are no destinations.
+    `failure` is why the ReplicaSet cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations.
     """
 
     context: EvictionContext
@@ -126,7 +126,7 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
 
 
 def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) -> EvictionRecord:
-    """Return a Landed record after its eviction was refused: it waits if the refusal may pass, or is given back."""
+    """Return a Landed record after its eviction was refused: retry if the refusal is temporary, else give back."""
     surge, context = surge_of(record), state.context
     if (drain := _drain(record, context)) is not None:
         return giving_back(record, *drain)
@@ -163,14 +163,14 @@ def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | N
 
 
 def is_halted(context: EvictionContext) -> bool:
-    """Tell whether the policy or the controls stop every move."""
+    """Return whether the policy or the controls stop every move."""
     return any(_halts(context))
 
 
 def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str, now: float) -> bool:
-    """Tell whether a detached pod has no open move. `moving` names this installation's, and is None if unknown.
+    """Return whether a detached pod has no open move. `moving` names this installation's moves (None if unknown).
 
-    Where the move cannot be looked up, as that of another installation, it has until its deadline.
+    A move that cannot be looked up, such as another installation's, counts as open until its deadline.
     """
     if moving is not None and marks.move.rpartition("/")[0] in {namespace, ""}:
         return marks.move not in moving
@@ -294,7 +294,7 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
 
 
 def _why_waiting(new: Pod | None, workload: Workload, state: MoveState) -> _Reason | None:
-    """Return what the move waits for, with the cause that it has if that never comes."""
+    """Return what the move is waiting for, and the cause to record if it times out."""
     context = state.context
     if new is None:
         return Cause.NOT_CREATED, "the ReplicaSet has not created a replacement"
@@ -303,7 +303,7 @@ def _why_waiting(new: Pod | None, workload: Workload, state: MoveState) -> _Reas
     if not new.ready or new.ready_since is None:
         return Cause.NOT_READY, f"{new.name} is not Ready"
     if (ready_for := context.policy.eviction.ready_for) > max(0.0, context.now - new.ready_since):
-        return Cause.NOT_READY, f"{new.name} has not been Ready for {ready_for:.0f} s"
+        return Cause.NOT_READY, f"{new.name} has been Ready for less than {ready_for:.0f} s"
     why = why_unavailable(workload, context.view)
     return None if why is None else (Cause.REFUSED, why)
 

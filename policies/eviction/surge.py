@@ -37,12 +37,12 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
 
 
 def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
-    """Add why no surge was possible to a refusal that a surge would have got past."""
+    """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
     return replace(refusal, message=f"{refusal.message}; no surge: {why}") if refusal.rail in _WAIVED else refusal
 
 
 def why_opted_out(pod: Pod, workload: Workload) -> str | None:
-    """Describe the annotation by which a pod or its workload opts out. Any value but `true` does."""
+    """Describe the annotation by which a pod or its workload opts out. Any value except `true` opts out."""
     for where, annotations in (("the pod", pod.annotations), (workload.ref, workload.annotations)):
         if annotations.get(SURGE, "true") != "true":
             return f"annotation {SURGE}={annotations[SURGE]!r} on {where}"
@@ -66,7 +66,7 @@ def detached_labels(pod: Pod) -> Mapping[str, str]:
 
 
 def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
-    """Name the first of some objects that would gain or lose a pod when it is detached."""
+    """Name the first object whose selector would gain or lose the pod when it is detached."""
     detached = detached_labels(pod)
     for name, selector in selectors.items():
         if selector.matches(pod.labels) != selector.matches(detached):
@@ -75,7 +75,7 @@ def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> s
 
 
 def why_adopted(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
-    """Name the first of some controllers that would adopt a detached pod, and then delete a pod as surplus."""
+    """Name the first controller that would adopt a detached pod, and then delete a pod as surplus."""
     detached = detached_labels(pod)
     return next((f"{name} would adopt the pod" for name, one in selectors.items() if one.matches(detached)), None)
 
@@ -116,7 +116,7 @@ def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
 
 
 def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
-    """Yield what could make a ReplicaSet delete another pod than the replacement when the old one is given back."""
+    """Yield what could make a ReplicaSet delete a pod other than the replacement when the old pod is given back."""
     if workload.rollout is not None:
         yield f"{workload.ref} is in a rollout"
     if why := why_unavailable(workload, view):

@@ -19,7 +19,7 @@ class Buoyancy(Section):
     filter_below: Number = Field(
         default=0.1,
         le=1,
-        description="A node with less buoyancy takes no new pods (within `maxRefusedNodes`) and is no destination. "
+        description="A node with less buoyancy takes no new pods (within `maxRefusedNodes`) and is not a move target. "
         "Default 0.1, the paper's value: 10% of the contested resource is left.",
     )
     deschedule_below: Number = Field(

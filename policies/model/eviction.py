@@ -276,7 +276,7 @@ class Eviction(Section):
     placeholder_room: Flag = Field(
         default=True,
         description="Whether room held by placeholders (idle, unprotected pods of negative priority) counts as free "
-        "for evictions, plans and kept room. Default true, as kube-scheduler preempts them.",
+        "for evictions, plans and `plan.keepRoom`. Default true, as kube-scheduler preempts them.",
     )
     max_unusable_nodes: Share = Field(
         default=0.35,

@@ -265,7 +265,7 @@ class Signals(Section):
     pod_label: tuple[SeriesLabel, ...] = Field(
         default=("pod",),
         min_length=1,
-        description="The same for a series' pod. Default: the kubelet's.",
+        description="Labels that may identify a series' pod, tried in order. Default: the kubelet's label.",
     )
     namespace_label: tuple[SeriesLabel, ...] = Field(
         default=("namespace",),

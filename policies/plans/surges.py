@@ -25,7 +25,7 @@ from policies.values.resources import Resources
 def check_surge_instead(
     refusal: Refusal, candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float]
 ) -> Refusal | None:
-    """Return why a pod that must not simply be evicted cannot surge either; None if it may move by a surge alone."""
+    """Return why a pod that is protected from plain eviction cannot surge either; None if it can surge."""
     if refusal.rail not in {READY_FLOOR, PDB} or not context.policy.eviction.surge.enabled:
         return refusal
     found = first_plan_refusal(replace(candidate, surge=True), context, resting=resting)
@@ -101,7 +101,7 @@ def order_surges(
 
 
 def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
-    """Tell whether a step could surge if its target had room."""
+    """Return whether a step could surge if its target had room."""
     candidate = Candidate(pod=context.cluster.pods[step.uid], node=step.source or "", rule=RULE, reason="")
     return step.target is not None and not (why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod))
 

@@ -27,7 +27,7 @@ class Enrolment:
 
     @property
     def admits(self) -> bool:
-        """Whether the admission policy is told to enrol pods."""
+        """Whether the admission policy is configured to enrol pods."""
         return self.enabled and not self.stopped
 
     def covers(self, namespace: str) -> bool:

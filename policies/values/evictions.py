@@ -175,8 +175,8 @@ class Landing(StrEnum):
 class Verification:
     """What later runs observed of the replacement pod.
 
-    `ready_at` (Unix seconds) is when it, or after a timeout any new pod of the workload, became Ready.
-    `before` and `after` hold the figures that were to improve (headroom of the source
+    `ready_at` (Unix seconds) is when the replacement became Ready. After a timeout, any new pod of the workload counts.
+    `before` and `after` hold the figures that the eviction should improve (headroom of the source
     node, slack of the pod) by name, as measured at the eviction and once the replacement was ready.
     """
 

@@ -13,7 +13,10 @@ _NAMESPACES = kind_named("namespaces")
 
 
 def enrol(kind: ServedKind, raw: Raw, store: Store) -> Raw:
-    """Return a new object after admission: a pod may get the second scheduler, and it or the probe the mark."""
+    """Return an object as admission changes it: an enrolled pod gets the second scheduler and a mark.
+
+    The probe Event gets only the mark.
+    """
     metadata, is_pod = raw["metadata"], kind.plural == "pods"
     if not is_pod and (kind.plural, metadata.get("name")) != ("events", PROBE):
         return raw

@@ -1,4 +1,4 @@
-"""Measures how long workloads have fewer Ready pods than they want, from every write and not from samples."""
+"""Measures how long workloads have fewer Ready pods than desired. It follows every API write instead of sampling."""
 
 from collections import defaultdict
 

@@ -64,7 +64,7 @@ class PodWait:
 
 @dataclass(kw_only=True)
 class TrialOutcome:
-    """What happened in a trial. `policy` is None for kube-scheduler alone; `start` is in Unix seconds.
+    """What happened in a trial. `policy` is None if Bayplan did not run; `start` is in Unix seconds.
 
     `troubles` counts the cycles in which an input was unusable. `no_plan` is the planner's last reason for not making a
     plan.

@@ -201,7 +201,7 @@ def node_terms(raw: _Raw | None) -> tuple[NodeSelectorTerm, ...] | None:
     """Return the alternatives of a NodeSelector; None (absent) matches every node, an empty tuple none.
 
     Raises:
-        As `label_selector`.
+        The same errors as `label_selector`.
     """
     if raw is None:
         return None
@@ -212,10 +212,10 @@ def node_terms(raw: _Raw | None) -> tuple[NodeSelectorTerm, ...] | None:
 
 
 def topology_terms(raw: list[_Raw] | None) -> tuple[NodeSelectorTerm, ...] | None:
-    """Return `allowedTopologies` of a StorageClass, whose expressions mean `In`; none at all allows every node.
+    """Return a StorageClass's `allowedTopologies` as `In` terms, or None if it allows every node.
 
     Raises:
-        As `label_selector`.
+        The same errors as `label_selector`.
     """
     if not raw:
         return None

@@ -1,4 +1,4 @@
-"""Reads and writes what enrolment rests on: its switch, the second scheduler's Lease, and a probe of admission.
+"""Reads and writes what enrolment depends on: its switch, the second scheduler's Lease, and a probe of admission.
 
 The switch is a custom resource because kube-apiserver never restarts its cache of a built-in parameter kind: after a
 reinstallation, a ConfigMap or Lease would keep its old value.
@@ -55,7 +55,7 @@ class StoredEnrolment:
 
 
 def read_enrolment(api: KubeApi, namespace: str) -> StoredEnrolment:
-    """Return the Enrolment; one that is off if the object or its CRD does not exist.
+    """Return the Enrolment, or a disabled one if the object or its CRD does not exist.
 
     Raises:
         ApiError: it cannot be read.
@@ -139,7 +139,7 @@ def stranded_pods(api: KubeApi) -> Iterator[Pod]:
 
 @dataclass(slots=True)
 class EnrolmentReader:
-    """Adds the enrolled namespaces to snapshots, by what the descheduler last wrote. It reads at most every 5 s."""
+    """Adds the enrolled namespaces to snapshots, as last recorded by the descheduler. It reads at most every 5 s."""
 
     api: KubeApi
     namespace: str

@@ -1,4 +1,4 @@
-"""Tell whether a ResourceQuota has room for one more pod like a given one."""
+"""Checks whether a ResourceQuota has room for one more pod like a given one."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -43,7 +43,7 @@ def _sum_of(spec: _Raw, side: str) -> Resources:
 
 
 def _in_scope(scope: _Raw, spec: _Raw, requests: Resources) -> bool:
-    """Tell whether a quota's scope covers a pod. One that is not known here is assumed to."""
+    """Return whether a quota's scope covers a pod. An unknown scope is assumed to cover it."""
     name = scope["scopeName"]
     if name == "PriorityClass":
         given = spec.get("priorityClassName") or ""

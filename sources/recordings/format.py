@@ -52,7 +52,10 @@ class RecordingHeader(RecordingLine):
 
 
 class SamplesLine(RecordingLine):
-    """`count` evaluations from `start`, by query digest and object; None is no sample. `failed` queries have none."""
+    """`count` evaluations from `start`, by query digest and object; None marks a missing sample.
+
+    Queries in `failed` have no samples.
+    """
 
     kind: Literal["Samples"] = "Samples"
     start: UnixTime

@@ -149,7 +149,7 @@ class PrometheusReader:
         return None if nodes is None else Traces(times=found.times, use=use, nodes=nodes)
 
     def _pod_nodes(self, query: str, span: float, ask: RunQuery) -> Mapping[str, frozenset[str]] | None:
-        """Return the nodes of each pod in a query's series; empty if the lookup is invalid, None if it fails."""
+        """Map each pod in a query's series to its nodes. Return {} if the query is invalid, None on other failures."""
         namings, name = self._resolvers(), "traces.node"
         pods, nodes = namings.of("traces.pod"), namings.of(name)
         text = recent_labels_query(query, (*pods.labels, *nodes.labels), window=span + self._policy.signals.step)

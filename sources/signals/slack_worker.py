@@ -183,7 +183,7 @@ class SlackAggregator:
         self._columns = [SlackColumns(soft_limit(slo, consecutive=1), step=policy.signals.step) for slo in self._slos]
 
     def take(self, message: Mapping[str, Any]) -> None:
-        """Apply a message with pod placements."""
+        """Update which pods are on which nodes from a message."""
         for slo, pod in message.get("gone", ()):
             self._columns[slo].remove(pod)
         for slo, pod, *place in message.get("pods", ()):

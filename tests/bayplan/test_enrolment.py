@@ -126,6 +126,6 @@ def test_stop_recreates_waiting_pods_and_start_undoes_it(tmp_path, monkeypatch):
         assert stopped
         assert output.splitlines()[1:] == [
             "default/late-1: deleted, to be recreated",
-            "No enrolled pod waits for a node",
+            "No enrolled pods are waiting for a node",
         ]
         assert run("start")[1] is False

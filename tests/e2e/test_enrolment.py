@@ -187,7 +187,7 @@ def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
     site.plane.programs.pop(OURS).kill()
     site.make(objects.deployment("forgotten", 1), OURS, bound=False)
     Layout(site.plane, overlay).remove()
-    assert "No enrolled pod waits" in site.bayplan("enrolment", "stop", admin=True)
+    assert "No enrolled pods are waiting" in site.bayplan("enrolment", "stop", admin=True)
     site.expect("forgotten", STOCK)
 
 

@@ -33,7 +33,7 @@ class AuditedSurge:
 
 @dataclass
 class SurgeReplay:
-    """Follows the pods of a replay. Evictions of the pods in `excused`, by UID, were somebody else's."""
+    """Follows the pods of a replay. Evictions of the pods in `excused`, by UID, were not made by Bayplan."""
 
     state: ReplayedState
     excused: frozenset[str] = frozenset()

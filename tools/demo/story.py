@@ -25,7 +25,7 @@ _CLEAR: Final = 0.05
 
 
 class StoryError(RuntimeError):
-    """Something did not happen in time; the text says what was waited for and what was seen instead."""
+    """Something did not happen in time; the text says what was expected and what happened instead."""
 
 
 class DemoCluster(Protocol):
@@ -44,7 +44,7 @@ class DemoCluster(Protocol):
         ...
 
     def is_enrolled(self) -> bool:
-        """Return whether the descheduler has seen admission work."""
+        """Return whether the descheduler has confirmed that admission works."""
         ...
 
     def deploy(self, workload: load.DemoWorkload) -> str:
@@ -68,7 +68,7 @@ class DemoCluster(Protocol):
         ...
 
     def closed(self, move: RecordedMove) -> str:
-        """Return the extender's reason for refusing the replacement the source node, or an empty string."""
+        """Return the extender's reason for keeping the replacement off the source node, or an empty string."""
         ...
 
 
@@ -187,7 +187,7 @@ class ClusterDemoScenario:
                 return sight
             if self._clock.seconds - began > _PATIENCE:
                 decided = "; ".join(map(sentence, sight.decisions)) or "nothing"
-                raise StoryError(f"waited {_PATIENCE:g} s for {what}; seen: {status(sight)}; decided: {decided}")
+                raise StoryError(f"waited {_PATIENCE:g} s for {what}; state: {status(sight)}; decided: {decided}")
             self._clock.sleep(_LOOK_SECONDS)
 
     def _observe(self) -> DemoObservation:
@@ -231,5 +231,5 @@ def _is_kept(sight: DemoObservation) -> bool:
 
 
 def _less(one: float | None, other: float | None) -> bool:
-    """Return whether both are known and the one is less."""
+    """Return whether both values are known and the first is less than the second."""
     return one is not None and other is not None and one < other

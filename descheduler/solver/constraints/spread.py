@@ -18,7 +18,10 @@ from descheduler.solver.problem import Spread
 
 
 class MinimumDomains(NamedTuple):
-    """The domains over which the global minimum is taken, and how many were listed; shared between trackers."""
+    """The topology domains that count towards a spread constraint's global minimum. Trackers share instances.
+
+    `named` is the number of domains listed, including the one for nodes without the topology key.
+    """
 
     domains: frozenset[int]
     named: int

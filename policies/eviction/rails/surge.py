@@ -21,10 +21,10 @@ NO_SURGE: Final = "no-surge"
 
 
 def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A surge is not started if something has come to [prevent it](../surge.md#when-a-pod-cannot-surge).
+    """A surge is not started if something now [prevents it](../surge.md#when-a-pod-cannot-surge).
 
-    This shows only between the decision and the start. A pod that cannot surge beforehand is judged as a plain
-    eviction, and `ready-floor` and `pdb` then say why no surge was possible.
+    This applies only to changes between the decision and the start. A pod already known to be unable to surge is judged
+    as a plain eviction, and `ready-floor` and `pdb` then say why no surge was possible.
     """
     why = why_no_surge(candidate, context) if candidate.surge else None
     return None if why is None else Refusal(NO_SURGE, why)

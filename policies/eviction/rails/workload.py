@@ -115,7 +115,8 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
         return None
     ref = context.ref(candidate)
     setting = f"{context.section}.minReadyReplicas"
-    return Refusal(READY_FLOOR, f"{format_count(left, 'Ready replica')} of {ref} would be left, {setting} is {floor}")
+    replicas = format_count(left, "Ready replica")
+    return Refusal(READY_FLOOR, f"{replicas} of {ref} would be left, but {setting} is {floor}")
 
 
 MIN_AGE: Final = "min-age"

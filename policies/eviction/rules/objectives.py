@@ -162,9 +162,10 @@ def evaluations_averaged(policy: Policy) -> int:
 
 
 def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
-    """Return the names of the objects whose newest average breaches an objective if all their samples count.
+    """Return the names of the objects whose latest average breaches an objective when no samples are excluded.
 
-    Leaving out samples from before a pod was Ready, or before an eviction, can only make that average unknown.
+    No other object can be in breach: excluding samples (from before a pod was Ready, or before an eviction) can make an
+    average unknown, but cannot change it.
     """
     grid = history.slos.get(slo.name) or Grid.empty(len(history.times))
     always = np.full(len(grid.objects), -math.inf)

@@ -1,6 +1,6 @@
 - name: a single replica (FC-028)
   others: []
-  refused: 0 Ready replicas of Deployment default/web would be left, eviction.minReadyReplicas is 2
+  refused: 0 Ready replicas of Deployment default/web would be left, but eviction.minReadyReplicas is 2
 - name: two replicas, one of them not Ready (FC-028)
   others: [{name: web-1, ready: false}]
   refused: 0 Ready replicas

@@ -86,7 +86,7 @@ def test_the_tables_name_the_numbers_the_curve_and_who_is_left_out() -> None:
 def test_each_rail_that_holds_pods_is_told_by_one_of_them_which_names_the_setting() -> None:
     pods = [make_pod("a-0", workload="a"), make_pod("b-0", workload="b"), make_pod("huge", node=None, cpu=9000)]
     made = build(make_situation(make_cluster([make_node("n1")], pods), make_policy(ready_floor=7)))
-    said = "0 Ready replicas of Deployment default/a would be left, plan.eviction.minReadyReplicas is 7"
+    said = "0 Ready replicas of Deployment default/a would be left, but plan.eviction.minReadyReplicas is 7"
 
     assert f"  2 by ready-floor, for example: {said}\n" in printed(computed(built=made, solution=None))
     assert json.loads(as_json(computed(built=made, solution=None), []))["fixedExample"] == {"ready-floor": said}

@@ -97,7 +97,7 @@ def test_where_the_room_is_missing_no_limit_is_blamed() -> None:
     cluster = make_cluster([make_node("n1", cpu=1000)], [make_pod(cpu=600), make_pod("big", node=None, cpu=900)])
     bench, computed = solved(cluster, make_policy(ready_floor=1))
 
-    assert str(bench.explain(computed, NEVER)).startswith("no limit, floor or budget is the cause")
+    assert str(bench.explain(computed, NEVER)).startswith("not blocked by a limit, floor or budget")
 
 
 def test_the_cause_is_named_after_a_solve_that_used_all_its_time() -> None:

@@ -58,7 +58,7 @@ CORDONED = {"n1": {"cordoned": True}}
         ({"new": PENDING | {"unschedulable_since": NOW - 29}}, "is not scheduled", Cause.UNSCHEDULABLE),
         ({"new": PENDING | {"unschedulable_since": BEGAN, "nominated_node": "n2"}}, "not sched", Cause.UNSCHEDULABLE),
         ({"new": UNREADY}, "is not Ready", Cause.NOT_READY),
-        ({"new": {"ready_since": NOW - 29}}, "has not been Ready for 30 s", Cause.NOT_READY),
+        ({"new": {"ready_since": NOW - 29}}, "has been Ready for less than 30 s", Cause.NOT_READY),
         ({"workload": {"strategy": Strategy(generation=7, min_ready_seconds=31)}}, "0 of 1 pods", Cause.REFUSED),
         ({"workload": {"wanted": 2}, "more": [make_pod(**UNREADY)]}, "1 of 2 pods", Cause.REFUSED),
         ({"old": UNREADY, "new": UNREADY, "nodes": {"n1": {"ready": False}}}, "is not Ready", Cause.NOT_READY),

@@ -87,7 +87,7 @@ def test_fc_028_one_ready_replica_must_stay_and_a_single_one_is_never_taken() ->
     assert said(make_plan(cluster, move={"duo-0": "n3"}), cluster) is None
     for name in ("solo", "half"):
         assert said(make_plan(cluster, move={f"{name}-0": "n3"}), cluster) == (
-            f"ready-floor: 0 Ready replicas of Deployment default/{name} would be left, "
+            f"ready-floor: 0 Ready replicas of Deployment default/{name} would be left, but "
             "plan.eviction.minReadyReplicas is 1"
         )
 

@@ -267,7 +267,7 @@ class _Search:
         self._rests = rests
 
     def fits(self, at: int) -> bool:
-        """Tell whether the parts from this one on fit into what is left."""
+        """Return whether the parts from this one on fit into what is left."""
         if at == len(self._shares):
             return True
         self.steps += 1

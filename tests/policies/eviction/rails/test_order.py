@@ -50,7 +50,7 @@ def test_a_floor_that_is_not_kept_names_the_setting_of_plans() -> None:
     said = refusal_of(make_candidate(single[0]), make_plan_situation(*single))
 
     assert said == (
-        "ready-floor: 0 Ready replicas of Deployment default/web would be left, plan.eviction.minReadyReplicas is 1"
+        "ready-floor: 0 Ready replicas of Deployment default/web would be left, but plan.eviction.minReadyReplicas is 1"
     )
 
 
