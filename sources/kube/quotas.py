@@ -44,7 +44,7 @@ def _sum_of(spec: _Raw, side: str) -> Resources:
 
 def _in_scope(scope: _Raw, spec: _Raw, requests: Resources) -> bool:
     """Return whether a quota's scope covers a pod. An unknown scope is assumed to cover it."""
-    name = scope["scopeName"]
+    name: str = scope["scopeName"]
     if name == "PriorityClass":
         given = spec.get("priorityClassName") or ""
         found = given in (scope.get("values") or ()) if scope["operator"] in {"In", "NotIn"} else bool(given)
