@@ -1,4 +1,4 @@
-# Kubelet PSI and node_exporter: CPU, memory and IO, by usage and pressure. Start with this preset.
+# Kubelet PSI and node_exporter: CPU, memory and IO, by usage and pressure.
 #
 # Needs: a Prometheus that scrapes the kubelets' /metrics/cadvisor and node_exporter on every node; kernel 4.20 with PSI
 # and cgroup v2; Kubernetes 1.34 (enables KubeletPSI by default). No other exporter, no recording rules.
