@@ -21,7 +21,10 @@ from sources.runtime import Clock
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ControlsReader:
-    """Reads the controls of one namespace; `rejection` returns what is wrong with the newest policy, if anything."""
+    """Reads the pause and the other controls of one namespace.
+
+    `rejection` returns why the newest policy was rejected, if it was.
+    """
 
     api: KubeApi
     namespace: str

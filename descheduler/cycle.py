@@ -50,7 +50,7 @@ _GATE_POLL_SECONDS: Final = 0.25  # seconds between checks for the end of a plan
 
 
 class ClusterSource(Protocol):
-    """Where snapshots come from: a watch in the loop, lists in a single run."""
+    """Provides cluster snapshots, from a watch in the loop or from list requests in a single run."""
 
     def snapshot(self) -> Cluster:
         """Return the cluster; kinds that could not be read are listed in `unreadable`."""
@@ -109,9 +109,9 @@ class CycleDependencies:
 class Recheck:
     """Revalidates a victim against the current cluster and ledger, right before its eviction.
 
-    The signals behind the decision are reused for `signals.stale_after`. After that `again` rereads them, and the rules
-    must still propose the victim; a rule that needs no signals always must.
-    `at` (monotonic seconds) is when the cycle started.
+    The signals behind the decision are reused for `signals.stale_after`. After that, `again` rereads them and the
+    victim's rule must propose it again. A rule that needs no signals is always run again. `at` (monotonic seconds) is
+    when the cycle started.
     """
 
     deps: CycleDependencies
@@ -248,7 +248,7 @@ class Cycle:
     # ------------------------------------------------------------------ verify what earlier runs did
 
     def _verify(self, state: CycleState) -> tuple[CycleState, Landed]:
-        """Record the outcome of earlier evictions, including other processes'; only the leader writes."""
+        """Record the outcome of earlier evictions, including those of other processes. Only the leader does this."""
         if not self._deps.leads():
             return state, ()
         news = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))

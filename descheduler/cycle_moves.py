@@ -1,4 +1,4 @@
-"""The cycle's part in surges: it advances the open ones, whoever began them, and gives back stray pods."""
+"""Advances unfinished surges in each cycle, and returns stray detached pods to their ReplicaSets."""
 
 from __future__ import annotations
 
@@ -29,7 +29,10 @@ POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replaceme
 
 
 class CycleMoves:
-    """Advances the surges that are not part of a running plan. `troubled` holds the last cycle's troubled nodes."""
+    """Advances the surges that are not part of a running plan.
+
+    `troubled` holds the nodes that were in trouble in the last cycle.
+    """
 
     def __init__(self, deps: CycleDependencies) -> None:
         self.mover = Mover(
@@ -49,7 +52,10 @@ class CycleMoves:
     def advance(
         self, ledger: Ledger | LedgerUnreadable, *, recheck: LastCheck | None = None
     ) -> Ledger | LedgerUnreadable:
-        """Advance every open move and return the updated ledger. Without a ledger, advance the last known moves."""
+        """Advance every unfinished surge and return the updated ledger.
+
+        If the ledger is unreadable, the last known surges are advanced.
+        """
         if isinstance(ledger, LedgerUnreadable):
             self._step_all(recheck)
             return ledger
@@ -60,7 +66,7 @@ class CycleMoves:
         return replace(ledger, records=tuple(stepped.get(record.name, record) for record in ledger.records))
 
     def follow(self, records: Iterable[EvictionRecord]) -> None:
-        """Add the moves that a cycle has just begun."""
+        """Start tracking the surges that a cycle has just begun."""
         self._open |= {record.name: record for record in records if record.surging}
 
     def poll(self, seconds: float) -> None:
@@ -73,7 +79,10 @@ class CycleMoves:
             self._step_all(None)
 
     def finish(self, seconds: float) -> None:
-        """Finish a `--once` run. Unfinished moves are left to the next run, or undone if this one is terminated."""
+        """Wait up to `seconds` for the surges of a `--once` run to finish.
+
+        Unfinished surges are left to the next run. They are undone if this run is terminated.
+        """
         self.poll(seconds)
         if self._deps.stopping() and self._deps.leads():
             for record in list(self._open.values()):
@@ -85,7 +94,10 @@ class CycleMoves:
         return ended
 
     def sweep(self, cluster: Cluster | None) -> None:
-        """Give back the detached pods that have no open move. Without a snapshot of the pods, list them."""
+        """Return detached pods to their ReplicaSets unless they belong to an unfinished surge.
+
+        The pods are listed from the API if `cluster` does not have them.
+        """
         if not self._deps.leads():
             return
         try:
@@ -100,7 +112,7 @@ class CycleMoves:
             self._deps.metrics.strays.inc(len(self.mover.sweep(others, halted=self._is_halted())))
 
     def rescue(self, cause: str) -> None:
-        """Look after detached pods when no cycle can run; none is evicted."""
+        """Advance or undo unfinished surges when no cycle can run, without evicting any pod."""
         try:
             ledger: Ledger | LedgerUnreadable = self._deps.keeper.read()
         except LedgerUnreadable as error:

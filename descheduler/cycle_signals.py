@@ -20,7 +20,10 @@ from sources.signals.reader import HistoryScope, Inventory, SignalReader
 
 
 class CycleSignals:
-    """Builds a cycle's state from the signals. `timed` measures a step of the cycle by name."""
+    """Builds a cycle's state from the signals.
+
+    `timed` returns a context manager that times the named step of the cycle.
+    """
 
     def __init__(
         self,
@@ -76,7 +79,7 @@ class CycleSignals:
         return {name: reader.pods(name, state.cluster.now) for name in wanted}
 
     def _without_gone(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
-        """Subtract the load of pods that left on their own, where it could cause an eviction.
+        """Subtract the load of pods that have already left a node, wherever that load could cause an eviction.
 
         Another resource may then be the contended one, so this repeats until every needed resource is traced.
         """

@@ -58,10 +58,10 @@ _KINDS: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionDecision:
-    """The outcome for one candidate or, with `pod` None, for a proposal without candidates.
+    """The outcome for one eviction candidate, or for a proposal that has no candidates.
 
-    `workload` and `node` are the pod's, or else the proposal's. `reason` is why it was proposed, `rail` and `message`
-    why it was refused, and `answer` is the Eviction API's response.
+    For a proposal, `pod` is None, and `workload` and `node` come from the proposal. `reason` says why the eviction was
+    proposed. `rail` and `message` say why it was refused. `answer` is the Eviction API's response.
     """
 
     kind: DecisionKind
@@ -124,7 +124,10 @@ class CycleResult:
 
 
 def decisions_of(outcomes: Iterable[Outcome], attempts: Iterable[EvictionAttempt]) -> tuple[EvictionDecision, ...]:
-    """Return a decision for every candidate, in proposal order; a proposal's refusals precede its victim."""
+    """Return a decision for every candidate, in the order of the proposals.
+
+    Within a proposal, the refused candidates come before the victim.
+    """
     by_pod = {attempt.victim.candidate.pod.uid: attempt for attempt in attempts}
     found: list[EvictionDecision] = []
     for outcome in outcomes:
@@ -192,7 +195,10 @@ _VERBS: Final = {
 
 
 def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
-    """Yield a cycle's events by importance, as the writer may drop the last: evictions, landings, refusals."""
+    """Yield a cycle's Kubernetes events: evictions first, then their outcomes, then refusals.
+
+    The most important events come first because the writer may drop the last ones.
+    """
     for line in result.decisions:
         if line.kind is not DecisionKind.REFUSED:
             yield from _eviction_events(line, result.policy_hash, cluster.workloads)
@@ -235,7 +241,7 @@ def _eviction_events(
 
 
 def describe_surge(record: EvictionRecord) -> str:
-    """Say how a surge ended."""
+    """Return a message that describes how a surge ended."""
     pod, surge, seen = f"{record.namespace}/{record.pod}", surge_of(record), record.verification
     if surge.phase is SurgePhase.DONE:
         return f"{pod} evicted from {record.node} after its replacement {seen.replacement} was Ready on {seen.node}"
@@ -312,7 +318,10 @@ def _level(line: EvictionDecision, *, known: bool) -> int:
 
 
 def _subject_key(line: EvictionDecision) -> str:
-    """Return a stable key for a decision's subject; a node's `trouble` contains figures that change every cycle."""
+    """Return a key for a decision's pod, node or problem that stays the same across cycles.
+
+    A node's `trouble` text is not used, because the numbers in it change every cycle.
+    """
     return str(line.pod or line.node or line.trouble)
 
 

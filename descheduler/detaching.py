@@ -1,4 +1,6 @@
-"""The two patches of a surge, and the only place in Bayplan that writes to pods. It decides nothing.
+"""Patches that detach a pod from its ReplicaSet and reattach it, for surges.
+
+This module makes no decisions.
 
 Each patch is conditional on the pod's UID and resourceVersion, so one that arrives late changes nothing.
 """
@@ -19,7 +21,7 @@ _MERGE: Final = "application/merge-patch+json"
 
 
 def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
-    """Return the pod with this UID as it is now; None if it is gone.
+    """Read a pod from the API. Return None if it is gone or another pod now has its name.
 
     Raises:
         ApiError: it could not be read.
@@ -48,7 +50,9 @@ def list_detached(api: KubeApi) -> list[Pod]:
 
 
 def detach(api: KubeApi, raw: RawPod, *, move: str, deadline: float, dry_run: bool = False) -> None:
-    """Take a pod out of its ReplicaSet, which stays its owner, and mark it.
+    """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
+
+    The ReplicaSet remains the pod's owner but is no longer its controller.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -64,7 +68,9 @@ def detach(api: KubeApi, raw: RawPod, *, move: str, deadline: float, dry_run: bo
 
 
 def give_back(api: KubeApi, pod: Pod, *, move: str) -> bool:
-    """Restore a detached pod's hash so that its ReplicaSet adopts it. Return False if this move has no such pod.
+    """Restore a detached pod's template hash label so that its ReplicaSet adopts it again.
+
+    Return False if the pod is gone or was not detached by this move.
 
     Raises:
         ApiError: the pod may still be detached.

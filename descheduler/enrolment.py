@@ -1,4 +1,6 @@
-"""Makes enrolment fail open: while the second scheduler is down, turns admission off and recreates its waiting pods.
+"""Keeps pods schedulable while the second scheduler is down.
+
+It turns off the admission policy that assigns pods to that scheduler, and recreates the pods that are waiting for it.
 
 No running pod is deleted, so this does not count as eviction and continues in observe mode and during a pause.
 """
@@ -28,7 +30,10 @@ _STEP_SECONDS: Final = 0.25
 
 @dataclass(slots=True, kw_only=True)
 class EnrolmentKeeper:
-    """Runs once a cycle; only the leader writes. `wait` sleeps, and returns True if the process is ending."""
+    """Turns enrolment on or off in each cycle, according to the policy and the second scheduler's health.
+
+    Only the leader writes. `wait` sleeps, and returns True if the process is stopping.
+    """
 
     api: KubeApi
     namespace: str
@@ -38,7 +43,7 @@ class EnrolmentKeeper:
     _logged: str = field(default="", init=False)
 
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
-        """Bring the switch up to date, and return the cluster with the namespaces in which admission works.
+        """Turn enrolment on or off as needed, and return the cluster with its enrolled namespaces filled in.
 
         Makes no API call if there is no sign that enrolment is in use.
         """
@@ -49,9 +54,9 @@ class EnrolmentKeeper:
         return with_enrolment(cluster, self._keep(policy, labelled))
 
     def fail_open(self) -> None:
-        """Switch admission off if the scheduler is gone, for a process that cannot run a cycle.
+        """Turn enrolment off if the second scheduler is down. For use when no cycle can run.
 
-        It need not lead: each write has a precondition, and the leader would do the same.
+        The process need not be the leader: each write has a precondition, and the leader would do the same.
         """
         replace(self, leads=lambda: True)._keep(None, [])  # noqa: SLF001  # a copy of this object
 
@@ -107,7 +112,7 @@ class EnrolmentKeeper:
         answers = recreate_stranded(self.api, wait=self.wait, may_go_on=self.leads)
         for pod, answer in answers:
             what = "deleted, to be recreated" if answer.kind is AnswerKind.ACCEPTED else f"not recreated ({answer})"
-            _LOG.warning("%s waits for %s, which is gone: %s", pod, SECOND_SCHEDULER, what)
+            _LOG.warning("%s was waiting for %s, which is down: %s", pod, SECOND_SCHEDULER, what)
 
     def _log(self, message: str) -> None:
         if message != self._logged:
@@ -116,7 +121,7 @@ class EnrolmentKeeper:
 
 
 def wait_for_admission(api: KubeApi, namespace: str, *, enrols: bool, wait: Callable[[float], bool]) -> None:
-    """Wait up to 5 s for admission to follow the switch.
+    """Wait up to 5 s for admission to start (`enrols`) or stop enrolling the pods of a namespace.
 
     Raises:
         ApiError: the probe failed.

@@ -61,26 +61,29 @@ class Notice:
 
 
 def about_pod(pod: Pod, *, reason: str, message: str, key: str = "") -> Notice:
-    """Return a notice on a pod."""
+    """Return an event notice about a pod."""
     return Notice(
         kind="Pod", namespace=pod.namespace, name=pod.name, uid=pod.uid, reason=reason, message=message, key=key
     )
 
 
 def about_workload(ref: WorkloadRef, uid: str, *, reason: str, message: str, key: str = "") -> Notice:
-    """Return a notice on a workload."""
+    """Return an event notice about a workload."""
     return Notice(
         kind=ref.kind, namespace=ref.namespace, name=ref.name, uid=uid, reason=reason, message=message, key=key
     )
 
 
 def about_node(name: str, uid: str, *, reason: str, message: str, key: str = "") -> Notice:
-    """Return a notice on a node."""
+    """Return an event notice about a node."""
     return Notice(kind="Node", namespace="", name=name, uid=uid, reason=reason, message=message, key=key)
 
 
 class EventWriter:
-    """Writes notices as core/v1 Events: each at most once per `repeat` seconds, at most `most` in one call."""
+    """Writes notices as Kubernetes Events, with rate limits.
+
+    A notice is written at most once every `repeat` seconds. One call writes no more than `most` notices.
+    """
 
     def __init__(
         self,
@@ -103,7 +106,7 @@ class EventWriter:
         self._told: OrderedDict[str, float] = OrderedDict()
 
     def tell(self, notices: Iterable[Notice]) -> int:
-        """Write, in order, the notices not written recently, and return how many were written."""
+        """Write the notices in order, skipping recently written ones, and return how many were written."""
         due = list({notice.event_name: notice for notice in notices if self._due(notice)}.values())
         self.left_out += max(0, len(due) - self._most)
         return sum(self._write(notice) for notice in due[: self._most])

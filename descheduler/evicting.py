@@ -69,7 +69,7 @@ class EvictionAttempt:
 
     @property
     def happened(self) -> bool:
-        """Whether later victims must count this eviction, which they do unless it was definitely refused."""
+        """Whether this eviction counts against later ones. It does unless it was definitely refused."""
         return self.answer is not None and self.answer.state is not RecordState.REFUSED
 
 
@@ -85,9 +85,9 @@ class Revalidate(Protocol):
 class EvictionOptions:
     """The policy's settings for a batch of evictions. In observe mode `evictor` is a `RecordingEvictor`.
 
-    `draft` builds a victim's record except for its name and state. `good_for` is how long (s) the decision stays valid;
-    a victim not yet tried by then is refused. `waited_for` names the rails whose refusals are temporary and are
-    retried. `mover` starts the victims that surge, on behalf of `plan` if that names one.
+    `draft` builds a victim's record except for its name and state. `good_for` is how many seconds the decision stays
+    valid. A victim that has not been tried by then is refused. `waited_for` names the rails whose refusals are
+    temporary and are retried. `mover` starts surges, and `plan` names the plan that they belong to, if any.
     """
 
     observing: bool
@@ -233,7 +233,7 @@ class _PendingEviction:
         return self._victim.candidate.surge and not self._options.observing
 
     def _writes(self) -> bool:
-        """Return whether this run writes records; only an observing run without the lease does not."""
+        """Return whether this run writes eviction records. In observe mode, only the leader does."""
         return not self._options.observing or self._deps.leads()
 
     def _write(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
@@ -331,7 +331,7 @@ class EvictionGate:
 
     @contextmanager
     def single(self, *, wait: Callable[[], bool] = lambda: False) -> Iterator[Refusal | None]:
-        """Hold the gate for single evictions; yield a refusal if it cannot be acquired.
+        """Hold the eviction lock for single evictions. Yield a refusal if it cannot be acquired.
 
         `wait` sleeps briefly and returns False to give up. No plan enters while a cycle waits, so back-to-back plans
         cannot starve cycles.
@@ -356,7 +356,7 @@ class EvictionGate:
             self._wanted = False
 
     def enter(self, plan: str) -> bool:
-        """Acquire the gate for a plan; return False while a cycle is evicting or waiting to evict."""
+        """Acquire the eviction lock for a plan. Return False while a cycle is evicting or waiting to evict."""
         if self._wanted or not self._lock.acquire(blocking=False):
             return False
         self._plan = plan

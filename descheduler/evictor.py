@@ -1,7 +1,7 @@
 """The client of the Eviction API, and the only place in Bayplan that evicts.
 
 It reads the pod, posts to pods/eviction with the pod's UID as a precondition, and returns every response as a value.
-Enrolment alone deletes pods, and only those that have no node.
+The only direct deletion is of enrolled pods that have no node.
 """
 
 import re
@@ -104,7 +104,10 @@ class EvictionAnswer:
 
     @property
     def state(self) -> RecordState:
-        """The record's resulting state; any answer that is not accepted, observed or uncertain counts as refused."""
+        """The state that this answer gives the eviction record.
+
+        An answer counts as refused unless it is known to mean something else.
+        """
         return _STATES.get(self.kind, RecordState.REFUSED)
 
     @property
@@ -173,9 +176,10 @@ class Evictor(Protocol):
 
 
 class ApiEvictor:
-    """Evicts through the Eviction API, unless `halted` or `barred` returns a reason not to.
+    """Evicts pods through the Eviction API, after two final checks.
 
-    `halted` reads the pause and the other controls from the cluster. `barred` comes last and must not wait.
+    `halted` reads the pause and the other controls from the cluster. `barred` is called last and must not block. Either
+    one prevents the eviction by returning a reason.
     """
 
     def __init__(
@@ -252,7 +256,7 @@ def last_check_for(
 
 
 class RecordingEvictor:
-    """The evictor of observe mode: does everything but the call, and lists the pods in `recorded`."""
+    """The evictor for observe mode. It checks each pod and adds it to `recorded` instead of evicting it."""
 
     def __init__(self, api: KubeApi) -> None:
         self._api = api
@@ -304,7 +308,7 @@ def _read(api: KubeApi, pod: Pod) -> Mapping[str, Any] | EvictionAnswer:
 
 
 def check_unchanged(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
-    """Return why a pod, as it was just read, is no longer the one that was decided on."""
+    """Return why a freshly read pod must no longer be evicted, or None if nothing relevant has changed."""
     metadata = seen.get("metadata", {})
     phase = seen.get("status", {}).get("phase")
     if metadata.get("uid") != pod.uid:
@@ -320,7 +324,10 @@ def check_unchanged(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
 
 
 def delete_unbound(api: KubeApi, pod: Pod) -> EvictionAnswer:
-    """Delete a pod only if it has no node. Binding changes its resource version, which is a precondition too."""
+    """Delete a pod only if it has no node.
+
+    The resourceVersion is a precondition, so the deletion fails if the pod is bound in the meantime.
+    """
     try:
         seen = api.request("GET", pod_path(pod), timeout=READ_SECONDS).body
         if seen["metadata"]["uid"] != pod.uid:

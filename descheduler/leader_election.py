@@ -46,7 +46,10 @@ class LeaseSettings:
 
 @dataclass(frozen=True, slots=True)
 class _Seen:
-    """Another holder's Lease: its content as last seen, and since when (monotonic) it has not changed."""
+    """The last seen state of a Lease that another process holds.
+
+    `since` (monotonic seconds) is when this version was first seen.
+    """
 
     version: str
     holder: str
@@ -75,7 +78,7 @@ class Elector:
 
     @property
     def other(self) -> str | None:
-        """The other holder last seen, None if the Lease was free or ours."""
+        """The other process that was last seen holding the Lease, or None if it was free or ours."""
         return None if self._seen is None else self._seen.holder
 
     def step(self) -> bool:
@@ -107,7 +110,9 @@ class Elector:
             stop.wait(self._pace())
 
     def take(self, pause: Callable[[float], bool]) -> bool:
-        """Try until we lead or another holder proves to be alive, for `--once`. `pause` returns True to give up.
+        """Try to acquire the Lease for a `--once` run, and return whether that succeeded.
+
+        It gives up when another holder proves to be alive, or when `pause` returns True.
 
         This waits up to `duration` for a dead holder's Lease to expire, and as long for API errors to clear.
         """

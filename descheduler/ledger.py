@@ -76,7 +76,7 @@ def settled(*, runs: bool, since_call: float) -> RecordState | None:
 
 
 def retention(policy: Policy) -> float:
-    """Return how long (s) a record may still matter: the longest window, cool-down, steering or wait.
+    """Return how many seconds a record must be kept to cover the policy's windows, cool-downs and timeouts.
 
     The longest cool-down counts twice, because an eviction just after a cool-down needs the previous one's outcome.
     """
@@ -124,22 +124,25 @@ def _series(record: EvictionRecord) -> object:
 
 
 def is_open(record: EvictionRecord) -> bool:
-    """Return whether the eviction may have happened and its landing is not known yet."""
+    """Return whether the pod may have been evicted and the outcome for its replacement is still unknown."""
     return record.counts and record.verification.landing is Landing.PENDING
 
 
 def _dated(record: EvictionRecord, now: float) -> EvictionRecord:
-    """Date an open surge to the present: its eviction is still to come, so it must not age out of a limit."""
+    """Set the time of an unfinished surge's record to `now`.
+
+    Its eviction is still to come, so the record must keep counting against the limits.
+    """
     return replace(record, at=max(record.at, now)) if record.surging else record
 
 
 class LedgerUnreadable(Exception):  # noqa: N818  # named after the condition
-    """The records could not all be read; nothing may be evicted."""
+    """Some eviction records could not be read, so nothing may be evicted."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Ledger:
-    """All records at one moment; `now` is the server's time when they were listed."""
+    """All eviction records at one moment. `now` is the API server's time when they were listed."""
 
     records: tuple[EvictionRecord, ...]
     now: float
@@ -247,7 +250,10 @@ class LedgerKeeper:
         return done
 
     def _ended(self, record: EvictionRecord, state: RecordState) -> float | None:
-        """Return when an attempt ended, in server time: now for a refusal, otherwise the time of its last call."""
+        """Return when an eviction attempt ended, by the API server's clock.
+
+        A refused attempt ends now. Any other attempt ended at its last eviction call.
+        """
         if record.name not in self._written:
             return record.ended_at
         at, written = self._written[record.name]
@@ -298,7 +304,10 @@ class LedgerKeeper:
         return bool(self._called) or bool(self._unwritten)
 
     def see_settled(self, settle: Callable[[], object], *, stop: Event) -> None:
-        """Wait until this process's unanswered calls are settled; no other process may settle them."""
+        """Wait until the outcome of each of this process's unanswered eviction calls is recorded.
+
+        No other process is allowed to record them.
+        """
         ends = self._clock.monotonic() + SETTLES_AFTER + _SETTLE_EVERY
         while self.open_calls and self._clock.monotonic() < ends and not stop.wait(_SETTLE_EVERY):
             settle()
@@ -332,7 +341,10 @@ class LedgerKeeper:
 
 
 class EmptyLedgerKeeper(LedgerKeeper):
-    """The ledger of a cluster without Bayplan's CRDs, for an observing run that does not lead and so writes nothing."""
+    """An always-empty ledger for clusters without Bayplan's CRDs.
+
+    It is used only in observe mode without the Lease, where nothing is written.
+    """
 
     def read(self) -> Ledger:
         """Return an empty ledger with time 0, so that the cluster's time is used."""

@@ -31,7 +31,7 @@ _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
 
 
 class Metrics:
-    """All series of one descheduler process."""
+    """The Prometheus metrics of one descheduler process."""
 
     def __init__(self) -> None:
         self.registry = CollectorRegistry()
@@ -51,8 +51,8 @@ class Metrics:
             "outcomes", "Accepted evictions by the outcome for the replacement pod.", "rule", "outcome"
         )
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
-        self.surges = counter("surges", "Surges that ended: done, or why not.", "rule", "outcome")
-        self.strays = counter("stray_pods", "Detached pods that were given back because they had no open move.")
+        self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
+        self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
         self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
         self.events_failed = counter("events_failed", "Events that could not be written.")
 
@@ -87,12 +87,12 @@ class Metrics:
         )
 
     def show_state(self, current: State | None) -> None:
-        """Set the state; a standby has none."""
+        """Set the gauge of the descheduler's state. `current` is None for a standby replica."""
         for state in State:
             self.state.labels(state).set(float(state is current))
 
     def workload_evicted(self, ref: WorkloadRef | None) -> None:
-        """Count an eviction of a workload; the number of series is bounded."""
+        """Count an eviction for a workload. Workloads beyond the first thousand are counted as `other`."""
         name = "" if ref is None else str(ref)
         if ref is None or (name not in self._workloads and len(self._workloads) >= _MOST_WORKLOADS):
             self.workload_evictions.labels(OTHER, OTHER).inc()
@@ -169,7 +169,7 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
 
 
 def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
-    """Yield every grid of a history under the name of its query."""
+    """Yield the node and SLO sample grids of a signal history, each with the name of its query."""
     for name, readings in history.resources.items():
         yield f"{name}.node", readings.node
         if readings.pressure is not None:

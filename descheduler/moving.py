@@ -1,6 +1,7 @@
-"""Carries out surges: starts one, advances it by a step, or gives its pod back. Rules and plans use the same steps.
+"""Carries out surges, in which a replacement pod starts before the old pod is evicted.
 
-The steps are decided in `policies/eviction/moves.py`. A move's state is in its record and its pod's marks alone.
+Rules and plans use the same steps, which are decided in `policies/eviction/moves.py`. All of a surge's state is in its
+eviction record and in its pod's labels and annotations.
 """
 
 from collections.abc import Callable, Container, Iterable
@@ -36,7 +37,10 @@ _FINAL_REFUSALS: Final = frozenset(
 
 
 class Mover(Undoer):
-    """Acts on surges for one process. No method raises or waits; a step that fails is taken again by the next call."""
+    """Starts, advances and undoes surges.
+
+    No method raises or waits. A step that fails is retried by the next call.
+    """
 
     def __init__(  # noqa: PLR0913  # its collaborators
         self,
@@ -59,7 +63,10 @@ class Mover(Undoer):
     # ------------------------------------------------------------------ start
 
     def obstacle(self, pod: Pod, *, fresh: bool = False) -> str | None:
-        """Return why a pod cannot surge although a snapshot allows it. Observe mode skips the dry-run patch."""
+        """Return why a pod cannot surge, based on live checks that a snapshot cannot answer.
+
+        The dry-run patch is skipped in observe mode.
+        """
         return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
 
     def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
@@ -97,7 +104,7 @@ class Mover(Undoer):
         return self.give_back(record, cause, why), EvictionAnswer(AnswerKind.NOT_CALLED, why)
 
     def _detach(self, record: EvictionRecord, candidate: Candidate, barred: Callable[[], Refusal | None]) -> str | None:
-        """Patch the pod, or return why not.
+        """Detach the pod from its ReplicaSet, or return why it was not detached.
 
         Raises:
             ApiError: a request failed.
@@ -126,7 +133,7 @@ class Mover(Undoer):
         troubled: Container[str] = (),
         records: Iterable[EvictionRecord] = (),
     ) -> EvictionRecord:
-        """Take an open move as far as it can go now, and return its record.
+        """Advance an unfinished surge as far as currently possible, and return its record.
 
         `troubled` holds the nodes where a replacement would not help; `records` show which pods replace other evicted
         pods.

@@ -94,7 +94,7 @@ class CycleState:
 
     @property
     def leavers(self) -> Inventory:
-        """Return the inventory for reading the samples of pods that left recently."""
+        """The nodes and recently departed pods whose samples are read."""
         since = self.cluster.now - self.policy.debounce - self.policy.signals.step
         if self.analysis is None:
             return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
@@ -104,14 +104,17 @@ class CycleState:
 
     @property
     def trace_scope(self) -> TraceScope:
-        """Return the departures that matter: from nodes that the rules judge or that `measure_landed` measures."""
+        """The nodes and pods for which the load of departed pods must be read.
+
+        The nodes are those that the rules evaluate or that `measure_landed` measures.
+        """
         nodes = _nodes_of(_unmeasured(self))
         if self.analysis is not None:
             nodes |= analysis.nodes_of_concern(self.analysis)
         return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
 
     def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
-        """Return the state analysed without the traced load of pods that left on their own."""
+        """Return the state reanalysed without the load of pods that have already left on their own."""
         if self.analysis is None:
             return self
         lost = {f"signal/{name}.pod": _UNTRACED for name, found in traces.items() if found is None}
@@ -119,12 +122,15 @@ class CycleState:
         return replace(self, analysis=judged, troubles={**self.troubles, **lost})
 
     def with_failures(self, failures: Mapping[str, str], asked: Iterable[str]) -> "CycleState":
-        """Return the state with the failures of the `asked` queries added to `troubles`; existing entries win."""
+        """Return the state with the failures of the `asked` queries added to `troubles`.
+
+        Existing entries are not overwritten.
+        """
         found = {f"signal/{name}": failures[name] for name in asked if name in failures}
         return replace(self, troubles={**found, **self.troubles}) if found else self
 
     def with_pod_use(self, use: Mapping[str, Grid]) -> "CycleState":
-        """Return the state with per-pod usage of the wanted resources."""
+        """Return the state with the per-pod usage that the rules need added to it."""
         return self if self.analysis is None else replace(self, analysis=analysis.with_pod_use(self.analysis, use))
 
     def with_standings(self, workloads: Mapping[str, Grid]) -> "CycleState":
@@ -168,7 +174,7 @@ def evaluate(
 
 
 def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[Cluster, Ledger]:
-    """Return the cluster, its `now` advanced to the ledger's, and the ledger.
+    """Return the cluster and the ledger, with the cluster's time advanced to the ledger's if that is later.
 
     An unreadable ledger is returned empty and marked in the cluster's `unreadable`.
     """
@@ -203,7 +209,10 @@ def _standings(seen: SignalAnalysis, history: SignalHistory) -> Mapping[str, Nod
 
 
 def _neighbours(pods: Iterable[Pod], turns: Iterable[PodTransition]) -> list[Pod]:
-    """Return the pods that share a namespace with a new pod; only the workloads of new pods need a usage ratio."""
+    """Return the pods that share a namespace with a newly bound pod.
+
+    Only the workloads of newly bound pods need a usage ratio.
+    """
     namespaces = {turn.pod.namespace for turn in turns}
     return [pod for pod in pods if pod.namespace in namespaces]
 
@@ -239,7 +248,7 @@ def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> I
 
 
 def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
-    """Return the part of the history that the shipped rules depend on."""
+    """Return the part of the signal history that the built-in rules need."""
     return HistoryScope(
         slo_evaluations=objectives.evaluations_averaged(policy),
         undecided=partial(analysis.undecided, cluster=cluster, records=ledger.records, policy=policy),
@@ -257,7 +266,7 @@ def propose(state: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal,
 
 
 def measure_landed(state: CycleState) -> Landed:
-    """Return the landed records that are due for measurement, with the headroom and slack after the move."""
+    """Measure headroom and slack after each completed move that is due, and return the results by record."""
     waiting = _unmeasured(state)
     if state.analysis is None or not waiting:
         return ()
@@ -278,14 +287,16 @@ def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:
 
 
 def settling_time(policy: Policy) -> float:
-    """Return the seconds after a move until every window of the policy covers only the new placement."""
+    """Return how many seconds after a move the policy's query windows still include older samples."""
     windows = [signal.rate_window for signal in policy.signals.resources.values()]
     windows += [slo.window for slo in policy.slos]
     return max(windows, default=0.0) + policy.signals.step
 
 
 def without_destination(outcome: Outcome) -> tuple[str, ...]:
-    """Return the UIDs of a proposal's first candidates that lack only a destination; none if it has a real victim.
+    """Return the UIDs of a proposal's best candidates that were refused for lack of a destination.
+
+    The result is empty if the proposal already has a victim that can be evicted.
 
     A plan moves several pods to make room for one candidate, so that candidate alone must relieve its node.
     """

@@ -1,4 +1,7 @@
-"""Finds what prevents a surge but is in no snapshot: rights, admission, Services, NetworkPolicies and quotas."""
+"""Finds obstacles to a surge that a snapshot does not show.
+
+These are permissions, admission, Services, NetworkPolicies and quotas.
+"""
 
 from typing import Final
 
@@ -15,7 +18,10 @@ _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
 
 
 class ObstacleFinder:
-    """Answers for one pod at a time, at about six requests each, and remembers the answer for its ReplicaSet."""
+    """Checks whether a pod can surge, and caches the result per ReplicaSet.
+
+    Each check takes about six API requests.
+    """
 
     def __init__(self, api: KubeApi, *, clock: Clock, namespace: str) -> None:
         self._api = api
@@ -24,19 +30,22 @@ class ObstacleFinder:
         self._found: dict[tuple[Owner | None, bool], tuple[float, str | None]] = {}
 
     def find(self, pod: Pod, *, patching: bool, fresh: bool = False) -> str | None:
-        """Return why a pod cannot surge, or None. Only with `patching` are the right and a dry run tried."""
+        """Return why a pod cannot surge, or None if it can.
+
+        With `patching`, also check the permission to patch pods and try the patch as a dry run.
+        """
         now, key = self._clock.monotonic(), (pod.owner, patching)
         found = {other: one for other, one in self._found.items() if now - one[0] < _CACHED_FOR}
         if fresh or key not in found:
             try:
                 found[key] = now, self.look(pod, patching=patching)
             except (ApiError, MalformedObject) as error:
-                found[key] = now, f"what it depends on could not be read: {error}"
+                found[key] = now, f"the objects needed to check the surge could not be read: {error}"
         self._found = found
         return found[key][1]
 
     def look(self, pod: Pod, *, patching: bool) -> str | None:
-        """Answer as `find` does, without the cache.
+        """Return why a pod cannot surge, or None if it can, bypassing the cache.
 
         Raises:
             ApiError, MalformedObject: something could not be read.

@@ -19,7 +19,7 @@ _PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode"})  # the others 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProbeCallbacks:
-    """The callbacks behind `/metrics` (the exposition) and `/readyz` (whether ready, and details)."""
+    """The callbacks that produce the responses of `/metrics` and `/readyz`."""
 
     metrics: Callable[[], bytes]
     readiness: Callable[[], tuple[bool, dict[str, Any]]]
@@ -52,7 +52,7 @@ def _handler(pages: ProbeCallbacks, *, private_diagnostics: bool = False) -> typ
         timeout = 10.0  # an idle client must not hold a thread
 
         def handle(self) -> None:
-            """Serve a connection. A probe that times out hangs up, which is not worth a traceback in the log."""
+            """Serve a connection, ignoring disconnects so that a timed-out probe does not log a traceback."""
             with contextlib.suppress(ConnectionError):
                 super().handle()
 

@@ -82,7 +82,7 @@ class CycleRunner:
     listeners: list[Callable[[CycleResult], None]] = field(default_factory=list)
 
     def loop(self) -> None:
-        """Run cycles until `stop`; a cycle that takes longer than the interval is followed by the next at once."""
+        """Run cycles until `stop` is set. If a cycle overruns the interval, the next one starts immediately."""
         while not self.stop.is_set():
             began = self.clock.monotonic()
             loaded = self.policy()
@@ -95,7 +95,7 @@ class CycleRunner:
         return self.interval if self.interval is not None else loaded.policy.signals.step
 
     def step(self, loaded: LoadedPolicy) -> CycleResult | None:
-        """Run one cycle of the loop; None if it raised an exception or this process is on standby."""
+        """Run one cycle of the loop. Return None if it failed or this process is on standby."""
         leads = self.elector.leads()
         self.metrics.leader.set(float(leads))
         if loaded.policy.eviction.mode == "enforce" and not leads:
@@ -121,7 +121,7 @@ class CycleRunner:
             raise
 
     def once(self) -> CycleResult:
-        """Run a single cycle, with the Lease if it is available, then wait for unanswered calls to settle.
+        """Try to acquire the Lease, run one cycle, and wait for the outcome of any unanswered eviction calls.
 
         Raises:
             NotLeading: the policy is in enforce mode, and another process holds the Lease.
@@ -418,7 +418,7 @@ class Process:
         )
 
     def _planning(self, watch: ClusterWatch | None) -> PlanService:
-        """Return the plan service, which reads the cluster from a watch, or by lists without one."""
+        """Return the plan service. It reads the cluster from `watch`, or by list requests if that is None."""
         from descheduler.plans import cluster_view, service  # noqa: PLC0415  # a single run without plans needs neither
 
         setting = self.setting

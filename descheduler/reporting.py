@@ -1,4 +1,6 @@
-"""The DeschedulerReport: the state, the last run and running totals, so that a short run leaves a trace.
+"""Writes the DeschedulerReport, which holds the current state, the last run and running totals.
+
+The report keeps the results of a short-lived run available after its process has exited.
 
 Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, and totals over fixed sets of
 keys.
@@ -126,7 +128,7 @@ def _counts(totals: Mapping[str, Any]) -> dict[str, int]:
 
 
 def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dict[str, Any]:
-    """Return the part of the report about the state. `before` is the report's status so far."""
+    """Return the report's fields for the descheduler's state. `before` is the report's previous status."""
     gap = at - (unix_seconds_or_none(before.get("updatedAt")) or at)
     period = max(_SHORTEST_PERIOD, min(gap, _LONGEST_PERIOD))
     since = {

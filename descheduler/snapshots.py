@@ -20,7 +20,7 @@ _LONG_LIST: Final = 5_000  # below this, listing again is as fast as waiting a s
 
 @dataclass(frozen=True, slots=True)
 class WatchedClusters:
-    """Snapshots from a watch. They may lag, so they are good enough for deciding but not for evicting."""
+    """Cluster snapshots from a watch. They may lag, so objects are reread before an eviction."""
 
     watch: ClusterWatch
 
@@ -29,7 +29,9 @@ class WatchedClusters:
         return self.watch.snapshot()
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with the objects this eviction depends on reread; a watch can stall for a minute.
+        """Return the cluster after rereading the objects that this eviction depends on.
+
+        They are reread because a watch can stall for a minute.
 
         Raises:
             ApiError: one of the objects could not be read.
@@ -41,7 +43,10 @@ class WatchedClusters:
 
 @dataclass(slots=True)
 class ListedClusters:
-    """Snapshots by listing everything. A long list of pods is read once, and after that only its changes."""
+    """Cluster snapshots from list requests.
+
+    In a large cluster the pods are listed once, and only their changes are read afterwards.
+    """
 
     api: KubeApi
     clock: Clock
@@ -62,7 +67,9 @@ class ListedClusters:
         return lists.cluster()
 
     def fresh(self, _victim: Victim) -> Cluster:
-        """Read the cluster again. Only a very recent result of this method is reused, never one of `snapshot`.
+        """Read the cluster again before an eviction.
+
+        A result of this method is reused for a few seconds. Results of `snapshot` are never reused.
 
         Raises:
             ApiError: the cluster cannot be read at all.
@@ -74,7 +81,10 @@ class ListedClusters:
         return self._last[1]
 
     def _caught_up(self) -> Cluster | None:
-        """Catch up on pod changes first and list the other kinds afterwards, so that those are as fresh as possible."""
+        """Apply the pod changes since the last list, then list the other kinds. Return None if that is not possible.
+
+        The other kinds come last so that they are as fresh as possible.
+        """
         if self._pods is None or len(self._pods.values) < _LONG_LIST:
             return None
         self._pods = catch_up(self.api, listing.PODS, self._pods)

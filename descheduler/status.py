@@ -1,4 +1,4 @@
-"""Works out the descheduler's state after a cycle, whether or not the cycle had a candidate. It refuses nothing."""
+"""Determines the descheduler's state after each cycle, for reporting only."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -27,7 +27,7 @@ _GRANT_HOLDS: Final = 60.0  # seconds for which a granted permission is cached p
 def status_of(
     state: CycleState, context: EvictionContext, outcomes: Iterable[Outcome], *, denied: str | None = None
 ) -> Status:
-    """Return the status after a cycle. `denied` says which right to evict is missing."""
+    """Return the status after a cycle. `denied` describes the missing eviction permission, if any."""
     causes: dict[State, str] = {}
     if denied is not None:
         causes[State.NO_RIGHT_TO_EVICT] = denied
@@ -77,7 +77,10 @@ def _blind_spots(state: CycleState) -> Iterator[str]:
 
 
 def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
-    """Yield a message if every hot node lacks samples that the debounce needs. Only their history was read."""
+    """Yield a message if no hot node has samples for the whole debounce period.
+
+    Only hot nodes are checked, because history is read only for them.
+    """
     contention, saturation, debounce = (
         analysis.contention,
         analysis.saturation,
@@ -117,7 +120,11 @@ class EvictionRight:
 
 
 def _namespaces_in_scope(context: EvictionContext) -> set[str]:
-    """Return the namespaces that the policy names, or else those with pods in scope, without the protected ones."""
+    """Return the namespaces in which pods may be evicted.
+
+    These are the namespaces that the policy includes or, if it lists none, those with pods in scope. Protected
+    namespaces are left out.
+    """
     policy = context.policy
     scope = PodScope.of(policy.scope, context.own_namespace, context.cluster)
     named = policy.scope.namespaces.include

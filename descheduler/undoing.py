@@ -1,4 +1,7 @@
-"""Gives detached pods back. It needs no policy, so it works even when the rest of the descheduler cannot run."""
+"""Returns detached pods to their ReplicaSets.
+
+This needs no policy, so it works even when the rest of the descheduler cannot run.
+"""
 
 import logging
 from collections.abc import Callable, Iterable
@@ -20,7 +23,7 @@ _LOG: Final = logging.getLogger(__name__)
 
 
 class Undoer:
-    """Undoes surges, and stores their steps. `namespace` is that of the records."""
+    """Undoes surges and updates their eviction records, which are in `namespace`."""
 
     def __init__(
         self, api: KubeApi, *, keeper: LedgerKeeper, clock: Clock, namespace: str, leads: Callable[[], bool]
@@ -32,7 +35,9 @@ class Undoer:
         self._leads = leads
 
     def give_back_all(self, message: str) -> tuple[list[Pod], list[Pod]]:
-        """Undo every move, including those of other installations. Return the pods given back and those still detached.
+        """Undo every surge, including those of other installations.
+
+        Return two lists: the pods that were reattached and the pods that are still detached.
 
         Raises:
             ApiError: the pods could not be listed.
@@ -48,7 +53,7 @@ class Undoer:
         return [pod for pod in before if pod.uid not in {other.uid for other in left}], left
 
     def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
-        """Undo a move. It stays open, in the phase GivingBack, if its pod could not be patched."""
+        """Undo a surge. If its pod cannot be patched, the surge stays open in the GivingBack phase."""
         if not record.surging:
             self._restore(_pod_of(record), move=self._mark(record))
             return record
@@ -64,9 +69,9 @@ class Undoer:
         return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
     def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:
-        """Give back each of the given detached pods that has no open move, and return those pods.
+        """Reattach the given pods that belong to no unfinished surge, and return the reattached pods.
 
-        `halted` means that no move may continue, so the ledger is not consulted.
+        `halted` means that no surge may continue, so pods are reattached even if the ledger cannot be read.
         """
         pods = list(pods)
         if not pods or not self._leads():
@@ -84,12 +89,12 @@ class Undoer:
                 continue
             stray = moves.is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
             if stray and self._restore(pod, move=marks.move):
-                _LOG.warning("gave back %s, which was detached without an open move", pod)
+                _LOG.warning("reattached %s, which was detached but not part of any surge", pod)
                 given_back.append(pod)
         return given_back
 
     def _restore(self, pod: Pod, *, move: str) -> bool | None:
-        """Return whether a pod was given back or needed no patch; None if it may still be detached."""
+        """Reattach a pod. Return True if it was patched, False if there was no need, and None on failure."""
         try:
             return detaching.give_back(self._api, pod, move=move)
         except ApiError as error:

@@ -71,7 +71,7 @@ class HeadroomAndSlack:
 
 
 def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
-    """Return the landed records that are ready to be measured and have not been measured yet.
+    """Return the records of completed moves whose effect can now be measured for the first time.
 
     `settled_after` is the seconds from a replacement becoming ready until samples reflect only the new placement.
     """
@@ -90,7 +90,10 @@ def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: 
 def measure(
     records: Iterable[EvictionRecord], figures: HeadroomAndSlack
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
-    """Return the records with `after` set to the current value of each figure in `before`, where known."""
+    """Return each record with a verification that holds the headroom and slack after the move.
+
+    Only values that are known now and were also recorded before the move are included.
+    """
     found = []
     for record in records:
         seen = record.verification
@@ -111,7 +114,7 @@ def _after(record: EvictionRecord, figures: HeadroomAndSlack) -> dict[str, float
 
 
 class _ReplacementFinder:
-    """Finds each record's replacement once: a pod replaces one victim only."""
+    """Matches evicted pods to their replacements. No pod is matched to more than one eviction."""
 
     def __init__(self, cluster: Cluster, records: list[EvictionRecord]) -> None:
         self.cluster = cluster
@@ -150,7 +153,7 @@ class _ReplacementFinder:
         return pod.name == record.pod or not ordinal
 
     def needs_none(self, record: EvictionRecord) -> bool:
-        """Return whether the workload has all the pods it wants without a replacement, or is gone itself."""
+        """Return whether no replacement is expected, because the workload has enough pods or was deleted."""
         owner = _owner(record)
         below = None if record.controller is None else record.controller.kind
         if owner is None or cluster.list_of(owner.kind, below) in self.cluster.unreadable:

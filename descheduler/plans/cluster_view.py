@@ -58,7 +58,7 @@ class IncrementalPlanView:
         self._cluster: Cluster | None = None
 
     def heard(self, change: ObjectChange) -> None:
-        """Note a change if it concerns the plan."""
+        """Record a watch event if it affects the plan."""
         match change.kind:
             case cluster.PODS:
                 self._on_pod_change(change.before, change.after)
@@ -164,7 +164,7 @@ def _ownership(controller: PodController | None) -> object:
 
 @dataclass(slots=True)
 class WatchingClusterReader:
-    """Reads the cluster from the loop's watch, and from the API where the result must be current."""
+    """Reads the cluster from the watch cache, or directly from the API when the result must be current."""
 
     watch: ClusterWatch
     api: KubeApi
@@ -191,7 +191,7 @@ class WatchingClusterReader:
             followed.heard(change)
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with the objects this eviction depends on reread.
+        """Return the cluster after rereading the objects that this eviction depends on.
 
         Raises:
             ApiError: one of the objects could not be read.
@@ -239,11 +239,11 @@ class ListingClusterReader:
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:  # noqa: ARG002  # a list covers the whole cluster
-        """Yield `snapshot` as the plan's view."""
+        """Yield a function that returns the whole cluster, since a list is not limited to the plan's objects."""
         yield self.snapshot
 
     def heard(self, change: ObjectChange) -> None:
-        """Do nothing: there is no watch."""
+        """Ignore the watch event, because this reader does not use a watch."""
 
     def fresh(self, _victim: Victim) -> Cluster:
         """List the cluster again for each eviction.
@@ -290,7 +290,10 @@ class ScalableOwnersReader:
 
     @contextmanager
     def following(self, plan: Plan) -> Iterator[ReadCluster]:
-        """Yield a view of a plan's objects that returns the same object as long as nothing changes."""
+        """Yield a function that reads the plan's part of the cluster.
+
+        The function returns the same object until something changes.
+        """
         planned = frozenset(entry.controller for entry in plan.entries if entry.controller is not None)
         last: tuple[Cluster, Cluster] | None = None
 
@@ -314,7 +317,7 @@ class ScalableOwnersReader:
         self.reader.heard(change)
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with the objects this eviction depends on reread.
+        """Return the cluster after rereading the objects that this eviction depends on.
 
         Raises:
             ApiError: one of the objects could not be read.

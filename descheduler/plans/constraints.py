@@ -55,7 +55,9 @@ class _SiteSets:
 
 
 def eligibility(layout: ProblemLayout, demand: ResourceDemand) -> Eligibility:
-    """Return the sites each item may be placed on; its current site only if it could be scheduled there again.
+    """Return the nodes (sites) on which each pod (item) may be placed.
+
+    A pod's current node is included only if the pod could be scheduled there again.
 
     The predicates are kube-scheduler's, from `policies.feasibility`. Free capacity is left to the solver, except that a
     node overcommitted on a resource is closed to the items that request it (see `ResourceDemand`).
@@ -77,7 +79,7 @@ def eligibility(layout: ProblemLayout, demand: ResourceDemand) -> Eligibility:
 
 
 def _eligibility_key(pod: Pod) -> Hashable:
-    """Return a cache key shared by pods with the same eligible nodes; a pod with volumes gets its own."""
+    """Return a cache key shared by pods with the same eligible nodes. A pod with volumes gets a unique key."""
     own = pod.uid if pod.claims or pod.disks else ""
     # Pods of one template share their constraints as one object; hashing them by value would cost more than it saves.
     return (id(pod.constraints), pod.namespace, frozenset(pod.labels.items()), own)
@@ -136,7 +138,10 @@ def _port_name(port: HostPort) -> str:
 
 
 def anti_affinity_constraints(layout: ProblemLayout) -> tuple[PodAntiAffinity, ...]:
-    """Return a constraint for each required anti-affinity term between items; it applies in both directions."""
+    """Return a constraint for each required anti-affinity term between the pods being placed or moved.
+
+    Each constraint applies in both directions.
+    """
     carried = grouped(
         (term, at) for at, pod in enumerate(layout.pods) for term in dict.fromkeys(pod.constraints.anti_affinity)
     )
@@ -159,7 +164,9 @@ AffinityTerms = tuple[PodTerm, ...]
 
 
 def affinity_constraints(layout: ProblemLayout) -> tuple[PodAffinity, ...]:
-    """Return a constraint for each required affinity term, with self-matching carriers grouped separately.
+    """Return a constraint for each required pod affinity term.
+
+    A carrier is a pod that has the term. Carriers that match their own terms get a separate constraint.
 
     In each term's domain a carrier needs a pod that matches all its terms: an item, or a fixed pod that is not
     terminating.
@@ -204,7 +211,7 @@ def _affinities_of(
 
 
 def _place(pod: Pod, terms: AffinityTerms, layout: ProblemLayout) -> tuple[int, ...]:
-    """Return the domain of a bound pod under each term, -1 where its node has none."""
+    """Return a bound pod's topology domain for each term, or -1 if its node lacks the topology key."""
     return tuple(layout.domains(term.topology_key)[layout.ground.row_of(pod)] for term in terms)
 
 
@@ -235,7 +242,10 @@ class _SpreadKey(NamedTuple):
 
 
 class _Area(NamedTuple):
-    """The domain of each counted site (-1 for the others), and the distinct domains."""
+    """The topology domains that a spread constraint counts.
+
+    `domains` has each node's domain, or -1 if the node is not counted. `each` lists the distinct domains.
+    """
 
     domains: Domains
     each: tuple[int, ...]
@@ -243,7 +253,7 @@ class _Area(NamedTuple):
 
 @dataclass(slots=True)
 class _Areas:
-    """Deduplicated areas; thousands of workloads typically share a few."""
+    """Deduplicated sets of topology domains. Thousands of workloads typically share a few sets."""
 
     all: list[_Area] = field(default_factory=list)
     numbers: dict[bytes, int] = field(default_factory=dict)
@@ -302,10 +312,10 @@ def _counted(wish: _SpreadKey, crowd: PodIndex) -> tuple[Pod, ...]:
 
 
 def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
-    """Return the disruption budgets from PDBs, workloads and what the ledger leaves of the plan's limits.
+    """Return the disruption budgets that follow from PDBs, workloads and the remaining eviction limits.
 
-    Only budgets that can bind are returned. A rail has already fixed the pods of an exhausted budget, so if a plan
-    disrupts at most one pod per workload, the workload's Ready floor and limit need no constraint.
+    Budgets that no plan could exceed are left out. Pods whose budget is exhausted have already been excluded by a rail.
+    So if a plan disrupts at most one pod per workload, the workload's Ready floor and limit need no constraint.
     """
     found = (*_pdbs(layout), *_workloads(layout), *_limits(layout))
     most = most_disruptions(layout)
@@ -313,7 +323,10 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
 
 
 def most_disruptions(layout: ProblemLayout) -> int:
-    """Return how many pods the plan may disrupt in total, given its own limit, the cluster's and the ledger."""
+    """Return how many pods a plan may disrupt in total.
+
+    This is capped by `plan.maxDisruptions`, the cluster-wide limits and the free space in the ledger.
+    """
     policy = layout.context.policy
     most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.records)]
     nobody = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")

@@ -1,4 +1,4 @@
-"""What the planning modules share: their dependencies, the `ClusterReader` protocol and the plan metrics."""
+"""Shared parts of the planner: its dependencies, the `ClusterReader` protocol and the plan metrics."""
 
 import math
 import random
@@ -82,14 +82,17 @@ class ClusterReader(Protocol):
     """Cached and consistent reads of the cluster for plans."""
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
-        """Return the cached cluster, which is fresh enough to plan and wait on but not to evict on.
+        """Return the cached cluster. It is fresh enough for planning and waiting, but not for evicting.
 
         A reader without a watch lists again if its last list began before `since` (monotonic seconds).
         """
         ...
 
     def following(self, plan: Plan) -> AbstractContextManager[ReadCluster]:
-        """Provide a view of a plan's objects that returns the same object as long as nothing changes."""
+        """Provide a function that reads the plan's part of the cluster.
+
+        The function returns the same object until something changes.
+        """
         ...
 
     def heard(self, change: ObjectChange) -> None:
@@ -97,7 +100,7 @@ class ClusterReader(Protocol):
         ...
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster with the objects this eviction depends on reread."""
+        """Return the cluster after rereading the objects that this eviction depends on."""
         ...
 
     def consistent(self) -> Cluster:
@@ -144,7 +147,7 @@ class PlanDependencies:
         return ControlsReader(api=self.api, namespace=self.namespace, clock=self.clock, rejection=self.rejection)
 
     def mover(self) -> Mover:
-        """Return a mover for surges, which writes with the plans' keeper."""
+        """Return a `Mover` that carries out surges and writes their records on behalf of plans."""
         return Mover(
             self.api,
             keeper=self.keeper,

@@ -35,9 +35,9 @@ _NEWCOMERS: Final = 3.0  # a replica renews its Lease every 2 s
 class PlanProgressMonitor:
     """Tracks a running plan's progress, its deadline and the reasons to abort it.
 
-    `surroundings` returns the part of the cluster that concerns the plan, and `validated` is the cluster it was
-    validated on. `since` is when validation ended or realising began, and `evicted_at` when each eviction was accepted,
-    by UID; both are monotonic seconds.
+    `surroundings` returns the part of the cluster that concerns the plan. `validated` is the snapshot that the plan was
+    validated against. `since` is when validation ended or the Realising phase began. `evicted_at` maps each pod's UID
+    to the time when its eviction was accepted. All times are monotonic seconds.
     """
 
     guard: PlanGuard
@@ -77,7 +77,7 @@ class PlanProgressMonitor:
         return PlanEnd(phase=PlanPhase.TIMED_OUT, word="timed-out", reason="; ".join(filter(None, (late, sampled))))
 
     def check(self, progress: Progress) -> StopReason | None:
-        """Return why a waiting plan must stop, whatever its deadline."""
+        """Return why a waiting plan must stop before its deadline, or None."""
         return overtaken(progress) or self._stop_reason()
 
     def _stop_reason(self) -> StopReason | None:
@@ -95,7 +95,7 @@ class PlanProgressMonitor:
 
 
 class DisruptionRunner:
-    """Executes a plan's disruptions in order. Surges run side by side, each within its own deadline."""
+    """Executes a plan's disruptions in order. Surges run concurrently, each with its own deadline."""
 
     def __init__(self, watch: PlanProgressMonitor, status: PlanStatusWriter) -> None:
         self._watch = watch
@@ -111,7 +111,7 @@ class DisruptionRunner:
         self._surges = PlanSurges(watch.guard, evicted=self._count)
 
     def take(self) -> StopReason | None:
-        """Evict the pods one by one and return the first failure; steps that no longer gain anything are skipped."""
+        """Evict the pods one by one and return the first failure. Steps that are no longer useful are skipped."""
         why = FAILED.reason
         try:
             stop_reason = self._take_steps() or self._await_surges()
@@ -144,7 +144,10 @@ class DisruptionRunner:
         return retry_transient(self._deps, partial(self._evict, step))
 
     def _begin_surge(self, step: PlanEntry) -> StopReason | None:
-        """Detach a step's pod. If that is refused, earlier steps may yet free the room, quota or workload it needs."""
+        """Start a step's surge by detaching its pod.
+
+        If that is refused, wait for the earlier steps and try again, since they may free capacity or quota.
+        """
         if self._surges.open or self._watch.evicted_at:
             stop_reason = self._evict(step)
             if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED}:

@@ -1,4 +1,4 @@
-"""Dry runs of the planner on a snapshot, at the policy's price of a move or at several prices."""
+"""Dry runs of the planner on a snapshot, with the policy's `plan.price` or with a range of prices."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -66,7 +66,10 @@ class DryRunner:
         return self._solver.compute(self._question(policy), replace(_TEMPLATE, hold=policy.plan.hold), stop)
 
     def attempt_room(self, stop: Stop) -> RoomDryRun | None:
-        """Compute only the plan for room, assuming a quiet cluster; None without `plan.keepRoom`."""
+        """Compute only the plan that restores the spare capacity of `plan.keepRoom`, or None if that is not set.
+
+        The cluster is assumed to be quiet.
+        """
         if not self.policy.plan.keep_room:
             return None
         question = replace(self._question(self.policy), for_room=True, only_if_quiet=False)
@@ -94,7 +97,7 @@ class DryRunner:
         return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)
 
     def explain(self, computed: ComputedPlan, stop: Stop) -> PendingExplanation | None:
-        """Return why pods stay pending after an attempt, searching for at most one more time limit."""
+        """Return why pods stay pending after an attempt. The search takes at most `plan.timeLimit`."""
         return explain(computed, self._solver, stop)
 
     @property
@@ -102,7 +105,10 @@ class DryRunner:
         return PlanSolver(solver=lambda: self.solver, clock=self.clock, seed=self.seed)
 
     def curve(self, first: ComputedPlan, stop: Stop) -> Iterator[PricePoint]:
-        """Yield a point for each standard price; `first` is the result at the policy's own price."""
+        """Yield the planning result at each standard price.
+
+        `first` is the result at the policy's own price, which is not computed again.
+        """
         for price in PRICES:
             if stop.is_set():
                 return
@@ -111,7 +117,7 @@ class DryRunner:
 
 
 def price_point(computed: ComputedPlan, price: Price) -> PricePoint:
-    """Return an attempt as a point of the curve."""
+    """Summarise a computed plan as a point on the curve of placed pods against disruptions."""
     built, solution = computed.built, computed.solution
     if built is None or solution is None:
         return PricePoint(price=price)

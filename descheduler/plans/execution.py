@@ -94,7 +94,7 @@ class PlanExecutor:
                 self._nominator.take_back(self._watch.look()[0])
 
     def _revise(self) -> bool:
-        """Store a repaired revision of an outdated plan; False if the plan ends instead.
+        """Store a repaired revision of an outdated plan. Return False if the plan must end instead.
 
         Nothing has been evicted yet. The new revision must be acknowledged and validated like the first.
         """
@@ -149,7 +149,7 @@ class PlanExecutor:
         return None
 
     def _validate(self) -> PlanEnd | None:
-        """Validate the plan against a read of the whole cluster that is newer than every acknowledgement."""
+        """Validate the plan against the whole cluster, read after every extender replica has acknowledged it."""
         stop_reason = retry_transient(
             self._deps, lambda: self._guard.check_process() or self._guard.check_still_active() or self._invalid()
         )

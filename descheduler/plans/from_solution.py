@@ -28,7 +28,7 @@ PLAN_SIZE: Final = "plan-size"
 
 @dataclass(frozen=True, slots=True)
 class StepOrder:
-    """Items in the order of their steps."""
+    """The order in which a plan disrupts and places pods, as item indices."""
 
     disruptions: tuple[int, ...]
     placements: tuple[int, ...]
@@ -105,7 +105,10 @@ def _ranks(problem: Problem, assignment: Assignment, stepping: set[int]) -> list
 
 
 def _follow(affinity: PodAffinity, assignment: Assignment, stepping: set[int], ranks: list[int]) -> None:
-    """Rank a term's carriers after the first matching pod in their domain, unless one is already there."""
+    """Rank the pods that have an affinity term after the first matching pod to arrive in their domain.
+
+    A pod's rank is unchanged if its domain already has a matching pod.
+    """
     domains, matching = affinity.domains, set(affinity.matching)
     first: dict[int, int] = {}
     for at in affinity.matching:
@@ -122,7 +125,7 @@ def _follow(affinity: PodAffinity, assignment: Assignment, stepping: set[int], r
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EntryReasons:
-    """Builds each entry's reason from the items that arrive at and leave each site, in step order."""
+    """Builds the reason text of each plan entry from the pods that arrive on and leave each node."""
 
     built: BuiltProblem
     assignment: Assignment
@@ -131,7 +134,7 @@ class EntryReasons:
 
     @staticmethod
     def of(built: BuiltProblem, assignment: Assignment, order: StepOrder) -> "EntryReasons":
-        """Sort the steps by site."""
+        """Group a plan's steps by the nodes that pods arrive on and leave."""
         coming: dict[int, list[int]] = {}
         going: dict[int, list[int]] = {}
         for at in (*order.placements, *order.disruptions):
@@ -178,7 +181,7 @@ def _frozen(groups: Mapping[int, list[int]]) -> dict[int, tuple[int, ...]]:
 
 @dataclass(slots=True)
 class _Count:
-    """Pod counts for one kind; `sample` is one of the arriving pods, if any."""
+    """The planned counts for one kind of pod. `sample` is an example pod, preferably one that is arriving."""
 
     sample: Pod
     wanted: Counter[str] = field(default_factory=Counter)
@@ -229,7 +232,7 @@ def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
 
 
 def _places(built: BuiltProblem, assignment: Assignment) -> Mapping[str, str | None]:
-    """Return where each item is under the plan, by UID; a victim without another place stays."""
+    """Return each pod's node after the plan, by UID. A relief victim with no destination keeps its node."""
     places: dict[str, str | None] = {}
     for pod, item, site in zip(built.pods, built.problem.items, assignment, strict=True):
         place = item.node if item.must_leave and site is None else site

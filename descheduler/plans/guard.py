@@ -75,7 +75,7 @@ class PlanGuard:
         return self.check_not_aborted() or self.check_cached()
 
     def check_cached(self) -> StopReason | None:
-        """Check the process, the slot and the replicas from cached state, without API calls."""
+        """Check this process, the plan slot and the extender replicas from cached state, without API calls."""
         stop_reason = self.check_process() or self.check_slot_held()
         if stop_reason is not None:
             return stop_reason
@@ -163,7 +163,7 @@ class AbortWatcher:
 
 @dataclass(slots=True)
 class RepairStop:
-    """The stop signal of a repair; it stays set once the plan must stop."""
+    """The stop signal for a solve that repairs a plan. Once set, it stays set."""
 
     watcher: AbortWatcher
     reason: StopReason | None = None
@@ -191,7 +191,10 @@ class BlockingSolveStop:
 
 
 def retry_transient(deps: PlanDependencies, attempt: Callable[[], StopReason | None]) -> StopReason | None:
-    """Call `attempt`, retrying for up to 5 s while it returns a transient stop reason; once more at shutdown."""
+    """Call `attempt`, retrying for up to 5 s while it returns a transient stop reason.
+
+    At shutdown, it is retried only once more.
+    """
     ends = deps.clock.monotonic() + _TRANSIENT_TIMEOUT
     while True:
         stop_reason = attempt()
@@ -243,7 +246,7 @@ class PlanEvictions:
     """Revalidates and evicts one plan's victims, counting each eviction against the following steps.
 
     `guard` is None for an observed plan. `overtaken` is checked before every try, because the cluster can change while
-    a step waits for a budget. A step that surges is only begun: `detached` then has its record, by the pod's UID.
+    a step waits for a budget. A surge is only started here, and its record is stored in `detached` under the pod's UID.
     """
 
     def __init__(
@@ -266,7 +269,7 @@ class PlanEvictions:
         self.detached: dict[str, EvictionRecord] = {}
 
     def evict(self, step: PlanEntry, pod: Pod | None) -> StopReason | None:
-        """Evict a step's pod; return a stop reason unless the eviction is certain."""
+        """Evict a step's pod. Return a stop reason if the eviction failed or its outcome is unknown."""
         deps = self._deps
         if pod is None:
             return StopReason(word=_GONE, reason=f"{step} not evicted: it is gone")
@@ -343,14 +346,17 @@ class PlanEvictions:
         return replace(victim, candidate=replace(victim.candidate, pod=pod))
 
     def _check_guard(self) -> Refusal | None:
-        """Run the checks that the evictor runs for an eviction; detaching a pod does not pass through it."""
+        """Run the guard's checks before detaching a pod, since detaching bypasses the evictor that runs them."""
         stop_reason = None if self._guard is None else self._guard.check_all()
         if stop_reason is None:
             return None
         return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
 
     def _lost_replica(self) -> Refusal | None:
-        """Ask the guard why no extender is alive: it knows which replica held the plan, and whether waiting helps."""
+        """Return the guard's reason why no extender is alive, or None if waiting may help.
+
+        Unlike the rail, the guard knows which replica held the plan.
+        """
         stop_reason = None if self._guarded is None else self._guarded.guard.check_all()
         if self._guarded is None or stop_reason is None or stop_reason.passing:
             return None
@@ -379,5 +385,5 @@ def victim_of(step: PlanEntry, pod: Pod, *, rule: str) -> Victim:
 
 
 def rule_of(plan: Plan) -> str:
-    """Return the rule's name in records, logs and metrics."""
+    """Return the rule name under which a plan's evictions appear in records, logs and metrics."""
     return plan.trigger if plan.trigger in {RELIEF, KEEP_ROOM} else RULE

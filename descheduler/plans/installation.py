@@ -21,7 +21,7 @@ _INSTALL_POLL: Final = 0.25
 
 
 def enter_gate(deps: PlanDependencies, name: str) -> bool:
-    """Enter the gate, waiting a little for a cycle that is evicting."""
+    """Acquire the eviction lock for a plan, waiting up to 5 s if a cycle is evicting."""
     ends = deps.clock.monotonic() + _GATE_WITHIN
     while not deps.gate.enter(name):
         if deps.clock.monotonic() >= ends or deps.pause(_INSTALL_POLL):

@@ -60,10 +60,10 @@ _Counts: TypeAlias = NDArray[np.int64]
 class PodPartition:
     """The live pods of a cluster, grouped by their role in a plan. Each tuple is sorted by namespace and name.
 
-    `movable` pods are running and may be moved; `leaving` are the relief victims among them. `pending` pods may be
+    `movable` pods are running and may be moved. `leaving` pods must move to relieve their nodes. `pending` pods may be
     placed. `standing` pods occupy a node and stay there: they are bound, nominated, or expected from an earlier
-    eviction. By UID, `fixed` explains why a bound pod stays and `left_out` why a pending pod is not placed.
-    `surge_only` are the UIDs of the pods that only a surge lets past the Ready floor or a PDB.
+    eviction. `fixed` explains why a bound pod stays, and `left_out` why a pending pod is not placed. Both are keyed by
+    UID. `surge_only` has the UIDs of pods that can move only by surging, because of the Ready floor or a PDB.
     """
 
     movable: tuple[Pod, ...] = ()
@@ -78,7 +78,10 @@ class PodPartition:
 def partition_pods(
     context: EvictionContext, *, relief: Collection[str] = (), resting: Mapping[WorkloadOnNode, float] | None = None
 ) -> PodPartition:
-    """Partition the live pods under the plan's rails; `relief` are the UIDs of pods that must leave their nodes."""
+    """Group the live pods by their role in a plan.
+
+    `relief` has the UIDs of the pods that must leave their nodes.
+    """
     scope = PodScope.of(context.policy.scope, context.own_namespace)
     live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
@@ -103,7 +106,10 @@ def partition_pods(
 def _held(
     bound: Iterable[Pod], context: EvictionContext, resting: Mapping[WorkloadOnNode, float], *, rule: str
 ) -> tuple[dict[str, Refusal], set[str]]:
-    """Return by UID why pods must stay (a rail, or a shared volume), and the pods that no plain eviction may take."""
+    """Return why each immovable pod must stay, by UID, and the UIDs of pods that cannot simply be evicted.
+
+    A pod must stay if a rail refuses to move it or if it shares a single-node volume.
+    """
     fixed, refused = dict[str, Refusal](), set[str]()
     for pod in bound:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule, reason="")
@@ -116,7 +122,10 @@ def _held(
 
 
 def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) -> dict[str, Refusal]:
-    """Return the pods whose replacement could be mistaken for a pending sibling of another size and take its place."""
+    """Return the pods that must stay because a pending pod of the same controller has different requests.
+
+    A replacement could be mistaken for that pending pod and take its place.
+    """
     pending = {pod.owner: pod for pod in waiting if pod.owner is not None and pod.owner.uid in cluster.templates}
     replacements = Replacements(cluster)
     return {
@@ -136,7 +145,7 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
     if not context.policy.plan.serves(pod.priority):
-        return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is meant to wait (plan.forNegativePriority)")
+        return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is negative and plan.forNegativePriority is off")
     if pod.devices:
         return Refusal(
             NOT_PLACED, f"{pod}: has device claims, and device availability is not tracked: {', '.join(pod.devices)}"
@@ -155,14 +164,14 @@ def _state(pod: Pod, now: float) -> str | None:
     if pod.nominated_node is not None:
         return f"is nominated for {pod.nominated_node}"
     if pod.phase is not Phase.PENDING or pod.static:
-        return f"phase {pod.phase} without a node"
+        return f"is in phase {pod.phase} without a node"
     if pod.ungated_untried or (pod.unschedulable_since is None and now - pod.created_at < _TRIED_WITHIN):
         return "kube-scheduler has not tried it yet"
     return None
 
 
 def _shared_volumes(pod: Pod, context: EvictionContext, *, others: Callable[[Pod], bool]) -> Iterator[Refusal]:
-    """Yield a refusal for each of the `others` that shares a single-node volume with the pod."""
+    """Yield a refusal for each pod that shares a single-node volume with `pod` and is selected by `others`."""
     for name in pod.claims:
         claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
         for user in () if claim is None or claim.shared else _users(claim, context):
@@ -230,12 +239,12 @@ class ProblemLayout:
 
     @cached_property
     def occupancy(self) -> Occupancy:
-        """The nodes' current occupancy, items included."""
+        """The nodes' current occupancy, including the pods that the plan may move."""
         return Occupancy(self.context.view, ignored=ignored_resources(self.cluster, self.context.policy.scheduler))
 
     @cached_property
     def ground(self) -> Occupancy:
-        """The nodes' occupancy without the items."""
+        """The nodes' occupancy without the pods that the plan may move."""
         standing = {pod.uid: pod for pod in self.partition.standing}
         left = attachments_unused_by(self.cluster, self.pods)
         return Occupancy(ClusterIndex(replace(self.cluster, pods=standing, volume_attachments=left), ()))
@@ -247,7 +256,7 @@ class ProblemLayout:
 
     @cached_property
     def must_leave(self) -> frozenset[str]:
-        """The UIDs of the victims of a relief."""
+        """The UIDs of the pods that must leave to relieve their nodes."""
         return frozenset(pod.uid for pod in self.partition.leaving)
 
     @cached_property
@@ -289,7 +298,10 @@ def gangs(layout: ProblemLayout) -> tuple[Gang, ...]:
 
 
 def incomplete_gangs(layout: ProblemLayout) -> Mapping[str, Refusal]:
-    """Return the pending pods, by UID, whose gang cannot start; this cascades through pods in two gangs."""
+    """Return a refusal, by UID, for each pending pod whose gang cannot start.
+
+    Leaving out a pod that is in two gangs may keep the second gang from starting too.
+    """
     found: dict[str, Refusal] = {}
     while True:
         more = {
@@ -320,7 +332,10 @@ def grouped(pairs: Iterable[tuple[Key, int]]) -> Mapping[Key, tuple[int, ...]]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Amounts:
-    """Item requests, site allocatable and the room that fixed pods leave, as integers in the order of `resources`."""
+    """The requests of each pod and the capacity of each node, as integers in the order of `resources`.
+
+    `room` is the capacity that remains after subtracting the pods that cannot move.
+    """
 
     resources: tuple[str, ...]
     requests: tuple[tuple[int, ...], ...]
@@ -358,7 +373,9 @@ def requested(layout: ProblemLayout) -> Amounts:
 
 
 def replacement_amounts(layout: ProblemLayout) -> Amounts:
-    """Return an extra resource for each resource that some replacement requests more of than its running pod.
+    """Return extra solver resources that account for replacements being larger than their running pods.
+
+    There is one for each resource whose request grows.
 
     Every item counts at its replacement's size, and its current site gets the difference as extra room. A pod therefore
     needs the larger size wherever it goes, while `requested` keeps it from freeing more than it holds.
@@ -383,7 +400,11 @@ def replacement_amounts(layout: ProblemLayout) -> Amounts:
 
 @dataclass(frozen=True, kw_only=True)
 class CsiAttachSlots:
-    """One CSI driver's attach slots: volumes needed per item, and per site the limit and what fixed pods leave."""
+    """The volume attach slots of one CSI driver.
+
+    `needs` is the number of volumes per pod. `most` is each node's limit, and `left` is the number of slots that are
+    not used by fixed pods.
+    """
 
     driver: str
     needs: tuple[int, ...]

@@ -29,7 +29,7 @@ class LoadMeasurements:
     idle: frozenset[str] = frozenset()
 
     def is_idle(self, pod: Pod) -> bool:
-        """Return whether a pod uses almost no CPU; its workload's usage counts if the pod has no measurement."""
+        """Return whether a pod uses almost no CPU. An unmeasured pod is judged by its workload's usage."""
         cores = self.use.get(CPU, {}).get(pod.uid)
         return workload_of(pod) in self.idle if cores is None else cores <= IDLE_CORES
 
@@ -59,7 +59,7 @@ def collect_measurements(
 
 
 def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
-    """Return the usage of measured pods by UID: each pod's score times the amount that scores 1 on its node."""
+    """Return the usage of each measured pod by UID, converted from a score to the resource's own unit."""
     signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
     anchors = Anchors(signal.zero, signal.full)
     for name, score in pod_scores(analysis, grid, resource=resource).items():

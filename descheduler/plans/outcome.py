@@ -31,7 +31,7 @@ _REASONS: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StopReason:
-    """Why a plan must stop: `word` is a metric label and `reason` a message.
+    """The reason why a plan must stop. `word` is a metric label, and `reason` is the message for users.
 
     `passing` marks a transient cause, such as an unreachable API server. `overtaken` means that pods or nodes changed
     under the plan; nothing failed, and a new plan may succeed.
@@ -45,7 +45,11 @@ class StopReason:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanEnd:
-    """A plan's final phase. The other fields are as in `StopReason`; `word` is empty for a completed plan."""
+    """A plan's final phase and the reason for it.
+
+    `word` is a metric label, and is empty for a completed plan. `overtaken` means that changes to pods or nodes
+    invalidated the plan.
+    """
 
     phase: PlanPhase
     word: str = ""
@@ -102,7 +106,7 @@ class PlanStatusWriter:
         self._deps = deps
 
     def enter(self, phase: PlanPhase, *, tries: int = 1) -> bool:
-        """Enter a phase; False if it could not be written."""
+        """Set the plan's phase. Return False if the status could not be written."""
         self.plan = replace(self.plan, phase=phase)
         for left in reversed(range(tries)):
             if self._deps.store.write(self.plan):
@@ -126,10 +130,12 @@ class PlanStatusWriter:
         self._mark(PlanCondition(kind=kind, met=False, reason=stop_reason.word, message=stop_reason.reason, at=at))
 
     def close(self, end: PlanEnd) -> None:
-        """Write the final status and free the slot; either alone makes the extender release all reservations.
+        """Write the plan's final status and free the slot.
 
-        Afterwards `written` is whether the status was stored, and `ours` whether this process, not the next leader,
-        reports the result.
+        Either write is enough to make the extender release all reservations.
+
+        Afterwards, `written` says whether the status was stored. `ours` is False if the next leader must report the
+        result.
         """
         wanted = closed(self.plan, end.phase, end.reason, at=self._deps.reader.now())
         self.plan = wanted

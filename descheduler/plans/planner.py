@@ -84,7 +84,10 @@ class PlanRun:
         return self.inquiry.loaded
 
     def plain(self) -> PlanningResult:
-        """Solve while scheduling continues; the plan is repaired if cluster changes have invalidated it."""
+        """Compute and run a plan without pausing scheduling.
+
+        The plan is repaired if cluster changes invalidate it.
+        """
         template = self._template(revision=1, phase=PlanPhase.INSTALLING)
         computed = self.inquiry.first_plan(template)
         if isinstance(computed, PlanningResult):
@@ -95,7 +98,10 @@ class PlanRun:
         return self._observe(plan, computed) if plan.observing else self._install(plan, computed)
 
     def blocking(self) -> PlanningResult:
-        """Solve while holding every pod in scope, for at most `block_for`; hold none if there is nothing to solve."""
+        """Compute and run a plan, holding back all pods in scope for up to `block_for` seconds during the solve.
+
+        No pod is held back if there is nothing to solve.
+        """
         deps, template = self.deps, self._template(revision=0, phase=PlanPhase.COMPUTING)
         idle = self.inquiry.idle(template)
         if idle is not None:
@@ -171,7 +177,7 @@ class PlanRun:
     # ------------------------------------------------------------------ observe or execute
 
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
-        """Record what would be done: an already completed plan, and records of observed evictions."""
+        """Record a plan without executing it, by storing it as completed and its evictions as observed."""
         deps = self.deps
         plan = closed(found, PlanPhase.COMPLETED, "observed, not carried out", at=deps.reader.now())
         if deps.leads():
@@ -255,21 +261,27 @@ class PlanRun:
             self.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="", counted=True))
 
     def _lost(self, plan: Plan, error: api.ApiError) -> PlanningResult:
-        """Handle a failed create. The object may still appear, so recovery is given the reason to close it with."""
+        """Handle a failure to create the plan object.
+
+        The object may still appear later, so a final status is queued for it.
+        """
         detail = f"the plan could not be created: {error}"
         ended = closed(plan, PlanPhase.ABORTED, detail, at=self.deps.reader.now())
         self.memory.recovery.queue_status_write(UnwrittenResult(plan=ended, word="unconfirmed"), for_=SETTLES_AFTER)
         return PlanningResult(outcome=UNREADABLE, detail=detail)
 
     def _guard(self, plan: Plan) -> PlanGuard:
-        """Return a plan's guard; only a relief plan expires with its measurements."""
+        """Return the guard for a plan. Only a relief plan expires when its measurements become stale."""
         until = good_until(self.request, self.loaded.policy) if self.request.trigger == RELIEF else math.inf
         return PlanGuard(
             self.deps, plan, self.loaded.hash, good_until=until, confirmed_until=partial(self._confirmed_until, plan)
         )
 
     def _confirmed_until(self, plan: Plan) -> float:
-        """Return until when later cycles vouch for a relief that surges, which may outlast its own measurements."""
+        """Return the time until which newer measurements confirm a relief plan that uses surges.
+
+        Such a plan may run for longer than its original measurements stay fresh.
+        """
         newer = self.inquiry.queue.peek(RELIEF)
         if newer is None or not any(entry.surge for entry in plan.entries):
             return -math.inf
@@ -298,7 +310,10 @@ class Planner:
         return self._noted(self._explained(result, queue), request)
 
     def _explained(self, result: PlanningResult, queue: PlanRequestQueue) -> PlanningResult:
-        """Add why pods stay pending if no plan was found; a new request interrupts the search."""
+        """Add an explanation of why pods stay pending if no plan was found.
+
+        A new plan request interrupts the search for it.
+        """
         if result.computed is None or result.outcome not in _NOTHING:
             return result
         # The last solve of a state is always explained, because there may be no later one.
@@ -341,7 +356,10 @@ class Planner:
         return attempt.blocking() if blocks else attempt.plain()
 
     def _check_controls(self, policy: Policy) -> PlanningResult | None:
-        """Make no plan during a pause or under a rejected policy: it would hold pods back, and then abort."""
+        """Return a result that skips planning if evictions are paused or the newest policy was rejected.
+
+        A plan made then would only hold pods back and abort.
+        """
         controls = self.deps.controls.read(policy)
         if controls.pause is not None:
             return PlanningResult(outcome=PAUSED, detail=str(controls.pause))
@@ -359,11 +377,11 @@ class Planner:
         return None
 
     def ready(self) -> bool:
-        """Return whether this process leads and has closed what its predecessor, or a failure, left open."""
+        """Return whether this process is the leader and has closed all abandoned plans."""
         return self.memory.recovery.ready()
 
     def settle(self) -> bool:
-        """Settle unanswered eviction calls where possible; True once none is open."""
+        """Try to determine the outcome of unanswered eviction calls. Return True if none remain."""
         keeper = self.deps.keeper
         if keeper.open_calls:
             self._ledger()
@@ -391,7 +409,7 @@ class Planner:
         return result
 
     def _report_no_plan(self, result: PlanningResult, request: PlanRequest) -> None:
-        """Publish why there is no plan, in events and the report; the reason stays until it is outdated."""
+        """Publish the reason why there is no plan in events and in the report, or clear an outdated reason."""
         deps = self.deps
         if result.outcome == NOTHING_PENDING:
             self._withdraw_no_plan()
@@ -405,7 +423,10 @@ class Planner:
             deps.reporter.write_no_plan(result.detail, trigger=request.trigger, at=deps.reader.now())
 
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
-        """Withdraw the no-plan reason once all its pods are bound or gone, as no trigger fires then."""
+        """Clear the reported reason for having no plan once the affected pods are bound or gone.
+
+        No trigger fires in that case, so no planning attempt would clear it.
+        """
         if not any((now := pods.get(pod.uid)) and now.node == pod.node and not now.ended for pod in self._unplanned):
             self._withdraw_no_plan()
 

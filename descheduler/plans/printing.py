@@ -194,7 +194,7 @@ def _rails(built: BuiltProblem) -> Counter[str]:
 
 
 def _examples(built: BuiltProblem) -> dict[str, str]:
-    """Return one example refusal per rail; its message names the setting or the observed value."""
+    """Return one example refusal message for each rail."""
     return {refusal.rail: refusal.message for refusal in reversed(tuple(built.fixed.values()))}
 
 
@@ -227,7 +227,7 @@ def print_tables(
 
 
 def print_room(room: RoomDryRun, console: Console) -> None:
-    """Print the places of each entry of `plan.keepRoom`, and the plan for missing ones."""
+    """Print the spare capacity available for each `plan.keepRoom` entry, and the plan to free what is missing."""
     console.print()
     for entry, now, after in zip(room.now.entries, room.now.places, room.after.places, strict=True):
         where = f" on {', '.join(dict.fromkeys(now))}" if now else ""

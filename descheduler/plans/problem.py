@@ -60,7 +60,7 @@ class _Row:
 
 
 def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
-    """Return measured load as extra resources, so that a plan keeps nodes above the filter's threshold.
+    """Return measured load as extra solver resources, so that a plan does not overload any node.
 
     For each additive resource, `sum(use) <= (1 - filterBelow) * capacity - load of non-items`. This binds only on nodes
     whose value is fresh and verified. A node that already exceeds it keeps room for its current items.
@@ -75,7 +75,7 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
 
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
-    """Return whether each site accepts pods; it does not if its buoyancy is below the filter's threshold."""
+    """Return whether each node accepts pods. A node does not if its buoyancy is below the filter's threshold."""
     least = layout.context.policy.buoyancy.filter_below
     standings = (measured.standings.get(node.name) for node in layout.rows.nodes)
     return tuple(standing is None or rate_node(standing, filter_below=least).below is None for standing in standings)
@@ -91,7 +91,7 @@ def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
 
 
 def _capacity(node: Node, resource: str, anchors: Anchors) -> int:
-    """Return the amount of a resource that scores 1 on the node, or 0 if the node declares none."""
+    """Return the amount of a resource that counts as full load on a node, or 0 if the node has none."""
     full = full_capacity(node, resource, anchors) * per_unit(resource)
     return math.floor(full) if full > 0 else 0
 
@@ -127,11 +127,12 @@ def _row(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BuiltProblem:
-    """A problem and its sources: `pods` by item, `nodes` by site and `priorities` by tier.
+    """A solver problem, with the pods, nodes and priorities that its item, site and tier indices refer to.
 
-    By UID, `fixed` explains why a bound pod is not an item, and `left_out` why a pending pod cannot be placed.
-    `ignored_resources` are requested by pods but not modelled. `arriving` is as in `ProblemLayout`,
-    `preempts_up_to` as in `Plan`, and `surge_only` as in `PodPartition`.
+    `fixed` explains why a bound pod cannot move, and `left_out` why a pending pod cannot be placed. Both are keyed by
+    UID. `ignored_resources` are requested by pods but not modelled. `arriving` has the requests of replacements that
+    are larger than their pods. `preempts_up_to` is the highest priority of the placeholder pods that the plan expects
+    to be preempted. `surge_only` has the UIDs of pods that can move only by surging.
     """
 
     context: EvictionContext
@@ -157,8 +158,9 @@ def build(
 ) -> BuiltProblem:
     """Build the problem for a context prepared by `policies.eviction.rails.order.under_plan`.
 
-    `relief` are the UIDs of pods that must leave their nodes, `resting` the pairs cooling down after a failed plan.
-    `placeholders` for kept room are placed instead of the pending pods; those that have a node stay there.
+    `relief` has the UIDs of pods that must leave their nodes. `resting` has the workload and node pairs that are
+    cooling down after a failed plan. If `placeholders` for kept room are given, they are placed instead of the pending
+    pods. A placeholder that already has a node stays there.
     """
     partition = partition_pods(context, relief=relief, resting=resting)
     if placeholders:
@@ -204,7 +206,10 @@ def build(
 
 
 def _without_requests_of(placeholders: Collection[Pod], partition: PodPartition) -> PodPartition:
-    """Return the partition in which placeholders stay and take no room, and pods that cannot preempt them stay too."""
+    """Return the partition with placeholder pods fixed in place and their requests set to zero.
+
+    Pods that cannot preempt the placeholders are fixed in place too.
+    """
     spare = {pod.uid: Refusal(PLACEHOLDER, f"{pod} only holds room, and may be preempted") for pod in placeholders}
     fixed = spare | {
         pod.uid: Refusal(
@@ -263,12 +268,12 @@ def _item(
 
 
 def _priorities(layout: ProblemLayout) -> Mapping[int, int]:
-    """Return the tier of each priority: Kubernetes counts upwards, tiers downwards."""
+    """Map each pod priority to a solver tier. The highest priority is tier 0."""
     return {priority: tier for tier, priority in enumerate(sorted({pod.priority for pod in layout.pods}, reverse=True))}
 
 
 def _tier(pod: Pod, priorities: Mapping[int, int]) -> int:
-    """Return a pod's tier. A pending pod that may not preempt is in the last, so that it displaces no other."""
+    """Return a pod's tier. A pending pod that cannot preempt gets the lowest tier, so it displaces no other pod."""
     return priorities[pod.priority] if pod.preempts or pod.node is not None else len(priorities) - 1
 
 

@@ -78,11 +78,11 @@ class PlanRecovery:
         self.schedule_scan(for_=for_)
 
     def resting(self, loaded: LoadedPolicy, now: float) -> Mapping[WorkloadOnNode, float]:
-        """Return the pairs that are cooling down after failed plans."""
+        """Return the workload and node pairs that are cooling down after failed plans."""
         return lifecycle.failed_plan_cool_downs(self._recent, loaded.policy, now=now)
 
     def stopped_by_hand(self, now: float) -> bool:
-        """Return whether an operator aborted a plan recently, under any leader."""
+        """Return whether an operator aborted a plan recently, including under a previous leader."""
         return any(
             plan.abort is not None
             and plan.phase is PlanPhase.ABORTED
@@ -91,7 +91,7 @@ class PlanRecovery:
         )
 
     def room_plan_failed(self, now: float) -> bool:
-        """Return whether a plan for room failed recently, under any leader."""
+        """Return whether a `plan.keepRoom` plan failed recently, including under a previous leader."""
         return any(
             plan.trigger == KEEP_ROOM
             and plan.phase in {PlanPhase.ABORTED, PlanPhase.TIMED_OUT}

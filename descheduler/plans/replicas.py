@@ -1,8 +1,9 @@
-"""The extender's replicas as their Leases show them: which are alive, and which plan each obeys.
+"""Reads the extender replicas' Leases to find which replicas are alive and which plan each one follows.
 
 A replica counts as alive if its Lease changed, or was first seen, within the last 6 s on this process's monotonic
-clock. Its renewTime is ignored because its clock may be wrong. A change is only known to lie between two polls: the
-later time decides which replicas must acknowledge a plan, the earlier whether an eviction may proceed.
+clock. Its renewTime is ignored because its clock may be wrong. A change is only known to have happened between two
+polls. The later poll decides which replicas must acknowledge a plan, and the earlier poll decides whether an eviction
+may proceed.
 """
 
 import threading
@@ -22,7 +23,7 @@ LEFT_OUT: Final = "bayplan.dev/plan-left-out"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ObservedLease:
-    """One replica's Lease: its last seen content, when watching began, and the interval in which it last changed.
+    """The last seen state of one extender replica's Lease, and the interval in which it last changed.
 
     `left_out` is a node of the plan that kube-scheduler did not offer to a planned pod, though it has room for it.
     """
@@ -38,7 +39,7 @@ class ObservedLease:
 
     @property
     def changed(self) -> bool:
-        """Whether it was ever seen to change."""
+        """Whether the Lease has been seen to change since it was first read."""
         return self.changed_at > self.watched_since
 
     def renewed_within(self, seconds: float, *, now: float) -> bool:
@@ -87,7 +88,10 @@ class Replicas:
         return tuple(one for one in seen if now - max(one.changed_at, one.watched_since) < LIVES_FOR)
 
     def unsure(self) -> bool:
-        """Return whether a replica counted as alive has no confirmed recent renewal; True before the first poll."""
+        """Return whether any replica is presumed alive without having been seen to renew its Lease recently.
+
+        This is True before the first poll.
+        """
         now = self._clock.monotonic()
         return self._looked_at is None or any(not one.renewed_within(LIVES_FOR, now=now) for one in self.live())
 
@@ -122,10 +126,12 @@ class Replicas:
         return f"kube-scheduler did not offer {node}; {remedy}"
 
     def silent(self, version: str) -> str | None:
-        """Return why an eviction must not proceed: `lacking`, or a replica without a confirmed recent renewal.
+        """Return why the state of the extender replicas forbids an eviction, or None.
 
-        A replica that obeyed the plan and has disappeared counts too: it may still answer kube-scheduler, without the
-        plan.
+        Every live replica must have acknowledged the plan and been seen to renew its Lease recently.
+
+        A replica that acknowledged the plan and then disappeared also forbids it, because it may still be answering
+        kube-scheduler without the plan.
         """
         lacking = self.lacking(version)
         if lacking is not None:

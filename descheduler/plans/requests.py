@@ -31,9 +31,9 @@ _ASKS_AGAIN: Final = 60.0
 class PlanRequest:
     """A request for a plan.
 
-    `relief` are the UIDs of pods that must leave their nodes. `otherwise` are alternatives on the same nodes, tried in
-    turn if no plan is found. `measured` was taken at `at` (monotonic seconds); except for relief, both are filled in
-    when the request is dequeued, because it may wait long.
+    `relief` has the UIDs of pods that must leave their nodes. `otherwise` has alternatives on the same nodes, which are
+    tried in turn if no plan is found. `measured` was taken at `at` (monotonic seconds). A request may wait a long time,
+    so these two fields are filled in when it is dequeued. Relief requests bring their own measurements.
     """
 
     trigger: str
@@ -237,7 +237,10 @@ class Triggers:
         self._look_at_room()
 
     def _look_at_room(self) -> None:
-        """Request a plan for room once a minute (sooner with a short `quietFor`) while the queue is idle."""
+        """Request a `plan.keepRoom` plan about once a minute while the queue is idle.
+
+        A short `quietFor` makes the requests more frequent.
+        """
         section, now = self.policy().policy.plan, self.clock.monotonic()
         if not section.keep_room or self.queue.busy:
             return
@@ -281,12 +284,15 @@ class Triggers:
             self._ask(FAILURE)
 
     def _waiting_pods(self) -> Mapping[str, Pod]:
-        """Return the pods without a node that plans are made for."""
+        """Return the unbound pods whose priority makes them eligible for a plan."""
         serves = self.policy().policy.plan.serves
         return {uid: pod for uid, pod in self.pods().items() if pod.node is None and serves(pod.priority)}
 
     def _is_due(self, now: float) -> bool:
-        """Return whether to check for failures now; a burst of new ones is batched per poll interval."""
+        """Return whether it is time to check for scheduling failures.
+
+        New failures are handled at most once per poll interval.
+        """
         if self._failed.is_set():
             return self._asked_at is None or now - self._asked_at >= POLL
         pace = self.policy().policy.plan.interval if self._failed_again.is_set() else _ASKS_AGAIN

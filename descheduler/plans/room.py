@@ -1,4 +1,7 @@
-"""The placement problem of a plan for room alone: missing places are pending placeholders, and pods only move."""
+"""Builds the placement problem that restores the spare capacity of `plan.keepRoom`.
+
+Missing capacity is modelled as pending placeholder pods. Running pods may be moved, but never left without a node.
+"""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -17,7 +20,10 @@ from policies.values.resources import NOTHING, Resources
 def build_for_room(
     context: EvictionContext, room: KeptRoom, *, measured: LoadMeasurements, resting: Mapping[WorkloadOnNode, float]
 ) -> BuiltProblem:
-    """Build the problem. Running pods form the first tier, so none can lose its place; each entry has a tier below."""
+    """Build the placement problem for `plan.keepRoom`.
+
+    Running pods form the highest tier, so none can be left without a node. Each `keepRoom` entry gets a lower tier.
+    """
     placeholders = tuple(_placeholders(room, _held_by_lookalikes(context, measured)))
     # Places are counted by requests, so a placeholder adds no load.
     idle = {pod.uid: 0.0 for pod in placeholders}
@@ -49,7 +55,9 @@ def _held_by_lookalikes(context: EvictionContext, measured: LoadMeasurements) ->
 
 
 def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
-    """Yield a placeholder for each wanted place; those of existing places are bound, so no pod is moved there.
+    """Yield a placeholder pod for each unit of spare capacity that `plan.keepRoom` asks for.
+
+    Where the capacity already exists, the placeholder is bound to that node so that no pod is moved into it.
 
     A bound placeholder first uses up the amount `held` on its node, and requests only the rest.
     """

@@ -92,7 +92,8 @@ class PlanLoop:
         """Set the delay before the next attempt, doubling it after each failed plan.
 
         An attempt that could not start is retried after a second. So is a plan invalidated before its first eviction:
-        it cost nothing, and a busy cluster would otherwise never get a plan. If it held pods, they get an interval.
+        it cost nothing, and a busy cluster would otherwise never get a plan. If that plan held pods back, the delay is
+        a full interval.
         """
         if result.outcome in _NOT_MADE:
             self._rests_until = self.clock.monotonic() + _WAIT
@@ -109,7 +110,10 @@ class PlanLoop:
         self._rests_until = self.clock.monotonic() + min(_MAX_BACKOFF, pace * 2 ** min(self._failures - 1, 10))
 
     def _overtaken(self, result: PlanningResult) -> bool:
-        """Return whether cluster changes invalidated the plan; the same state twice indicates another fault."""
+        """Return whether cluster changes invalidated the plan.
+
+        If that happens twice on the same cluster state, the cause must be something else, and the result is False.
+        """
         if not result.for_nothing or result.computed is None:
             return False
         before, self._overtaken_state = self._overtaken_state, result.computed.state
@@ -214,7 +218,10 @@ class PlanService:
         self.triggers.heard(change)
 
     def once(self) -> PlanningResult | None:
-        """Make a single run's one plan: for relief, else for pending pods, else for room. None if none is needed."""
+        """Make at most one plan for a `--once` run. Return None if no planning was requested.
+
+        Relieving nodes comes first, then placing pending pods, then `plan.keepRoom`.
+        """
         section = self._setting.policy().policy.plan
         if section.trigger != "off":
             self.queue.ask(PlanRequest(trigger=ONCE))

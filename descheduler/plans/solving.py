@@ -64,10 +64,11 @@ OUTDATED: Final = "outdated"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SolveInput:
-    """The input of a solve: the cluster context, relief victims, pairs in cool-down and a time limit (s).
+    """The input of one solver run. `time_limit` is in seconds.
 
-    A state that is in `solved` often enough is not solved again. `for_room` asks for the room of `plan.keepRoom`
-    instead of places for pending pods; with `only_if_quiet`, only in a quiet cluster. `start` is a plan to repair.
+    `relief` has the pods that must leave their nodes, and `resting` the workload and node pairs in cool-down. `solved`
+    tracks the cluster states that need not be solved again. `for_room` plans for `plan.keepRoom` instead of pending
+    pods, and `only_if_quiet` restricts that to a quiet cluster. `start` is a plan to repair.
     """
 
     context: EvictionContext
@@ -142,7 +143,10 @@ class PlanSolver:
     def _solve(
         self, built: BuiltProblem, options: Options, template: Plan, stop: Stop
     ) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
-        """Solve, narrowing the problem until the pods that may only surge can do so. Also return the last problem."""
+        """Solve the problem, and return the final problem, its solution and the plan or refusal.
+
+        If a solution needs a plain eviction of a pod that may only surge, the problem is narrowed and solved again.
+        """
         narrowings, left = list(NARROWINGS if built.surge_only else ()), options.time_limit
         while True:
             began = self.clock.monotonic()
@@ -158,7 +162,7 @@ class PlanSolver:
                 return (
                     built,
                     solution,
-                    Refusal(NO_SURGE, f"{stuck[0]} may only surge, and the solution does not let it"),
+                    Refusal(NO_SURGE, f"{stuck[0]} can move only by surging, which the solution does not allow"),
                 )
             built = narrowings.pop(0)(built, stuck)
             left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
@@ -231,10 +235,10 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PendingExplanation:
-    """Why pods stay pending: `barriers` forbid a plan that would place `pods` with these moves and evictions.
+    """An explanation of why pods stay pending.
 
-    If `barriers` is empty, no limit, floor or budget is the cause: capacity is lacking, or held by pods that cannot
-    move.
+    A plan with this many `moves` and `evictions` would place `pods`, but `barriers` forbid it. If `barriers` is empty,
+    the cluster lacks capacity or pods that cannot move are using it.
     """
 
     pods: tuple[str, ...] = ()
@@ -351,7 +355,10 @@ class RequestSolver:
             self.memory.learn(computed)
 
     def repair(self, first: SolveInput, plan: Plan, context: EvictionContext, stop: Stop) -> Plan | None:
-        """Solve again on the state that invalidated a plan, starting from it; return its next revision, if any."""
+        """Repair an invalidated plan by solving again on the current cluster, starting from that plan.
+
+        Return its next revision, or None if there is none.
+        """
         if _hot_node_lost_pod(first, context):
             return None  # only the next cycle can tell whether the node still needs relief
         question = replace(

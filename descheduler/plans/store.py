@@ -54,7 +54,7 @@ class PlanStore:
         )
 
     def fill(self, plan: Plan) -> Plan:
-        """Write a plan's next revision: the entries of one that was created empty, or a repair.
+        """Write a plan's next revision, either to fill in a plan that was created empty or to repair one.
 
         Raises:
             ApiError: the revision may or may not be written; the slot still names the old one.
@@ -228,7 +228,7 @@ class SlotKeeper:
         return self._lost
 
     def renewed_for(self) -> float:
-        """Return the seconds since the start of our last confirmed write, infinite while we do not hold the slot."""
+        """Return the seconds since the last successful write of the slot began, or infinity if it is not held."""
         return math.inf if self._held is None else self._clock.monotonic() - self._renewed
 
     def read(self) -> PlanSlot:
@@ -299,7 +299,9 @@ class SlotKeeper:
         return True
 
     def clear(self, *, leads: Callable[[], bool]) -> PlanSlot:
-        """Empty the slot regardless of its holder, and return its old content. Only for a leader without a plan.
+        """Empty the slot regardless of its holder, and return its previous content.
+
+        Only a leader with no running plan may call this.
 
         `leads` is checked again after the read, because another leader may have put its plan there meanwhile.
 

@@ -1,7 +1,7 @@
 """Narrows a problem whose solution needs a plain eviction of a pod that may only surge.
 
-A problem describes end states, so it cannot say "only to a node that is free beforehand". Solutions are checked for
-that instead, and the problem is narrowed by budgets and eligibility, which every solver knows.
+A problem describes only end states, so it cannot require that a pod's destination has room beforehand. Each solution is
+checked for that instead. The problem is then narrowed with budgets and eligibility, which every solver supports.
 """
 
 from collections.abc import Callable, Collection, Sequence
@@ -17,7 +17,10 @@ from policies.values.plans import PlanEntry
 
 
 def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
-    """Rule out swaps: such pods may go only where there is room now. Those that cannot surge at all stay."""
+    """Restrict the pods that must surge to nodes that have room now, which rules out swaps.
+
+    Pods that cannot surge at all are kept in place.
+    """
     problem = built.problem
     free = np.array([site.room for site in problem.sites], np.int64)
     for item in problem.items:

@@ -1,4 +1,4 @@
-"""The surges that a running plan has begun. The `Mover` takes their steps, as it does for single moves."""
+"""Tracks the surges that a running plan has started. The `Mover` carries out their steps."""
 
 import math
 from collections.abc import Callable
@@ -23,7 +23,10 @@ _STEP_EVERY: Final = 2.0  # seconds; each step lists the workload's pods
 
 
 class PlanSurges:
-    """Advances a plan's open surges side by side. `evicted` is called with each step whose old pod was evicted."""
+    """Advances a plan's unfinished surges concurrently.
+
+    `evicted` is called with each step whose old pod was evicted.
+    """
 
     def __init__(self, guard: PlanGuard, *, evicted: Callable[[PlanEntry], None]) -> None:
         # Measurements decide whether a move begins, not whether it ends.
@@ -36,12 +39,12 @@ class PlanSurges:
         self.begun = False
 
     def follow(self, step: PlanEntry, record: EvictionRecord) -> None:
-        """Add a step whose pod was just detached."""
+        """Start tracking a step whose pod was just detached."""
         self.open[step] = record
         self.begun = True
 
     def advance(self) -> StopReason | None:
-        """Take the steps that are due; return why the plan must end, if a surge has failed or must not go on."""
+        """Advance the surges if that is due. Return a stop reason if one has failed or the plan must stop."""
         now = self._deps.clock.monotonic()
         if now - self._stepped_at < _STEP_EVERY:
             return None
@@ -71,7 +74,10 @@ class PlanSurges:
         return None
 
     def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
-        """Check the plan's rails against fresh state. If the plan must stop, wait: its next poll undoes the surge."""
+        """Check the plan's rails against fresh state before a surge evicts its pod.
+
+        If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
+        """
         deps, policy = self._deps, self._deps.policy().policy
         try:
             fresh = deps.reader.fresh(Victim(candidate=candidate, destination=None))

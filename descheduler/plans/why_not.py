@@ -26,7 +26,10 @@ def waiting(computed: ComputedPlan) -> Iterator[Pod]:
 
 
 def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingExplanation | None:
-    """Return why pods stay pending, within one more time limit; None if none does or the cause is unknown."""
+    """Return why pods stay pending, or None if there are none or the cause is unknown.
+
+    The search takes at most `plan.timeLimit`.
+    """
     question, solution = computed.question, computed.solution
     if question is not None and question.for_room:
         return None
@@ -39,7 +42,10 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
 
 @dataclass(slots=True)
 class _BarrierSearch:
-    """Lifts all bounds, then restores each one that a better plan does not need lifted."""
+    """Finds the limits, floors and budgets that prevent a better plan.
+
+    It lifts all of them, then restores each one that the better plan can still satisfy.
+    """
 
     question: SolveInput
     first: ComputedPlan
@@ -76,7 +82,7 @@ class _BarrierSearch:
         return None if self.stop.is_set() else found
 
     def _gains(self, found: ComputedPlan) -> bool:
-        """Return whether more pods get a place, the most important ones first."""
+        """Return whether a plan places more pods than the original one, comparing the highest priority first."""
         before, after = self._gained(self.first), self._gained(found)
         return next(
             (after[one] > before[one] for one in sorted({*before, *after}, reverse=True) if after[one] != before[one]),
