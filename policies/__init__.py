@@ -1,7 +1,7 @@
-"""Every decision Bayplan takes, as pure functions of values.
+"""Bayplan's decision logic, written as pure functions.
 
-Nothing here may read a clock, a file, the environment or the network, start a thread or log; `now` and seeds are
-arguments, and what comes back is a frozen value with its reasons.
+Nothing in this package may read a clock, a file, the environment or the network, start a thread or log. `now` and
+random seeds are passed as arguments. Results are immutable and include their reasons.
 """
 
 from policies import _compat

@@ -1,4 +1,4 @@
-"""Which namespaces and pods admission gives to the second scheduler, and when it must stop doing so."""
+"""Decides which pods the admission policy assigns to the second scheduler, and when enrolment must stop."""
 
 from dataclasses import replace
 from typing import Final
@@ -50,7 +50,10 @@ def labelled_namespaces(cluster: Cluster) -> list[str]:
 
 
 def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:
-    """Return the cluster with its enrolled namespaces, of which there are none unless admission is known to work."""
+    """Return the cluster with its enrolled namespaces filled in.
+
+    No namespace counts as enrolled unless the admission policy is known to work.
+    """
     enrolled: frozenset[str] = frozenset()
     if enrolment is not None and enrolment.admits and enrolment.working:
         enrolled = frozenset(filter(enrolment.covers, labelled_namespaces(cluster)))
@@ -58,7 +61,7 @@ def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:
 
 
 def was_enrolled(pod: Pod) -> bool:
-    """Return whether admission, and not its template, gave a pod to the second scheduler."""
+    """Return whether a pod was assigned to the second scheduler at admission rather than by its template."""
     return ENROLLED in pod.labels and pod.scheduler_name == SECOND_SCHEDULER
 
 
@@ -69,7 +72,10 @@ def opts_out(pod: Pod, cluster: Cluster) -> bool:
 
 
 def scheduler_by_enrolment(pod: Pod, cluster: Cluster) -> str | None:
-    """Return the scheduler of a bound pod's replacement if enrolment, or its end, decides that; otherwise None."""
+    """Return the scheduler that a bound pod's replacement will get, or None if enrolment does not affect it.
+
+    After enrolment has ended, the replacement of an enrolled pod gets the default scheduler.
+    """
     enrols = pod.namespace in cluster.enrolled
     if pod.node is None or not (was_enrolled(pod) or (enrols and pod.scheduler_name == DEFAULT_SCHEDULER)):
         return None
@@ -93,6 +99,6 @@ def relies_on_enrolment(pod: Pod, policy: Policy) -> bool:
 
 
 def is_stranded(pod: Pod) -> bool:
-    """Return whether a pod needs the second scheduler only through enrolment, and can be recreated without loss."""
+    """Return whether an unbound pod was enrolled at admission and would be recreated if it were deleted."""
     recreated = pod.owner is not None and pod.owner.kind in ENROLLED_KINDS
     return pod.node is None and was_enrolled(pod) and recreated and not pod.terminating

@@ -1,4 +1,7 @@
-"""Which nodes Bayplan leaves out: they are not sources or destinations, and are not scored or counted in shares."""
+"""Decides which nodes Bayplan ignores.
+
+These nodes are not scored, are never the source or destination of a move, and do not count in percentages of nodes.
+"""
 
 from collections.abc import Container, Mapping
 from typing import Final
@@ -18,7 +21,10 @@ KIND_MARKS: Final = frozenset({*_FARGATE, *_VIRTUAL, *_WINDOWS, _VIRTUAL_TAINT})
 
 
 def unmeasurable_kind(node: Node) -> str | None:
-    """Return the kind of a node on which the usual exporters cannot run, or None for any other node."""
+    """Return "Fargate", "virtual-kubelet" or "Windows" for a node of that kind, otherwise None.
+
+    The usual metrics exporters cannot run on these nodes.
+    """
     labels = node.labels.items()
     if _FARGATE in labels:
         return "Fargate"
@@ -34,10 +40,11 @@ def excluded_nodes(nodes: Mapping[str, Node], policy: Policy) -> dict[str, str]:
 
 
 def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Container[str] = ()) -> dict[str, str]:
-    """Return the excluded nodes, and those of an unmeasurable kind that are not `measured`, each with the reason.
+    """Return the nodes that Bayplan ignores, each with the reason.
 
-    No node is left out for its kind if the policy measures nothing, or if no Ready node would remain: that is an outage
-    of the signals, and must show as one.
+    These are the nodes that the policy excludes, and Fargate, virtual-kubelet or Windows nodes that are not in
+    `measured`. The latter are kept if the policy measures nothing. They are also kept if no Ready node would remain,
+    because that indicates a metrics outage, which must stay visible.
     """
     excluded = excluded_nodes(nodes, policy)
     if not policy.signals.resources:
@@ -52,7 +59,7 @@ def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Conta
 
 
 def nodes_with_series(history: SignalHistory) -> frozenset[str]:
-    """Return the nodes that have a newest value, even a stale one, of every resource.
+    """Return the nodes that have a value, even a stale one, for every resource in the latest evaluation.
 
     A resource with no value on any node is ignored: its query has failed, which says nothing about the nodes.
     """

@@ -1,4 +1,4 @@
-"""Which pods Bayplan places, and which nodes steering keeps an evicted pod's replacement away from."""
+"""Decides which pods are in Bayplan's scope, and which nodes an evicted pod's replacement must avoid."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -23,9 +23,10 @@ _HASH_LABEL: Final = "pod-template-hash"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodScope:
-    """The scope of a policy, compiled once; `own_namespace` is where Bayplan itself runs.
+    """A policy's scope, compiled for matching pods.
 
-    With a `cluster`, a running pod counts under the scheduler that enrolment would give its replacement.
+    `own_namespace` is the namespace that Bayplan runs in. If `cluster` is given, a running pod is matched by the
+    scheduler that enrolment would assign to its replacement.
     """
 
     scope: Scope
@@ -60,7 +61,7 @@ class PodScope:
         return None
 
     def explained(self, pod: Pod) -> str | None:
-        """Return the exemption together with the setting behind it, where there is one."""
+        """Return why a pod is exempt and which setting, if any, causes that. Return None if it is in scope."""
         why = self.exemption(pod)
         if why is None or self._always_exempt(pod):
             return why
@@ -109,7 +110,10 @@ def owners(pod: Pod) -> tuple[WorkloadRef, ...]:
 
 
 def workload_of(pod: Pod) -> str:
-    """Return the `namespace/name` under which a pod's usage is measured: its top known owner's, or its own if bare."""
+    """Return the `namespace/name` under which a pod's usage is measured.
+
+    The name is that of the pod's topmost known owner. A bare pod uses its own name.
+    """
     if pod.owner is None:
         return f"{pod.namespace}/{pod.name}"
     return f"{pod.namespace}/{_deployment(pod.owner, pod.labels.get(_HASH_LABEL)) or pod.owner.name}"
@@ -127,12 +131,12 @@ def _deployment(owner: Owner, template_hash: str | None) -> str | None:
 
 
 def steers(record: EvictionRecord, *, now: float, avoid_source: float) -> bool:
-    """Return whether a record still keeps its workload off its node."""
+    """Return whether an eviction record still keeps the workload's pods away from the source node."""
     return record.state in STEERING_STATES and now < record.at + avoid_source
 
 
 def steered_nodes(records: Iterable[EvictionRecord], *, now: float, avoid_source: float) -> Mapping[str, float]:
-    """Return the nodes that the records of one workload steer it away from, each with its newest eviction's time."""
+    """Return the nodes that a workload must avoid, each with the time of its latest eviction from that node."""
     nodes: dict[str, float] = {}
     for record in records:
         if steers(record, now=now, avoid_source=avoid_source):
@@ -141,7 +145,7 @@ def steered_nodes(records: Iterable[EvictionRecord], *, now: float, avoid_source
 
 
 def confining_nodes(records: Iterable[EvictionRecord], *, now: float) -> frozenset[str]:
-    """Return the nodes that open surges of one workload confine their unbound replacements to."""
+    """Return the only nodes allowed for the unbound replacement pods of a workload's ongoing surges."""
     return frozenset(
         node
         for record in records

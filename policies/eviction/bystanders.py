@@ -1,7 +1,8 @@
-"""Whether a move off an oversubscribed node is worth its disruption: alone, or as the first of a set.
+"""Checks that evicting a pod would relieve an oversubscribed node enough to justify the disruption.
 
-A set holds only pods that pass every rail now, have room together and can all leave within `SET_WITHIN`. Nothing is
-reserved for it: each later member is checked in its own cycle.
+A pod that is too small by itself may be evicted as the first of a set. All pods in a set must pass every rail now, fit
+on other nodes together, and be evictable within `SET_WITHIN`. No capacity is reserved for a set: each later member is
+checked in its own cycle.
 """
 
 import math
@@ -38,9 +39,10 @@ def check_relief(
     check: CandidateCheck,
     forecast: ClusterForecast | None,
 ) -> Victim | Refusal:
-    """Return the victim if it closes enough of its node's gap, alone or with smaller pods; otherwise the refusal.
+    """Return the victim if evicting it removes enough of its node's excess load, otherwise a refusal.
 
-    `check` evaluates the node's other pods. Without a `forecast`, they are assumed to have a destination.
+    Smaller pods that could be evicted afterwards count too. `check` evaluates those pods. Without a `forecast`, they
+    are assumed to have a destination.
     """
     candidate = victim.candidate
     if overload.suffices(candidate):
@@ -61,7 +63,10 @@ def check_relief(
 
 
 def _still_needed(candidate: Candidate, overload: Overload, context: EvictionContext) -> float:
-    """Return the load to remove from the node; for a set that has already lowered it, only the remainder."""
+    """Return how much load must still be removed from the node.
+
+    If earlier evictions of a set have already lowered the load, only the remainder is needed.
+    """
     records = context.view.records_on.get(candidate.node, ())
     last = next(filter(context.counts, reversed(records)), None)
     if last is None or context.now - last.at > SET_WITHIN:
@@ -87,7 +92,7 @@ def _members(
     check: CandidateCheck,
     forecast: ClusterForecast | None,
 ) -> Iterator[Candidate]:
-    """Yield a victim and the pods that could follow it, largest first."""
+    """Yield a victim and the pods that could be evicted after it, largest first."""
     allowance, room = _Allowance(context), _SharedRoom(forecast, overload.resource)
     allowance.use(first.candidate)
     room.take(first)
@@ -105,7 +110,7 @@ def _members(
 
 
 class _Allowance:
-    """Counts the pods of one node against what limits and cool-downs allow within `SET_WITHIN`."""
+    """Tracks how many more of a node's pods the limits and cool-downs allow to be evicted within `SET_WITHIN`."""
 
     def __init__(self, context: EvictionContext) -> None:
         self._context = context
@@ -130,7 +135,7 @@ class _Allowance:
 
 
 class _SharedRoom:
-    """The requests and load that the members of a set would add to their destinations."""
+    """Tracks the requests and load that a set of evicted pods would add to their destination nodes."""
 
     def __init__(self, forecast: ClusterForecast | None, resource: str) -> None:
         self._forecast = forecast
@@ -166,13 +171,16 @@ def _too_small(candidate: Candidate, overload: Overload) -> str:
 
 
 def _refusal(text: str, overload: Overload, check: CandidateCheck) -> Refusal:
-    """Return the refusal, followed by where the node's load comes from."""
+    """Build a refusal whose message also lists the sources of the node's load."""
     node = f"{overload.pods[0].node} is at {overload.score:.0%} of {overload.resource}"
     return Refusal(BYSTANDER, f"{text}. {node}: {'; '.join(_causes(overload, check))}", Scope.NODE)
 
 
 def _causes(overload: Overload, check: CandidateCheck) -> Iterator[str]:
-    """Describe the largest pods and what protects each, and the load that no measured pod accounts for."""
+    """Yield a description of each source of a node's load.
+
+    The largest pods come first, each with the reason why it is protected. Load that belongs to no measured pod follows.
+    """
     for candidate in overload.pods[:_NAMED]:
         answer = check(candidate)
         why = str(answer) if isinstance(answer, Refusal) else "evictable"

@@ -1,4 +1,4 @@
-"""Victim selection: from each proposal, the first candidate that passes every rail and has a destination.
+"""Chooses each proposal's victim: the first candidate that passes every rail and has a destination.
 
 Proposals are handled in order. Each victim is deducted from limits, PDBs, Ready replicas and the destination's capacity
 and headroom before the next proposal.
@@ -99,7 +99,10 @@ def recheck(
 def _choose_victim(
     proposal: Proposal, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Outcome:
-    """Try a proposal's candidates in order, unless the rule refused it, and add the victim to the forecast."""
+    """Choose the first candidate of a proposal that passes every check, and add it to the forecast.
+
+    A proposal that its own rule refused gets no victim.
+    """
     if proposal.refusal is not None:
         return Outcome(proposal=proposal)
     answers: dict[str, Victim | Refusal] = {}
@@ -147,7 +150,10 @@ def _with_other_schedulers(
 def _check_candidate(
     candidate: Candidate, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Victim | Refusal:
-    """Return the candidate as a victim, or its first refusal. Refusals wider than the pod are cached in `stops`."""
+    """Return the candidate as a victim, or the first reason to refuse it.
+
+    Refusals that apply to a whole workload, node, namespace or cluster are cached in `stops`.
+    """
     context = forecast.context
     stopped = next((stops[key] for key in _scopes(candidate, context) if key in stops), None)
     if stopped is not None:
@@ -164,7 +170,7 @@ def _check_candidate(
 
 
 def _surge_or_evict(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
-    """Prefer a surge. Where none is possible, judge a plain eviction and say why."""
+    """Check a candidate for a surge, and fall back to a plain eviction if it cannot surge."""
     why, surged = why_no_surge(candidate, forecast.context), None
     if why is None:
         surged = _check_move(replace(candidate, surge=True), forecast)
@@ -221,11 +227,14 @@ def _scopes(candidate: Candidate, context: EvictionContext) -> tuple[tuple[Scope
 def promising_destinations(
     candidate: Candidate, context: EvictionContext, ranked: Sequence[Destination]
 ) -> tuple[Destination, ...] | Refusal:
-    """Return the destinations worth trying after moves that did not help; all of them if there were no such moves.
+    """Return the destinations that are still worth trying, given earlier moves that did not help.
 
-    A move did not help if its replacement came back or did no better. A retry needs a new destination, one with clearly
-    more headroom, or a pod with other requests or another controller. Records without alternatives are left to the
-    cool-down. The restriction ends after the longest cool-down, as the load will have changed by then.
+    A move did not help if the replacement returned to the same node or performed no better. A retry then needs a new
+    destination, clearly more headroom, or a change in the pod's requests or controller. If no destination qualifies, a
+    refusal is returned.
+
+    Records that list no alternatives are handled by the cool-down alone. The restriction ends after the longest
+    cool-down, as the load will have changed by then.
     """
     now, longest = context.now, context.policy.eviction.cool_down.max
     vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
@@ -236,9 +245,10 @@ def promising_destinations(
 
 
 def _unhelpful_moves(candidate: Candidate, context: EvictionContext) -> list[EvictionRecord]:
-    """Return the unhelpful moves that took the candidate's workload off its node or created it, newest first.
+    """Return the earlier moves related to a candidate that did not help, newest first.
 
-    Moves before one that helped are left out.
+    A move is related if it took a pod of the same workload off the candidate's node, or led to the candidate's
+    creation. Moves that precede a helpful move are omitted.
     """
     found = {
         record.name: record

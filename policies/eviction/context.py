@@ -19,16 +19,20 @@ _EMPTY_INDEX = ClusterIndex(Cluster(now=0.0), ())
 class EvictionContext:
     """The state against which a candidate is checked.
 
-    `records` is the whole ledger, every state included. `victims` are those already chosen in this cycle; they count
-    wherever a record of theirs would. `observing` runs count the records of observing runs as well.
-    `proposed` holds the UIDs of all candidates of the cycle. `own_namespace` is where Bayplan itself runs. `section` is
-    the part of the policy that refusals name: that of plans has values of its own. `per_workload` is how many pods of
-    one workload may be in flight at once: only plans may allow more than one.
-    `hypothetical` judges pods of other schedulers as if they were in scope; it has an effect only while `observing`.
-    `measured` holds the nodes known to have series; without that, nodes of the unmeasurable kinds are left out.
-    `controls` are the pause, the live extenders and a rejected policy, as last read.
-    `idle` names the workloads (`namespace/name`) that were measured to use next to no CPU.
-    `surge_obstacle` says what prevents a pod's surge but is in no snapshot; it is asked only about would-be victims.
+    `records` is the whole ledger, including refused and observed evictions. `victims` are the pods already chosen in
+    this cycle, which count as if they had a record. `proposed` holds the UIDs of all candidates in the cycle.
+
+    While `observing`, the records of earlier observing runs count too, and `hypothetical` treats other schedulers' pods
+    as if they were in scope.
+
+    `own_namespace` is the namespace that Bayplan runs in. `section` is the policy section that refusals name, which
+    differs for plans. `per_workload` is how many evictions of one workload may be in flight at once. Only plans may
+    allow more than one.
+
+    `measured` holds the nodes known to have metrics. Nodes of an unmeasurable kind are ignored unless they are in it.
+    `controls` holds the last known pause, live extenders and policy rejection. `idle` names the workloads
+    (`namespace/name`) that use almost no CPU. `surge_obstacle` returns any reason against a pod's surge that a snapshot
+    cannot show. It is called only for pods that would otherwise be chosen.
     """
 
     cluster: Cluster
@@ -48,14 +52,14 @@ class EvictionContext:
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
 
     def __post_init__(self) -> None:
-        """Rebuild the index unless cluster and records are those of the context that this one was copied from."""
+        """Rebuild the index, unless it was built from the same cluster and records."""
         if not self.view.shows(self.cluster, self.records):
             left_out = left_out_nodes(self.cluster.nodes, self.policy, measured=self.measured)
             object.__setattr__(self, "view", ClusterIndex(self.cluster, self.records, left_out=left_out))
 
     @property
     def now(self) -> float:
-        """Unix seconds by the API server's clock; records carry times of the same clock."""
+        """The current time in Unix seconds by the API server's clock, which records use too."""
         return self.cluster.now
 
     def plus(self, victim: Victim) -> "EvictionContext":
@@ -63,11 +67,11 @@ class EvictionContext:
         return replace(self, victims=(*self.victims, victim))
 
     def ref(self, candidate: Candidate) -> WorkloadRef | None:
-        """Return the workload of a candidate, None where it is bare or not known."""
+        """Return a reference to the candidate's workload, or None for a bare pod or an unknown workload."""
         return candidate.workload or self.cluster.workload_of.get(candidate.pod.uid)
 
     def workload(self, candidate: Candidate) -> Workload | None:
-        """Return what is known of the candidate's workload."""
+        """Return the candidate's workload, or None if it is not in the snapshot."""
         ref = self.ref(candidate)
         return None if ref is None else self.cluster.workloads.get(ref)
 
@@ -78,7 +82,10 @@ class EvictionContext:
         return tuple(pod for pod in pods if pod.uid not in leaving)
 
     def ready_siblings(self, candidate: Candidate) -> int:
-        """Count the siblings that are Ready and not terminating, at a cost that does not grow with the workload."""
+        """Count the workload's other pods that are Ready and not terminating.
+
+        The time this takes does not grow with the size of the workload.
+        """
         ready = self.view.ready_in(self.ref(candidate)) if self.ref(candidate) else frozenset()
         return len(ready) - sum(1 for uid in self._leaving(candidate) if uid in ready)
 
@@ -92,19 +99,22 @@ class EvictionContext:
         return {victim.candidate.pod.uid for victim in self.victims} | {candidate.pod.uid}
 
     def counts(self, record: EvictionRecord) -> bool:
-        """Return whether a record counts against limits: real ones always, observed ones only while observing."""
+        """Return whether a record counts against the eviction limits.
+
+        Real evictions always count. Evictions that were only observed count only in observe mode.
+        """
         if record.hypothetical and not self.hypothetical:
             return False
         return record.counts or (self.observing and record.state is RecordState.OBSERVED)
 
     def uses_limits(self, record: EvictionRecord) -> bool:
-        """Return whether a record counts against rolling limits, as a surge does even if it was undone."""
+        """Return whether a record counts against the rolling limits. A surge counts even if it was undone."""
         return record.uses_limits or self.counts(record)
 
     def unrecorded_victims(self) -> tuple[Victim, ...]:
-        """Return this cycle's victims that have no record yet, so that none counts twice."""
+        """Return this cycle's victims that have no record yet, so that no victim is counted twice."""
         return tuple(filterfalse(self.is_recorded, self.victims))
 
     def is_recorded(self, victim: Victim) -> bool:
-        """Return whether a victim already has a record that counts."""
+        """Return whether a victim already has a record that counts against the limits."""
         return any(map(self.counts, self.view.pod_records(victim.candidate.pod.uid)))

@@ -1,11 +1,11 @@
-"""What it costs to move a pod, relative to a pod without state."""
+"""The cost of moving a pod, relative to a stateless pod."""
 
 from policies.model.policy import Policy
 from policies.values.pods import Pod
 
 
 def is_stateful(pod: Pod) -> bool:
-    """Return whether a StatefulSet controls the pod, be it of Kubernetes or of another API group."""
+    """Return whether the pod is controlled by a StatefulSet of any API group."""
     return pod.owner is not None and pod.owner.kind.partition(".")[0] == "StatefulSet"
 
 

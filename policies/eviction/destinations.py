@@ -1,8 +1,8 @@
-"""The search for nodes that can take a candidate's replacement, keep enough headroom and give a net gain.
+"""Searches for nodes that can take a candidate's replacement, keep enough headroom and give a net gain.
 
-The source is excluded, as are nodes that are not fully measured or are in trouble, and those that the workload was just
-evicted from. The rest are ranked by remaining headroom. Capacity that this cycle's victims would free is not counted.
-A rule with a `PlacementGain` replaces the net gain with its own test, and may use nodes that are not measured.
+The search excludes the source node, nodes that are overloaded or not fully measured, and nodes that the workload was
+just evicted from. The rest are ranked by remaining headroom. Capacity that this cycle's victims would free is not
+counted. A rule with a `PlacementGain` replaces the net gain with its own test, and may use nodes that are not measured.
 """
 
 from collections import Counter
@@ -41,11 +41,11 @@ _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
 
 @dataclass(kw_only=True)
 class ClusterForecast:
-    """The expected requests and scores of all nodes after the moves chosen so far and those in flight.
+    """The expected requests and scores of all nodes once the chosen and in-flight moves are complete.
 
-    A mutable working copy for one cycle, built by `forecast_cluster`. `troubled` names the nodes in trouble, `unsized`
-    the destinations of in-flight pods of unknown size, `expecting` the destinations of pods that no sample reflects
-    yet, and `giving` this cycle's sources.
+    This is a mutable working copy for one cycle, built by `forecast_cluster`. `troubled` names the overloaded nodes.
+    `unsized` names the nodes that expect a pod of unknown size, and `expecting` the nodes that expect a pod whose load
+    is not in their samples yet. `giving` names the nodes that lose a pod in this cycle.
     """
 
     context: EvictionContext
@@ -58,7 +58,7 @@ class ClusterForecast:
 
     @cached_property
     def replacements(self) -> Replacements:
-        """The pods that destinations have to take."""
+        """The predicted replacement pods, which must fit on the destinations."""
         return Replacements(self.context.cluster, self.context.policy.scheduler)
 
     @cached_property
@@ -69,12 +69,12 @@ class ClusterForecast:
 
     @cached_property
     def vacated(self) -> Occupancy:
-        """The occupancy in which the requests of placeholders are free; valid until the next `expect`."""
+        """The nodes' occupancy with all placeholder pods removed. It is cached until `expect` is next called."""
         return self.occupancy.vacated_by(self.placeholders)
 
     @cached_property
     def measured(self) -> Mapping[str, NodeStanding]:
-        """The scores of the nodes whose resources are all fresh, with at least one verified."""
+        """The scores of the nodes that have a fresh value for every resource, and at least one value of known age."""
         standings = ((name, self.standings[name]) for name in self.occupancy.rows.row if name in self.standings)
         return {name: each for name, each in standings if _counts_as_measured(each)}
 
@@ -104,7 +104,7 @@ class ClusterForecast:
 
     @cached_property
     def scores(self) -> Mapping[str, Floats]:
-        """The nodes' scores by resource, NaN where not measured; `expect` changes them in place."""
+        """The nodes' scores by resource, with NaN for unmeasured nodes. `expect` updates them in place."""
         if isinstance(table := self.standings, Standings) and self.whole.any():
             rows = [table.row.get(name, 0) for name in self.occupancy.rows.row]
             scores = np.where(self.whole, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
@@ -114,7 +114,7 @@ class ClusterForecast:
 
     @cached_property
     def additive(self) -> frozenset[str]:
-        """The resources that may be added and subtracted."""
+        """The resources whose usage can be summed across pods."""
         resources = self.context.policy.signals.resources
         return frozenset(name for name, signal in resources.items() if signal.additive)
 
@@ -145,7 +145,7 @@ class ClusterForecast:
             self._load(victim.destination, self._rescaled(scores, source=candidate.node, node=victim.destination))
 
     def expect_in_flight(self, record: EvictionRecord) -> None:
-        """Add a move of an earlier cycle whose replacement is not bound yet."""
+        """Add to the forecast a move from an earlier cycle whose replacement is not bound yet."""
         node = record.destination
         if node is None or node not in self.occupancy.rows.row:
             return
@@ -171,7 +171,7 @@ class ClusterForecast:
         return {name: np.array([capacity(node.allocatable, name) for node in nodes]) for name in self.additive}
 
     def _ratios(self, source: str, resource: str) -> Floats:
-        """Return the capacity of the source in units of each node's; 1 where nodes do not declare the resource."""
+        """Return the source node's capacity divided by each node's capacity, or 1 where either is unknown."""
         node = self.context.cluster.nodes.get(source)
         mine = np.nan if node is None else capacity(node.allocatable, resource)
         ratios = mine / self._capacities[resource]
@@ -220,7 +220,7 @@ def forecast_cluster(
 
 
 def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
-    """Yield the evictions whose replacement the snapshot does not show bound yet."""
+    """Yield the in-flight evictions whose replacement is not yet bound to a node in the snapshot."""
     for record in context.records:
         if not is_in_flight(record, context) or record.verification.node is not None:
             continue
@@ -230,7 +230,7 @@ def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
 
 
 def representative_pod(record: EvictionRecord, context: EvictionContext) -> Pod | None:
-    """Return a pod as large as the one in flight: its replacement, the terminating pod itself, or a sibling."""
+    """Return a pod of the same size as an evicted pod: its replacement, the pod itself, or a sibling."""
     pods = context.cluster.pods
     siblings = context.view.pods_in(record.workload) if record.workload is not None else ()
     known = (pods.get(record.verification.replacement_uid or ""), pods.get(record.pod_uid), *siblings)
@@ -239,9 +239,10 @@ def representative_pod(record: EvictionRecord, context: EvictionContext) -> Pod 
 
 @dataclass(frozen=True, slots=True)
 class Destination:
-    """A node and the headroom it would have with the pod (its buoyancy, if the filter counts slack).
+    """A destination node and the headroom it would have after receiving the pod.
 
-    It is NaN for a node that is not measured; such nodes rank last.
+    If the filter takes SLO slack into account, `headroom` holds the node's buoyancy. It is NaN for an unmeasured node,
+    and such nodes rank last.
     """
 
     node: str
@@ -250,12 +251,12 @@ class Destination:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DestinationSearch:
-    """The result of searching all nodes but the source.
+    """The result of searching for a destination among all nodes except the source.
 
-    `ranked` holds the destinations, most headroom first. By reason, `closed` counts the infeasible nodes and `useless`
-    the feasible ones where a move would not help. `afterwards` holds the best three measured nodes of the latter, for
-    the refusal's message. If the destinations have room only without placeholders, `preempts_up_to` is their highest
-    priority.
+    `ranked` holds the destinations, most headroom first. `closed` counts the infeasible nodes by reason. `useless` does
+    the same for feasible nodes where a move would not help, and `afterwards` holds the best three of them for the
+    refusal's message. `preempts_up_to` is the placeholders' highest priority, and is set only if the pod would have to
+    preempt a placeholder.
     """
 
     ranked: tuple[Destination, ...] = ()
@@ -265,7 +266,7 @@ class DestinationSearch:
     preempts_up_to: int | None = None
 
     def refusal(self) -> Refusal | None:
-        """Return why there is no destination, None where there is one."""
+        """Return why there is no destination, or None if one was found."""
         if self.ranked:
             return None
         if self.useless:
@@ -294,14 +295,14 @@ def destinations(
     standings: Mapping[str, NodeStanding],
     troubled: Collection[str],
 ) -> DestinationSearch:
-    """Search the destinations of a single candidate, with a forecast of its own."""
+    """Build a new forecast and search it for a single candidate's destinations."""
     return search_destinations(candidate, forecast_cluster(context, standings, troubled))
 
 
 def search_destinations(
     candidate: Candidate, forecast: ClusterForecast, *, only: str | None = None
 ) -> DestinationSearch:
-    """Search a candidate's destinations among all other nodes, or check the node `only`.
+    """Search all other nodes for a candidate's destinations. If `only` is given, check just that node.
 
     Room held by placeholders counts only if no destination has enough free room.
     """
@@ -374,7 +375,7 @@ def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: R
 
 
 def _takes_nothing(candidate: Candidate, contested: str) -> bool:
-    """Return whether a pod that is to relieve its node was measured at 0 for the contested resource.
+    """Return whether a pod proposed to relieve its node uses none of the contested resource.
 
     For a non-additive resource, such as pressure, `move_effects` compares only the two nodes.
     """
@@ -383,7 +384,7 @@ def _takes_nothing(candidate: Candidate, contested: str) -> bool:
 
 
 def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForecast) -> Mask:
-    """Return the nodes where the effect of an earlier move cannot be computed and no sample shows it yet.
+    """Return the nodes that must wait for new samples because the effect of an earlier move is unknown.
 
     With a non-additive resource, each node gains or loses at most one pod until new samples arrive.
     """

@@ -11,7 +11,7 @@ from policies.values.surges import FAILURES, NOT_STARTING, Surge
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rest:
-    """The cool-down after a failed surge: its record and message, and the seconds that are left."""
+    """The cool-down after a failed surge, with the surge's record, its failure message and the seconds left."""
 
     record: EvictionRecord
     message: str
@@ -29,7 +29,10 @@ def find_rest(ref: WorkloadRef | None, context: EvictionContext) -> Rest | None:
 
 
 def find_unstarted(ref: WorkloadRef | None, context: EvictionContext) -> EvictionRecord | None:
-    """Return the last surge whose replacement did not start, unless a newer pod of the workload is steadily Ready."""
+    """Return a workload's last surge whose replacement did not start.
+
+    Return None if there is no such surge, or if a newer pod of the workload has since become Ready and stayed Ready.
+    """
     unstarted = [(record, surge) for record, surge in _failed_in_a_row(ref, context) if surge.cause in NOT_STARTING]
     if not unstarted:
         return None
@@ -41,7 +44,10 @@ def find_unstarted(ref: WorkloadRef | None, context: EvictionContext) -> Evictio
 
 
 def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
-    """Return the workloads in cool-down whose last replacement did not start, each with the start of that surge."""
+    """Return the workloads that are in cool-down because a surge's replacement did not start.
+
+    Each workload maps to the time at which that surge began.
+    """
     failed = {
         record.workload: record.surge.started_at
         for record in context.view.ledger

@@ -1,6 +1,6 @@
-"""How much of a rolling limit each workload, namespace or node has used.
+"""Counts how much of a rolling eviction limit each workload, namespace or node has used.
 
-Which records count at all is for the caller to decide (`EvictionContext.counts`).
+The caller decides which records to count (see `EvictionContext.counts`).
 """
 
 from collections.abc import Iterable
@@ -40,6 +40,9 @@ def limit_usage(limit: Limit, records: Iterable[EvictionRecord], *, now: float) 
 
 
 def frees_at(limit: Limit, times: Iterable[float]) -> float | None:
-    """Return when an exhausted limit allows the next eviction; None if it does now, or never will."""
+    """Return the time at which an exhausted limit will allow the next eviction.
+
+    Return None if the limit is not exhausted, or if it allows no evictions at all.
+    """
     used = sorted(times)
     return used[-limit.max] + limit.window if 0 < limit.max <= len(used) else None

@@ -1,6 +1,7 @@
-"""The transitions of a surge: computes its next record from the current one and the cluster's state.
+"""The state machine of a surge, which computes its next record from the current record and the cluster.
 
-Nothing here acts. `descheduler/moving.py` stores each step, evicts a Landed pod and gives back one that is GivingBack.
+This module has no side effects. `descheduler/moving.py` stores each step, evicts the old pod in the Landed phase and
+returns it to its ReplicaSet in the GivingBack phase.
 """
 
 from collections.abc import Container, Iterator
@@ -54,9 +55,10 @@ _Reason: TypeAlias = tuple[Cause, str]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MoveState:
-    """The inputs of one step. The context's cluster needs only the workload, its pods and their nodes.
+    """The inputs needed to advance a surge by one step.
 
-    `failure` is why the ReplicaSet cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations.
+    The context's cluster only has to contain the workload, its pods and their nodes. `failure` is why the ReplicaSet
+    cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations.
     """
 
     context: EvictionContext
@@ -65,13 +67,13 @@ class MoveState:
 
 
 def surge_of(record: EvictionRecord) -> Surge:
-    """Return the surge of a record that has one."""
+    """Return a record's surge, which must not be None."""
     assert record.surge is not None  # noqa: S101  # narrows the type
     return record.surge
 
 
 def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> Surge:
-    """Return the surge for a candidate's record."""
+    """Return the initial surge state for a candidate's eviction record."""
     workload, eviction = context.workload(candidate), context.policy.eviction
     strategy = None if workload is None else workload.strategy
     steady_after = max(eviction.ready_for, strategy.min_ready_seconds if strategy else 0.0)
@@ -87,17 +89,17 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> 
 
 
 def in_phase(record: EvictionRecord, phase: SurgePhase, **changes: Any) -> EvictionRecord:  # noqa: ANN401  # of Surge
-    """Return a record with its surge in another phase."""
+    """Return a copy of a record with its surge set to the given phase."""
     return replace(record, surge=replace(surge_of(record), phase=phase, **changes))
 
 
 def giving_back(record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
-    """Return a record whose pod is to be given back."""
+    """Return a copy of a record in the GivingBack phase, in which the pod is returned to its ReplicaSet."""
     return in_phase(record, SurgePhase.GIVING_BACK, cause=cause, message=message)
 
 
 def ended(record: EvictionRecord, phase: SurgePhase, *, now: float) -> EvictionRecord:
-    """Return a record in a final phase. Only Done counts as an eviction."""
+    """Return a copy of a record in a final phase. Only the Done phase counts as an eviction."""
     record = replace(record, at=now, ended_at=now)
     if phase is not SurgePhase.DONE:
         return replace(in_phase(record, phase), state=RecordState.REFUSED)
@@ -106,7 +108,10 @@ def ended(record: EvictionRecord, phase: SurgePhase, *, now: float) -> EvictionR
 
 
 def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
-    """Return an open surge's record as it should be now. In the phases Landed and Evicting, the pod may be evicted."""
+    """Return the record of an ongoing surge, updated to match the cluster's current state.
+
+    The old pod may be evicted only if the resulting phase is Landed or Evicting.
+    """
     surge, context = surge_of(record), state.context
     pod = context.cluster.pods.get(record.pod_uid)
     if context.cluster.unreadable:
@@ -126,7 +131,10 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
 
 
 def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) -> EvictionRecord:
-    """Return a Landed record after its eviction was refused: retry if the refusal is temporary, else give back."""
+    """Return a surge's updated record after the eviction of the old pod was refused.
+
+    If the refusal is temporary, the eviction is retried. Otherwise the pod is returned to its ReplicaSet.
+    """
     surge, context = surge_of(record), state.context
     if (drain := _drain(record, context)) is not None:
         return giving_back(record, *drain)
@@ -136,7 +144,10 @@ def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) ->
 
 
 def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Return why a detached pod must not be evicted now. The context is fresh, and lacks the move's own record."""
+    """Return why a detached pod must not be evicted now, or None if it may be.
+
+    `context` must be freshly read and must not contain the surge's own record.
+    """
     pod = context.cluster.pods.get(candidate.pod.uid)
     if pod is None or pod.detached is None:
         return Refusal(cluster_rails.READABLE, f"the cluster does not show {candidate.pod} as detached")
@@ -149,7 +160,7 @@ def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
 
 def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Refuse a replacement whose node breaks its topology spread once the old pod, which counted, is gone."""
+    """Refuse the eviction if removing the old pod would make the replacement violate its topology spread."""
     new = context.cluster.pods.get(candidate.replacement or "")
     placed = None if new is None else Replacements(context.cluster, context.policy.scheduler).of(new)
     if placed is None or not placed.constraints.spread:
@@ -163,14 +174,15 @@ def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | N
 
 
 def is_halted(context: EvictionContext) -> bool:
-    """Return whether the policy or the controls stop every move."""
+    """Return whether all surges must stop because of a pause, a rejected policy or a policy setting."""
     return any(_halts(context))
 
 
 def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str, now: float) -> bool:
-    """Return whether a detached pod has no open move. `moving` names this installation's moves (None if unknown).
+    """Return whether a detached pod no longer belongs to an ongoing move.
 
-    A move that cannot be looked up, such as another installation's, counts as open until its deadline.
+    `moving` names this installation's ongoing moves, or is None if they are unknown. A move that cannot be looked up,
+    such as another installation's, counts as ongoing until its deadline.
     """
     if moving is not None and marks.move.rpartition("/")[0] in {namespace, ""}:
         return marks.move not in moving
@@ -234,7 +246,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
 
 
 def _halts(context: EvictionContext) -> Iterator[_Reason]:
-    """Yield what stops every move."""
+    """Yield each reason why all surges must stop."""
     eviction, controls = context.policy.eviction, context.controls
     if controls.pause is not None or eviction.paused:
         yield Cause.HALTED, "evictions are paused"
@@ -258,7 +270,10 @@ def _objections(
 
 
 def _find_replacement(record: EvictionRecord, old: Pod, context: EvictionContext) -> Pod | None:
-    """Return the pod that the ReplicaSet made for this move: the one known already, or else the first new one."""
+    """Return the replacement that the ReplicaSet created for this move.
+
+    The pod named in the record is preferred. Otherwise the earliest new pod is chosen.
+    """
     known, since = record.verification.replacement_uid, surge_of(record).started_at
     taken = {other.verification.replacement_uid for other in context.records if other.name != record.name}
     new = (
@@ -309,7 +324,7 @@ def _why_waiting(new: Pod | None, workload: Workload, state: MoveState) -> _Reas
 
 
 def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
-    """Return why waiting for the deadline is pointless."""
+    """Return why the replacement cannot be expected to start before the deadline, or None."""
     if new is None:
         failure = state.failure
         return None if failure is None else (Cause.NOT_CREATED, f"the ReplicaSet cannot create a pod: {failure}")
@@ -320,6 +335,9 @@ def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
 
 
 def _drain(record: EvictionRecord, context: EvictionContext) -> _Reason | None:
-    """Return a reason if the source is being drained: a pod without a controller would block that."""
+    """Return a reason to undo the surge if its source node is being drained.
+
+    A detached pod has no controller, so it would block the drain.
+    """
     why = context.view.unusable.get(record.node)
     return None if why is None else (Cause.DRAIN, f"node {record.node} is {why}")

@@ -1,4 +1,6 @@
-"""Placeholders: pods of negative priority that only reserve spare capacity, which therefore counts as free.
+"""Finds placeholders, which are negative-priority pods that only reserve spare capacity.
+
+The capacity that they reserve counts as free.
 
 Bayplan never evicts a placeholder. kube-scheduler preempts it, ignoring vetoes and, as a last resort, PDBs. Real batch
 jobs can have negative priority too, so a placeholder must also be unprotected and have no work to lose.
@@ -42,7 +44,7 @@ def idle_workloads(cores: Grid | None) -> frozenset[str]:
 
 
 def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool]) -> tuple[Pod, ...]:
-    """Return the placeholders on nodes that kube-scheduler would preempt before any other pod.
+    """Return the bound placeholder pods that kube-scheduler would preempt before any other pod.
 
     kube-scheduler preempts the lowest priority in the cluster first. A placeholder therefore counts only if its
     priority is below that of all other pods; otherwise one of those could be preempted instead.
@@ -61,7 +63,10 @@ def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool
 
 
 def only_placeholders_up_to(priority: int, context: EvictionContext) -> bool:
-    """Return whether every pod up to a priority is still a placeholder. Their use is not measured again."""
+    """Return whether all bound pods at or below a priority are still placeholders.
+
+    Their CPU usage is not measured again.
+    """
     found = {pod.uid for pod in find_placeholders(context, is_idle=lambda _pod: True)}
     lowest = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority <= priority)
     return all(pod.uid in found for pod in lowest)

@@ -34,7 +34,10 @@ class LandingTimes:
 
 
 def can_judge(record: EvictionRecord, view: ClusterIndex) -> bool:
-    """Return whether a record's pods and controllers could be read; without them a broken workload looks deleted."""
+    """Return whether the pods and controllers needed to evaluate a record could be listed.
+
+    Without those lists, a broken workload would look as if it had been deleted.
+    """
     lists = (cluster.LISTS_OF.get(ref.kind) for ref in (record.workload, record.controller) if ref is not None)
     return not any(kind in view.cluster.unreadable for kind in (cluster.PODS, *lists))
 
@@ -98,7 +101,7 @@ def _has_relapsed(record: EvictionRecord, view: ClusterIndex, times: LandingTime
 
 
 def _new_pods(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> list[Pod]:
-    """Return the pods created since an eviction, except the replacements of pods that were evicted along with it."""
+    """Return the workload's pods created since an eviction, excluding replacements for concurrent evictions."""
     along = (other for other in view.workload_records(record.workload) if other.at < record.at + times.timeout)
     taken = {other.verification.replacement_uid for other in along} - {record.verification.replacement_uid}
     return [pod for pod in _pods_of(record.workload, view) if _is_new(pod, record) and pod.uid not in taken]

@@ -1,6 +1,7 @@
-"""Whether a pod may surge: be detached from its ReplicaSet, so that its replacement starts before it is evicted.
+"""Decides whether a pod may surge.
 
-A refusal here protects nothing by itself. The rails then decide about a plain eviction.
+A surge detaches the pod from its ReplicaSet, so that the replacement starts before the pod is evicted. A pod that
+cannot surge may still be evicted in the ordinary way if the rails allow it.
 """
 
 from collections.abc import Iterator, Mapping
@@ -21,7 +22,7 @@ _WAIVED: Final = frozenset({READY_FLOOR, PDB})
 
 
 def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
-    """Return why a pod cannot surge, as far as a snapshot shows; None if it can."""
+    """Return why a pod cannot surge, or None if the snapshot shows no obstacle."""
     if not context.policy.eviction.surge.enabled:
         return "eviction.surge.enabled is false"
     pod, workload = candidate.pod, context.workload(candidate)
@@ -50,7 +51,7 @@ def why_opted_out(pod: Pod, workload: Workload) -> str | None:
 
 
 def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
-    """Say how many pods a Deployment has available if that is fewer than it wants. Detached pods do not count."""
+    """Return a message if a Deployment has fewer available pods than desired. Detached pods do not count."""
     ready_before = view.cluster.now - (workload.strategy.min_ready_seconds if workload.strategy else 0.0)
     ready = (view.cluster.pods[uid] for uid in view.ready_in(workload.ref))
     # A kubelet's clock may be ahead, which must not matter without minReadySeconds.
@@ -66,7 +67,7 @@ def detached_labels(pod: Pod) -> Mapping[str, str]:
 
 
 def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
-    """Name the first object whose selector would gain or lose the pod when it is detached."""
+    """Name the first object whose selector would start or stop matching the pod once it is detached."""
     detached = detached_labels(pod)
     for name, selector in selectors.items():
         if selector.matches(pod.labels) != selector.matches(detached):
@@ -116,7 +117,10 @@ def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
 
 
 def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
-    """Yield what could make a ReplicaSet delete a pod other than the replacement when the old pod is given back."""
+    """Yield the conditions under which undoing a surge could delete the wrong pod.
+
+    When the old pod is returned to its ReplicaSet, the ReplicaSet must delete the replacement and no other pod.
+    """
     if workload.rollout is not None:
         yield f"{workload.ref} is in a rollout"
     if why := why_unavailable(workload, view):

@@ -49,7 +49,7 @@ _VOLUMES: Final = (cluster.CLAIMS, cluster.VOLUMES, cluster.STORAGE_CLASSES)
 
 
 def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """An eviction is refused if it depends on a list that could not be read.
+    """An eviction is refused if Bayplan could not list the objects needed to check it.
 
     Nodes, pods, PDBs and eviction records are always needed; controllers, volumes and attach limits only for pods that
     have them. Enforcing also needs Bayplan's Leases, which hold the pause.
@@ -118,10 +118,11 @@ NO_EXTENDER: Final = "no-extender"
 
 
 def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted for load or by a plan while no live extender replica serves its scheduler.
+    """No pod is evicted for load or by a plan unless a live extender replica serves the pod's scheduler.
 
-    kube-scheduler alone ignores load. A replica serves its `scope.schedulerNames` once it has listed the cluster, while
-    its Lease is under 6 s old. Observing only warns. `steering.requireExtender: false` lifts this rail.
+    Without the extender, kube-scheduler ignores load. A replica serves its `scope.schedulerNames` if it has listed the
+    cluster and renewed its Lease in the last 6 s. Observe mode only warns. `steering.requireExtender: false` disables
+    this rail.
     """
     served, scheduler, policy = (
         context.controls.schedulers,

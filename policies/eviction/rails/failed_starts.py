@@ -13,13 +13,13 @@ FAILED_REPLACEMENT: Final = "failed-replacement"
 
 
 def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A workload whose replacement failed loses no further pod until a new pod of it is Ready.
+    """After a replacement fails, no more of the workload's pods are evicted until it has a new Ready pod.
 
     A replacement fails if it is not Ready within `eviction.landingTimeout`, or later becomes unready. The new pod must
     stay Ready for `eviction.readyFor` (5 minutes if it lost readiness before). Waiting, restarting Bayplan or scaling
     down does not lift this.
 
-    The failed replacement of a surge has cost no pod, so it stops only plain evictions.
+    A failed surge leaves the old pod running, so it blocks only plain evictions.
     """
     ref, view, times = context.ref(candidate), context.view, LandingTimes.of(context.policy)
 
@@ -46,7 +46,7 @@ def check_pods_not_starting(_candidate: Candidate, context: EvictionContext) -> 
     """No pod is evicted after replacements failed to start in more than `eviction.maxFailedWorkloads` workloads.
 
     The cause is probably shared, such as a registry or webhook. Evictions resume when those workloads recover or are
-    deleted, or when newer pods are Ready in more workloads than they are stuck in (ignoring Job, DaemonSet and bare
+    deleted, or when more workloads have new Ready pods than new stuck pods (ignoring Job, DaemonSet and bare
     pods). In a quiet cluster, restart any healthy Deployment.
     A surge whose replacement did not start counts while its workload is in cool-down.
     """
@@ -88,7 +88,10 @@ def _is_short(ref: WorkloadRef, context: EvictionContext) -> bool:
 
 
 def _pods_start(context: EvictionContext, *, since: float, besides: Collection[WorkloadRef]) -> bool:
-    """Return whether pods created since a time have become Ready in more workloads than they are stuck in."""
+    """Return whether the workloads with new Ready pods outnumber the workloads with new stuck pods.
+
+    A pod is new if it was created at or after `since`.
+    """
     eviction, now = context.policy.eviction, context.now
     started, stuck = set[WorkloadRef](), set[WorkloadRef]()
     for pod in context.cluster.pods.values():

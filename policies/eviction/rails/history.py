@@ -1,4 +1,4 @@
-"""Rails about earlier evictions, as the ledger records them."""
+"""Rails that check the ledger for earlier evictions."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
@@ -14,9 +14,9 @@ RECORDED: Final = "recorded"
 
 
 def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A pod is evicted, or reported while observing, only once: an earlier request may still arrive.
+    """A pod is never evicted twice, because the first request may still take effect.
 
-    Only a refused attempt may be repeated.
+    Only a refused attempt may be repeated. Observe mode likewise reports each pod only once.
     """
     uid = candidate.pod.uid
     if any(victim.candidate.pod.uid == uid for victim in context.victims):
@@ -54,7 +54,7 @@ IN_FLIGHT: Final = "in-flight"
 
 
 def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """One eviction per workload is in flight at a time, until its replacement has been Ready for `eviction.readyFor`.
+    """A workload's next eviction waits until the last replacement has been Ready for `eviction.readyFor`.
 
     The wait restarts if the replacement flaps, and ends after `eviction.landingTimeout`. Plans may have
     `plan.eviction.victimsPerWorkload` evictions in flight.
@@ -81,7 +81,7 @@ def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str
 
 
 def is_in_flight(record: EvictionRecord, context: EvictionContext) -> bool:
-    """Return whether an eviction is still waiting for its replacement. An observed eviction never is."""
+    """Return whether an eviction is still waiting for its replacement. Observed evictions never wait."""
     eviction = context.policy.eviction
     if record.surging:
         return True
@@ -170,7 +170,10 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
 
 
 def unhelpful_streak(records: Sequence[EvictionRecord]) -> int:
-    """Count the unhelpful moves since the last helpful one; `records` are of one workload and node, oldest first."""
+    """Count the moves that did not help since the last move that did.
+
+    `records` must all be for the same workload and node, oldest first.
+    """
     streak = 0
     for record in reversed(records):
         if helped(record):
@@ -232,7 +235,7 @@ def describe_move_count(moves: int) -> str:
 
 
 def _moves(uid: str, context: EvictionContext) -> list[EvictionRecord]:
-    """Return the moves that led to a pod, newest first."""
+    """Return the chain of moves that resulted in this pod, newest first."""
     moves: list[EvictionRecord] = []
     while (record := context.view.origin_of(uid)) is not None and record not in moves:
         moves.append(record)

@@ -46,7 +46,7 @@ def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -
 
 
 def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tuple[EvictionRecord, ...]:
-    """Return the narrowest index of the ledger that holds a scope's records, oldest first."""
+    """Return the smallest indexed set of records that covers a limit's scope, oldest first."""
     view = context.view
     match scope:
         case "workload":
@@ -65,7 +65,7 @@ _WIDTH: Final = {"cluster": 0, "namespace": 1, "node": 2, "workload": 3}
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
-    All limits apply at once; 0 means none, not unlimited. Counts come from the ledger, so they survive restarts.
+    All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
     Evictions with an unknown outcome count; observed ones count only while observing.
     The refusal names the exhausted limit and when it allows the next eviction.
     """
@@ -95,11 +95,11 @@ PDB: Final = "pdb"
 def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """PodDisruptionBudgets are checked before calling the Eviction API, counting all victims of the cycle.
 
-    A budget refuses if its status is unknown or its controller failed (`SyncFailed`). A pod under two budgets cannot be
-    evicted. An unready pod does not use the budget if that has `unhealthyPodEvictionPolicy: AlwaysAllow` or enough
-    healthy pods.
+    The eviction is refused if the PDB's status is unknown, its controller failed (`SyncFailed`), or two PDBs select the
+    pod. An unready pod does not use up the budget if the PDB has enough healthy pods or sets
+    `unhealthyPodEvictionPolicy: AlwaysAllow`.
 
-    A surge needs no allowance to start, because its replacement adds one before the eviction.
+    A surge can start when the PDB allows no disruption, because the replacement adds a healthy pod first.
     """
     budgets = budgets_of(candidate.pod, context)
     if not budgets:

@@ -1,4 +1,4 @@
-"""The order in which rails are checked, and their variant for plans.
+"""Defines the order in which rails are checked, and how the rails differ for plans.
 
 The first refusal is the one reported. Broad and permanent reasons come before narrow and transient ones, so that an
 operator sees the reason that will still hold tomorrow.
@@ -119,7 +119,10 @@ from policies.values.formatting import format_duration
 
 @dataclass(frozen=True, slots=True)
 class Rail:
-    """One rail: its name in logs, events, metrics and the reference, its check, and its prose for operators."""
+    """A safety check, with its name and its documentation for operators.
+
+    The name appears in logs, events, metrics and the reference.
+    """
 
     name: str
     check: Callable[[Candidate, EvictionContext], Refusal | None]
@@ -190,7 +193,7 @@ RAILS: Final[tuple[Rail, ...]] = (
 
 
 def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Return the refusal of the first rail that protects the candidate, None where none does."""
+    """Return the refusal of the first rail that protects the candidate, or None if no rail does."""
     for rail in RAILS:
         if (refusal := rail.check(candidate, context)) is not None:
             return refusal
@@ -198,7 +201,7 @@ def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | N
 
 
 def first_halt(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Return the first refusal among the cluster-wide stops alone."""
+    """Return the first refusal from the cluster-wide rails, or None."""
     return next(filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS)), None)
 
 
@@ -227,7 +230,7 @@ def under_plan_rules(policy: Policy) -> Policy:
 
 
 def under_plan(context: EvictionContext) -> EvictionContext:
-    """Return the context with the settings of `plan.eviction`, which refusals then name."""
+    """Return a copy of the context that applies the `plan.eviction` settings and names them in refusals."""
     most = context.policy.plan.eviction.victims_per_workload
     return replace(
         context,

@@ -117,7 +117,7 @@ POD_GROUP: Final = "pod-group"
 
 
 def check_pod_group(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Members of a pod group that fails as a whole are never evicted.
+    """Pods are never evicted if their group would fail when it loses a member.
 
     LeaderWorkerSet (even with `restartPolicy: None`), JobSet, Kueue, scheduler-plugins, Volcano and Koordinator groups
     are recognised by labels and annotations. A native PodGroup (`spec.schedulingGroup`) protects unless it is readable
@@ -215,7 +215,10 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
 
 def veto_since_decision(before: Mapping[str, str], now: Mapping[str, str]) -> str | None:
-    """Return how a pod's annotations have changed to invalidate a decision: a new veto or a changed permission."""
+    """Describe an annotation change that invalidates an eviction decision, or return None.
+
+    Such a change either adds a veto or alters an annotation that permitted the eviction.
+    """
     for key in VETO_KEYS:
         same = before.get(key) == now.get(key)
         # A duration that was present at the decision had already expired. A new one is left to the next decision.
@@ -229,7 +232,10 @@ def veto_since_decision(before: Mapping[str, str], now: Mapping[str, str]) -> st
 def _first_veto(
     keys: tuple[str, ...], annotations: Mapping[str, str], where: str, *, age: float | None = None
 ) -> str | None:
-    """Describe the first veto on an object. `age` is the seconds since a pod's start, None for other objects."""
+    """Describe the first annotation on an object that vetoes an eviction.
+
+    `age` is the number of seconds since the pod started. It is None for other kinds of object.
+    """
     for key in keys:
         if key in annotations and (detail := _veto(key, annotations[key], age)) is not None:
             return f"annotation {key}={annotations[key]!r} on {where}{detail}"

@@ -18,7 +18,7 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
 
     This covers emptyDir, hostPath and generic ephemeral volumes, inline CSI volumes without `readOnly: true` (secrets
     usually set it), and PersistentVolumeClaims that the pod owns or that are being deleted. A pod can be evicted once
-    all such volumes are marked as disposable, which only these can do:
+    all such volumes are marked as disposable in one of these ways:
 
     * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, those up to `maxSizeLimit`, or those
       `matching` by mount path, volume name and owner kind.
@@ -33,7 +33,10 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
 
 
 def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, list[str]]:
-    """Return the volumes that neither annotations nor the policy release, each with the mount paths that keep it."""
+    """Return the local volumes that neither the pod's annotations nor the policy mark as disposable.
+
+    Each volume maps to its mount paths that the policy does not cover.
+    """
     pod, ref = candidate.pod, context.ref(candidate)
     safe = pod.annotations.get(SAFE_TO_EVICT) == "true"
     named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))

@@ -1,4 +1,4 @@
-"""Rails about surges: those under way, those that failed, and the one that is about to start."""
+"""Rails for ongoing, failed and newly starting surges."""
 
 from typing import Final
 
@@ -11,7 +11,7 @@ DETACHED: Final = "detached"
 
 
 def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """A pod that a surge has detached is left to that move, which evicts it or gives it back."""
+    """A pod detached by a surge is left alone: the surge will evict it or return it to its ReplicaSet."""
     if candidate.pod.detached is None:
         return None
     return Refusal(DETACHED, f"{candidate.pod} is detached while its replacement starts")

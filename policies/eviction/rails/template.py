@@ -1,4 +1,4 @@
-"""The rail about the pod that a controller would create in place of an evicted one."""
+"""The rail that checks the template from which an evicted pod's replacement would be created."""
 
 from typing import Final
 
@@ -13,10 +13,10 @@ TEMPLATE: Final = "template"
 
 
 def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods are left alone if their controller's template sets `nodeName`, or makes pods that are out of `scope`.
+    """Pods are left alone if their controller's template sets `nodeName`, or creates pods outside `scope`.
 
-    Nothing would steer the replacement. A label missing from the template counts for `scope.podSelector` only if all
-    the workload's pods have it.
+    Bayplan could not steer such a replacement. When `scope.podSelector` is matched, a label that the template lacks
+    counts only if all of the workload's pods have it.
     """
     pod, scope = candidate.pod, context.policy.scope
     template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
