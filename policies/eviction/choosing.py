@@ -177,7 +177,7 @@ def _surge_or_evict(candidate: Candidate, forecast: ClusterForecast) -> Victim |
         if isinstance(surged, Refusal) and surged.rail not in {NO_DESTINATION, NO_USEFUL_MOVE}:
             return surged
         why = (
-            "no node fits beside the old pod"
+            "no suitable node for the replacement while the old pod runs"
             if isinstance(surged, Refusal)
             else forecast.context.surge_obstacle(candidate.pod)
         )

@@ -353,7 +353,7 @@ def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Rejected
     yield RejectedNodes("in trouble", rows.named(forecast.troubled))
     records = context.view.records_of.get(context.ref(candidate), ())
     steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
-    yield RejectedNodes("recently evicted from there", rows.named(steered))
+    yield RejectedNodes("with a recent eviction of this workload", rows.named(steered))
     yield RejectedNodes("expects a pod of unknown size", rows.named(forecast.unsized))
 
 

@@ -1,6 +1,7 @@
-"""Everything that keeps one pod from being evicted, and the nearest changes that would alter that.
+"""Finds everything that prevents a pod's eviction, and the smallest changes that would alter the verdict.
 
-This module proposes changes but does not know their effects: it applies each one and asks the rules and rails again.
+The effect of a change is not predicted. Each change is applied to a copy of the inputs, and the rules and rails are
+evaluated again.
 """
 
 from bisect import bisect_left
@@ -77,10 +78,11 @@ class EvictionCase:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionVerdict:
-    """The rules that propose a pod, each with its rank among the candidates, and every refusal.
+    """The result of evaluating one pod against every rule and rail.
 
-    `proposed` is None if no rule proposes it but some could not be asked. `declined` holds the proposals about its node
-    or workload that their own rule refused.
+    `wanted` holds the pod's candidate and rank in each proposal that names it. `proposed` is None if no rule proposes
+    the pod but some rules could not be evaluated. `declined` holds the proposals for its node or workload that were
+    refused by the rule that made them.
     """
 
     proposed: bool | None
@@ -92,7 +94,7 @@ class EvictionVerdict:
 
     @property
     def obstacles(self) -> frozenset[str]:
-        """The names of everything known to keep the pod where it is."""
+        """The names of all known obstacles to evicting the pod."""
         return frozenset([one.rail for one in self.refusals] + ([NOT_PROPOSED] if self.proposed is False else []))
 
 
@@ -129,7 +131,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
 
 
 def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
-    """Yield the refusal of every rail whose inputs were read."""
+    """Yield the refusals of all rails, skipping rails whose input data was not read."""
     unknown = candidate.pod.uid in case.siblings_unknown
     skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
     enabled, why = context.policy.eviction.surge.enabled, _why_no_surge(candidate, context)
@@ -143,7 +145,10 @@ def _why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
 
 
 def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
-    """Check a neighbouring pod against the rails alone. If its workload was not read, only a veto counts."""
+    """Check another pod on the same node against the rails, without searching for a destination.
+
+    If the pod's workload was not read, only veto annotations are checked.
+    """
     unread = is_evictable_kind(candidate.pod) and context.workload(candidate) is None
     refusal = check_vetoes(candidate, context) if unread else next(_refusals(case, context, candidate), None)
     return refusal or Victim(candidate=candidate, destination=None)
@@ -163,7 +168,10 @@ def _candidate(case: EvictionCase, uid: str) -> Candidate:
 
 @dataclass(frozen=True, slots=True)
 class _Variation:
-    """One thing that can change: its description with `{}` for the value, and the values to try, nearest first."""
+    """A hypothetical change, with the values to try for it, smallest change first.
+
+    `text` describes the change, with `{}` in place of the value.
+    """
 
     text: str
     apply: Callable[[EvictionCase, Any], EvictionCase]
@@ -173,7 +181,7 @@ class _Variation:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionChange:
-    """Changes made together, the obstacles that they removed, and those that remained."""
+    """A set of changes applied together, with the obstacles that it removes and those that remain."""
 
     changes: tuple[str, ...]
     lifts: tuple[str, ...]
@@ -181,9 +189,10 @@ class EvictionChange:
 
 
 def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
-    """Return the smallest value of each change that lifts an obstacle, or that creates one if there is none.
+    """Return the smallest changes that would remove an obstacle to evicting a pod.
 
-    If no single change lifts all obstacles, the last entry is a combination that lifts as many as possible.
+    If there is no obstacle, return the smallest changes that would create one. If no single change removes all
+    obstacles, the last entry is a combination that removes as many as possible.
     """
     before = judge_eviction(case, uid).obstacles
     found = []
@@ -208,7 +217,7 @@ def _change(texts: tuple[str, ...], before: frozenset[str], after: frozenset[str
 def _nearest(
     case: EvictionCase, uid: str, variation: _Variation, before: frozenset[str]
 ) -> list[tuple[str, EvictionCase, frozenset[str]]]:
-    """Bisect a variation's values for each obstacle that its farthest value lifts or creates."""
+    """Find by bisection the smallest value of a variation that removes or creates each obstacle."""
 
     def ask(value: object) -> frozenset[str]:
         return judge_eviction(variation.apply(case, value), uid).obstacles
@@ -230,7 +239,7 @@ def _nearest(
 
 
 def _variations(case: EvictionCase, uid: str) -> Iterator[_Variation]:
-    """Yield what can change, the least intrusive first: time, the cluster's objects, load, and the policy."""
+    """Yield the changes to try, least intrusive first: waiting, then cluster objects, load and the policy."""
     pod = case.context.cluster.pods[uid]
     yield _Variation("{} pass", _wait, range(1, _LONGEST_WAIT), duration_text)
     if case.context.controls.pause is not None:
@@ -281,7 +290,7 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
 
 
 def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
-    """Return the variation that removes every annotation that would veto the eviction on its own."""
+    """Return the variation that removes all annotations that veto the eviction."""
     ref = case.context.cluster.workload_of.get(pod.uid)
     places = (("the pod", "pods", pod.uid), (str(ref), "workloads", ref), (f"node {pod.node}", "nodes", pod.node))
     present = [

@@ -69,12 +69,12 @@ class Taint:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Node:
-    """A node: its allocatable resources, labels and taints, and whether it takes pods.
+    """A node's allocatable resources, labels, taints and readiness.
 
-    `addresses` holds every address and host name, to match metrics labelled by address. `cordoned` is
-    `spec.unschedulable`; `ready` is its Ready condition being True (unknown is not ready); `created_at` is Unix
-    seconds by the API server's clock. `ready_since` is when the condition last became True, None where it is not True
-    or does not say. `declared_features` is `status.declaredFeatures`.
+    `addresses` holds every address and host name, for matching metrics that are labelled by address. `cordoned` is
+    `spec.unschedulable`, and `declared_features` is `status.declaredFeatures`. `ready` is True only if the Ready
+    condition is True. `ready_since` is when the node last became Ready, or None if it is not Ready or the time is
+    unknown. `created_at` is in Unix seconds by the API server's clock.
     """
 
     name: str
@@ -146,10 +146,11 @@ class Workload:
 class Pdb:
     """A PodDisruptionBudget with its latest status.
 
-    `disruptions_allowed` is None while `observedGeneration` lags, the status was never written, or the controller could
-    not count (`failure` is its message): unknown, hence no eviction. `selector` None matches no pod.
-    `always_allows_unhealthy` is `unhealthyPodEvictionPolicy: AlwaysAllow`; `healthy` and `desired_healthy` serve the
-    other policy, IfHealthyBudget. `never_allows` means `maxUnavailable: 0` or `minAvailable: 100%`.
+    `disruptions_allowed` is None if the status is missing or out of date, or if the controller failed with the message
+    in `failure`. No eviction is allowed then. A `selector` of None matches no pod.
+
+    `always_allows_unhealthy` means `unhealthyPodEvictionPolicy: AlwaysAllow`. `healthy` and `desired_healthy` are
+    needed for the other policy, IfHealthyBudget. `never_allows` means `maxUnavailable: 0` or `minAvailable: 100%`.
     """
 
     namespace: str
@@ -168,15 +169,17 @@ class Pdb:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Cluster:
-    """A snapshot. `now` is Unix seconds by the API server's clock.
+    """A snapshot of the cluster, taken at `now` (Unix seconds by the API server's clock).
 
-    `pods` are keyed by UID, `nodes`, `csi_nodes` and the like by name, `claims` by `namespace/name`, `namespace_labels`
-    by namespace. `groups` are those that have an object of their own, by their text (`PodGroup ml/train`).
-    `dra_resources` are the extended resources that a DeviceClass serves. `templates` are those of the controllers that
-    want pods, by the controller's UID.
-    `enrolled` are the namespaces in which admission is known to give new pods to the second scheduler.
-    `workload_of` gives the workload of each pod that has a controller (by pod UID). `unreadable` names the kinds
-    that could not be listed, with the cause: such a list is unknown, never empty, and what depends on it refuses.
+    `pods` and `workload_of` are keyed by pod UID, and `claims` by `namespace/name`. Cluster-scoped objects and
+    `namespace_labels` are keyed by name. `groups` holds the pod groups that have an API object, under keys such as
+    `PodGroup ml/train`. `templates` holds the pod templates of the controllers that want pods, by controller UID.
+
+    `dra_resources` are the extended resources that a DeviceClass serves. `enrolled` are the namespaces whose new pods
+    are known to be assigned to the second scheduler at admission.
+
+    `unreadable` maps each kind that could not be listed to the cause. Such a list counts as unknown rather than empty,
+    so every check that depends on it refuses.
     """
 
     now: float
@@ -199,7 +202,7 @@ class Cluster:
     enrolled: frozenset[str] = frozenset()
 
     def described(self, group: Group) -> Group:
-        """Return a group as its own object describes it, or as its pods do if there is no such object."""
+        """Return a pod group as described by its API object, or unchanged if it has no such object."""
         return self.groups.get(str(group), group)
 
 
@@ -213,8 +216,9 @@ def newly_ready(cluster: Cluster, min_age: float) -> frozenset[str]:
 
 
 def list_of(workload: str, controller: str | None) -> str | None:
-    """Return the API resource whose list shows whether a workload still exists, or None if there is none.
+    """Return the API resource to list in order to find out whether a workload still exists, or None.
 
-    A workload of a kind that is not listed (an Argo Rollout) is taken to exist as long as one of its controllers does.
+    A workload of a kind that Bayplan does not list, such as an Argo Rollout, is assumed to exist as long as one of its
+    controllers does.
     """
     return LISTS_OF.get(workload) or LISTS_OF.get(controller or "")

@@ -1,4 +1,4 @@
-"""What can halt evictions from outside the policy in force: a pause, a rejected policy, a missing extender."""
+"""Conditions outside the active policy that can halt evictions: a pause, a rejected policy or a missing extender."""
 
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -6,7 +6,10 @@ from datetime import UTC, datetime
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Pause:
-    """A `bayplan pause`: who asked for it, when (Unix seconds) and why. Each may be unknown."""
+    """A pause requested with `bayplan pause`: who requested it, when (Unix seconds) and why.
+
+    Any of the three may be unknown.
+    """
 
     by: str = ""
     at: float | None = None
@@ -19,10 +22,11 @@ class Pause:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Controls:
-    """The controls at one moment. The defaults halt nothing, which suits snapshots and dry runs.
+    """The current state of everything outside the policy that can halt evictions.
 
-    `schedulers` are the scheduler names that live extender replicas serve; None if unknown. `unreadable` is why the
-    Leases that hold `schedulers` and `pause` could not be read. `rejection` is the newest policy's error.
+    The defaults halt nothing, which suits snapshots and dry runs. `schedulers` are the scheduler names that live
+    extender replicas serve, or None if unknown. `unreadable` is why the Leases that hold `schedulers` and `pause` could
+    not be read. `rejection` is why the newest policy was rejected.
     """
 
     pause: Pause | None = None

@@ -1,4 +1,4 @@
-"""The labels of enrolment, and the object by which the descheduler switches its admission policy."""
+"""Enrolment's labels, and the object through which the descheduler turns the admission policy on and off."""
 
 from dataclasses import dataclass
 from typing import Final
@@ -11,11 +11,11 @@ ENROLLED_KINDS: Final = frozenset({"ReplicaSet", "StatefulSet"})
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Enrolment:
-    """The parameter of the admission policy, and what the descheduler last found out about it.
+    """The parameter object of the enrolment admission policy, with its last known status.
 
-    Admission enrols pods while it is `enabled` and not `stopped`, which only an operator sets. `include` (empty: all)
-    and `exclude` narrow down the labelled namespaces. `working` means that a probe has passed through admission;
-    `message` says why not.
+    Pods are enrolled at admission while `enabled` is set and `stopped` is not. Only an operator sets `stopped`.
+    `include` and `exclude` restrict the labelled namespaces, and an empty `include` allows them all. `working` means
+    that a probe has confirmed that admission works. Otherwise `message` gives the reason.
     """
 
     enabled: bool = False
@@ -31,5 +31,5 @@ class Enrolment:
         return self.enabled and not self.stopped
 
     def covers(self, namespace: str) -> bool:
-        """Return whether the label has an effect on this namespace."""
+        """Return whether `include` and `exclude` allow a namespace to be enrolled."""
         return namespace not in self.exclude and (not self.include or namespace in self.include)

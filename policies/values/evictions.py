@@ -1,4 +1,4 @@
-"""The stages of an eviction: proposal, candidate, refusal or victim, and the ledger's record."""
+"""The types for each stage of an eviction: proposal, candidate, refusal, victim and ledger record."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
@@ -43,7 +43,10 @@ class Refusal:
 
 @dataclass(frozen=True, slots=True)
 class PlacementGain:
-    """A gain that needs no signals: `holds` tests whether a node suits a pod better; `otherwise` says why not."""
+    """A test of whether another node would suit a pod better, for rules that use no signals.
+
+    `holds` is the test. `otherwise` is the reason reported for nodes that fail it.
+    """
 
     otherwise: str
     holds: Callable[[Pod, Node], bool]
@@ -51,14 +54,16 @@ class PlacementGain:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Candidate:
-    """A running pod that a rule wants moved.
+    """A running pod that a rule proposes to move.
 
-    `rule` is the rule's name (`soft-slo`, `buoyancy`), `reason` one sentence with the numbers that decided,
-    `evidence` those numbers by name. `scores` are the pod's own `R_i` by additive resource against its node's
-    capacity, for the arithmetic about moves; a resource that was not measured is left out. `hypothetical` marks
-    another scheduler's pod that an observing run judges as if it were in scope. `needs_extender` is False if its rule
-    needs no signals, so that kube-scheduler alone places the replacement well. `surge` means that the replacement is to
-    start before the pod is evicted; `replacement` is its UID once it has.
+    `rule` is the rule's name (`soft-slo`, `buoyancy`). `reason` is one sentence with the deciding numbers, and
+    `evidence` holds those numbers by name. `scores` holds the pod's usage of each measured additive resource, relative
+    to its node's capacity.
+
+    `hypothetical` marks another scheduler's pod that observe mode treats as if it were in scope. `needs_extender` is
+    False if the rule uses no signals, in which case kube-scheduler can place the replacement well by itself. `surge`
+    means that the replacement starts before the pod is evicted. `replacement` is then the new pod's UID, once it
+    exists.
     """
 
     pod: Pod
@@ -79,9 +84,9 @@ class Candidate:
 class Overload:
     """An oversubscribed node's contested resource, and the pods that use it, largest first.
 
-    `gap` is how far `score` exceeds the threshold, or 1 if that is lower; `needed` is how much a move must remove.
-    `pressure` is the part of `score` that is not usage. `leverage` is how far the score falls per unit of usage
-    removed.
+    `gap` is how far `score` exceeds the lower of the threshold and 1. `needed` is how much of the score a move must
+    remove. `pressure` is the part of `score` that comes from pressure rather than usage. `leverage` is how far the
+    score falls per unit of usage removed.
     """
 
     resource: str
@@ -95,27 +100,27 @@ class Overload:
     unmeasured: tuple[Pod, ...] = ()
 
     def share(self, candidate: Candidate) -> float:
-        """Return the score of one of `pods` on the contested resource."""
+        """Return a candidate's score for the contested resource."""
         return candidate.evidence[POD_PREFIX + self.resource]
 
     def relief(self, candidate: Candidate) -> float:
-        """Return how far the node's score is expected to fall without one of `pods`."""
+        """Return how far the node's score is expected to fall if the candidate is evicted."""
         return self.share(candidate) * self.leverage
 
     def suffices(self, candidate: Candidate) -> bool:
-        """Return whether moving one of `pods` is enough by itself."""
+        """Return whether evicting this candidate alone would relieve the node enough."""
         large = self.additive and self.share(candidate) >= _LARGE_SHARE
         return large or self.relief(candidate) >= self.needed - 1e-9  # scores are sums of floats
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Proposal:
-    """A problem and the pods whose eviction would help, best first. The first to pass every rail is the victim.
+    """A problem found by a rule, with the pods whose eviction would help, best first.
 
-    `trouble` names the problem: a node and its contested resource, or an SLO of a workload. `refusal` is set if the
-    rule itself found that no eviction would help ("not a placement problem"). `node` or `workload` is the object that a
-    refusal without candidates is reported on; a proposal about a bare pod has neither. `overload` is set if a victim
-    must relieve the node by a minimum.
+    The first pod to pass every rail becomes the victim. `trouble` names the problem: a node's contested resource, or a
+    workload's SLO. `refusal` is set if the rule itself found that no eviction would help. Such a refusal is reported on
+    `node` or `workload`, both of which are None for a bare pod. `overload` is set if the victim must remove a minimum
+    amount of load.
     """
 
     rule: str
@@ -131,8 +136,8 @@ class Proposal:
 class Victim:
     """A candidate that passed every check, and the node that is expected to take its replacement.
 
-    `destination` is None only where the policy asks for none (`eviction.destination: off`) and no node is feasible.
-    `alternatives` names the first of the possible destinations, most headroom first.
+    `destination` is None only if the policy requires no destination (`eviction.destination: off`) and no node is
+    feasible. `alternatives` names the best possible destinations, most headroom first.
     """
 
     candidate: Candidate
@@ -151,7 +156,7 @@ class Outcome:
 
 
 class RecordState(StrEnum):
-    """How far the attempt got. `Intent`, `Unknown` and `Denied` count as if the eviction had happened."""
+    """The state of an eviction attempt. `Intent`, `Unknown` and `Denied` count as if the pod had been evicted."""
 
     INTENT = "Intent"
     ACCEPTED = "Accepted"
@@ -173,11 +178,11 @@ class Landing(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Verification:
-    """What later runs observed of the replacement pod.
+    """Observations of an evicted pod's replacement, made by later runs.
 
-    `ready_at` (Unix seconds) is when the replacement became Ready. After a timeout, any new pod of the workload counts.
-    `before` and `after` hold the figures that the eviction should improve (headroom of the source
-    node, slack of the pod) by name, as measured at the eviction and once the replacement was ready.
+    `ready_at` is when the replacement became Ready, in Unix seconds. After a timeout, any new pod of the workload
+    counts as the replacement. `before` and `after` hold the values that the eviction should improve, such as the source
+    node's headroom and the pod's slack. They are measured at the eviction and once the replacement is Ready.
     """
 
     landing: Landing = Landing.PENDING
@@ -191,14 +196,16 @@ class Verification:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionRecord:
-    """One attempted eviction.
+    """The ledger's record of one attempted eviction.
 
-    `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` in an observing run.
-    `at` is the server time that limits count from: the record's creation or, once the attempt is over, `ended_at`.
-    `writer` identifies the process that wrote the Intent; only that process may refund it. `alternatives` lists the
-    best possible destinations. `answer` is the Eviction API's response. `resource_version` is for the next write.
-    With `surge` the replacement starts first. Any leader may advance such a record, and while it is open the
-    descheduler reads `at` as the present.
+    `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` in observe mode. `at`
+    is the server time that limits count from: the record's creation time, or `ended_at` once the attempt is over.
+    `writer` identifies the process that wrote the Intent. Only that process may mark the attempt as not having
+    happened. `alternatives` lists the best possible destinations. `answer` is the Eviction API's response.
+    `resource_version` is needed for the next write.
+
+    `surge` is set if the replacement starts first. Any leader may advance such a record. While the surge is ongoing,
+    the descheduler treats `at` as the current time.
     """
 
     name: str
@@ -225,20 +232,20 @@ class EvictionRecord:
 
     @property
     def surging(self) -> bool:
-        """Whether it is a surge that has not ended yet."""
+        """Whether the record is for a surge that has not ended yet."""
         return self.surge is not None and self.state is RecordState.INTENT and self.surge.phase not in FINAL_PHASES
 
     @property
     def uses_limits(self) -> bool:
-        """Whether it counts against rolling limits: a surge that was undone has started a pod all the same."""
+        """Whether the record counts against rolling limits. An undone surge counts, because it still started a pod."""
         return self.counts or (self.surge is not None and self.surge.cause not in {None, Cause.NOT_DETACHED})
 
     @property
     def counts(self) -> bool:
-        """Whether the record counts against limits when enforcing: all do, except refusals and observations."""
+        """Whether the record counts against limits in enforce mode. Refused and observed evictions do not."""
         return self.state not in {RecordState.REFUSED, RecordState.OBSERVED}
 
     @property
     def hypothetical(self) -> bool:
-        """Whether it is an observation about another scheduler's pod, which enforcing would have left alone."""
+        """Whether this is an observed eviction of another scheduler's pod, which enforce mode would not evict."""
         return self.state is RecordState.OBSERVED and self.reason.startswith(ONLY_IF)

@@ -1,4 +1,4 @@
-"""Numbers as messages show them: rounded, and in the units that users think in.
+"""Formats numbers for messages, rounded and in familiar units.
 
 The results are for people. Nothing parses them, and they must not be stored or compared.
 """

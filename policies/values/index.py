@@ -38,12 +38,12 @@ class ClusterIndex:
         return cast("Item", self._memos[key])
 
     def shows(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> bool:
-        """Return whether this index was built from these same objects and can be reused."""
+        """Return whether this index was built from the given cluster and records, and so can be reused."""
         return self.cluster is cluster and self.records is records
 
     @cached_property
     def pods_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
-        """The live pods of each workload; pods without a controller under None."""
+        """The live pods of each workload. Pods without a controller are listed under None."""
         refs = self.cluster.workload_of
         groups: dict[WorkloadRef | None, list[Pod]] = {}
         by_identity: dict[int, list[Pod]] = {}  # siblings share their reference, whose hash is slow to compute
@@ -74,7 +74,10 @@ class ClusterIndex:
         return live_pods(pods[uid] for uid in self._uids_named(ref.name) if refs[uid] == ref and uid in pods)
 
     def _uids_named(self, workload: str) -> Sequence[str]:
-        """Return a workload's pod UIDs. The first call scans, as one is often enough; later calls use an index."""
+        """Return the UIDs of a workload's pods.
+
+        The first call scans all pods, because a single lookup is often all that is needed. Later calls use an index.
+        """
         self._pod_lookups += 1
         if self._pod_lookups > 1:
             return self._uids_by_name.get(workload, ())
@@ -82,7 +85,7 @@ class ClusterIndex:
 
     @cached_property
     def _uids_by_name(self) -> Mapping[str, list[str]]:
-        """The UIDs of the pods by their workload's name, which unlike its reference is quick to hash."""
+        """Pod UIDs by workload name. A name is faster to hash than a `WorkloadRef`."""
         found: dict[str, list[str]] = defaultdict(list)
         for uid, ref in self.cluster.workload_of.items():
             found[ref.name].append(uid)
@@ -101,7 +104,7 @@ class ClusterIndex:
 
     @cached_property
     def pods_on(self) -> Mapping[str | None, tuple[Pod, ...]]:
-        """The pods that take room on each node: the bound ones, and the nominated ones as if they were bound."""
+        """The pods that occupy each node. Nominated pods are treated as if they were bound."""
         return _grouped([pod if pod.node else _as_if_bound(pod) for pod in self._live], attrgetter("node"))
 
     @cached_property
@@ -112,7 +115,7 @@ class ClusterIndex:
 
     @cached_property
     def claims_owned_by(self) -> Mapping[str, tuple[Claim, ...]]:
-        """The claims that each pod (by UID) owns, and that are deleted with it."""
+        """The PVCs that each pod owns, by pod UID. They are deleted along with the pod."""
         owned = ((owner, claim) for claim in self.cluster.claims.values() for owner in claim.owners)
         return {uid: tuple(claim for _, claim in pairs) for uid, pairs in _grouped(owned, lambda one: one[0]).items()}
 
@@ -130,7 +133,7 @@ class ClusterIndex:
 
     @cached_property
     def _pdbs(self) -> Mapping[tuple[str, Label | None], tuple[Pdb, ...]]:
-        """The PDBs by namespace and by each label of `LabelSelector.needed`; under None if there is none."""
+        """The PDBs by namespace and by a label that their selector requires, or None if it requires no label."""
         needed = (
             ((pdb.namespace, label), pdb)
             for pdb in self.cluster.pdbs
@@ -141,7 +144,7 @@ class ClusterIndex:
 
     @cached_property
     def hypothetical_records(self) -> int:
-        """The number of observations about other schedulers' pods."""
+        """The number of observed evictions of other schedulers' pods."""
         return sum(record.hypothetical for record in self.records)
 
     @cached_property
@@ -171,7 +174,7 @@ class ClusterIndex:
 
     @cached_property
     def record_that_made(self) -> Mapping[str, EvictionRecord]:
-        """The record of the eviction that each replacement pod resulted from, by the pod's UID."""
+        """The eviction record that led to each replacement pod, by the replacement's UID."""
         made = {record.verification.replacement_uid: record for record in self.ledger}
         return {uid: record for uid, record in made.items() if uid is not None}
 

@@ -32,7 +32,7 @@ class PlanPhase(StrEnum):
 
     @property
     def ended(self) -> bool:
-        """Whether nothing more will happen under this plan."""
+        """Whether the phase is terminal."""
         return self in {PlanPhase.COMPLETED, PlanPhase.TIMED_OUT, PlanPhase.ABORTED}
 
 
@@ -46,10 +46,11 @@ class PlanAction(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanEntry:
-    """What happens to one pod, in the order of the plan's steps.
+    """One step of a plan, which places, moves or evicts one pod.
 
-    `source` is None for a placement, `target` None for an eviction. `controller` comes from the pod's `ownerReferences`
-    and is None for a bare pod. `reason` is a human-readable sentence. With `surge`, the replacement starts first.
+    `source` is None for a placement, and `target` is None for an eviction. `controller` comes from the pod's
+    `ownerReferences` and is None for a bare pod. `reason` is a human-readable sentence. With `surge`, the replacement
+    starts first.
     """
 
     action: PlanAction
@@ -83,9 +84,9 @@ class PlanEntry:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Quota:
-    """The absolute number of live pods of one controller and request vector that the plan wants on a node.
+    """The total number of a controller's live, equally sized pods that a plan wants on one node.
 
-    The number still expected is `wanted` minus the bound pods. `priority` is the pods' priority.
+    The number still expected is `wanted` minus the pods already bound. `priority` is the pods' priority.
     """
 
     controller: WorkloadRef
@@ -98,10 +99,10 @@ class Quota:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Headcount:
-    """The number of pods of one controller and request vector in the plan, and how many of them get no node.
+    """The number of a controller's equally sized pods that a plan leaves without a node.
 
-    `replicas` is what the controller wanted when the plan was made, None where its kind has no such number.
-    With `or_smaller`, smaller pods count too: `requests` is the most that a replacement may request.
+    `replicas` is the controller's desired replica count when the plan was made, or None if its kind has none. With
+    `or_smaller`, smaller pods count too, and `requests` is the most that a replacement may request.
     """
 
     controller: WorkloadRef
@@ -136,15 +137,15 @@ class PlanProgress:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Plan:
-    """A `PlacementPlan`. Revision 0 is empty and holds pods during a blocking run; revision 1 has the entries.
+    """A `PlacementPlan` object.
 
-    Each repair adds a revision. `block_for` is the longest hold, in seconds.
+    Revision 0 has no entries and only holds back pending pods during a blocking run, for at most `block_for` seconds.
+    Revision 1 has the entries, and each repair adds a revision.
 
-    Bare pending pods are pinned by UID (their entry has no controller), all others by quota. `abort` is the reason that
-    a user gave for stopping the plan. `started_at` is its creationTimestamp. `vector` holds the solver's objective
-    values, for display. `ignored_resources` were left out of the solve, so they are neither validated nor reserved.
-    Pods with a priority up to `preempts_up_to` are placeholders: their room counts as free, and planned pods may
-    preempt them.
+    Bare pending pods are assigned to nodes by UID, and all other pods by quota. `abort` is the reason that a user gave
+    for stopping the plan. `started_at` is its creationTimestamp. `vector` holds the solver's objective values, for
+    display. The solver left out `ignored_resources`, so they are neither validated nor reserved. Pods with a priority
+    up to `preempts_up_to` are placeholders, which planned pods may preempt.
     """
 
     name: str
@@ -190,7 +191,7 @@ class Plan:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanSlot:
-    """The singleton that names the active plan; `plan` is None if there is none.
+    """The singleton object that names the active plan. `plan` is None if no plan is active.
 
     `renewal` changes with every renewal, so a watcher can tell that the holder is alive without comparing clocks.
     """
@@ -204,5 +205,5 @@ class PlanSlot:
 
     @property
     def version(self) -> str | None:
-        """The version of the plan that is in force, None where there is none."""
+        """The version of the active plan, or None if no plan is active."""
         return None if self.plan is None else f"{self.plan_uid}/{self.revision}"

@@ -55,13 +55,13 @@ def relevant_annotations(annotations: Mapping[str, str] | None) -> Mapping[str, 
 
 
 def volume_names(value: str) -> tuple[str, ...]:
-    """Parse a comma-separated list of volume names; empty where the value is anything else."""
+    """Parse a comma-separated list of volume names. Return an empty tuple if the value is invalid."""
     names = tuple(name.strip() for name in value.split(","))
     return names if all(map(_VOLUME_NAME.fullmatch, names)) else ()
 
 
 def duration(value: str) -> float | None:
-    """Parse a positive Go duration such as `1h30m` into seconds; None where the value is anything else."""
+    """Parse a positive Go duration such as `1h30m` into seconds. Return None if the value is invalid."""
     if not _DURATION.fullmatch(value):
         return None
     return sum(float(number) * _UNITS[unit] for number, unit in _DURATION_PART.findall(value)) or None
@@ -81,10 +81,11 @@ POD_GROUP_KINDS: Final = frozenset({POD_GROUP, COSCHEDULED, LEADER_WORKER_SET, J
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Group:
-    """A gang or another group of pods that fail together, from a pod's metadata or from the group's own object.
+    """A gang or other group of pods that fail together.
 
-    `singly` is whether a member may be disrupted without the others, and `minimum` how many members must be placed
-    before any is useful; None means unknown. `whole` means that all existing members must be placed.
+    It is read from a pod's metadata or from the group's API object. `singly` is whether a member may be disrupted
+    without the others. `minimum` is how many members must be placed before any is useful. Both are None if unknown.
+    `whole` means that all existing members must be placed.
     """
 
     kind: str
@@ -99,7 +100,7 @@ class Group:
 
 
 class Phase(StrEnum):
-    """`status.phase`."""
+    """A pod's `status.phase`."""
 
     PENDING = "Pending"
     RUNNING = "Running"
@@ -122,7 +123,10 @@ class Owner:
 
 @dataclass(frozen=True, slots=True)
 class Toleration:
-    """A toleration; an empty key with `Exists` tolerates everything, an empty effect every effect."""
+    """A pod's toleration of taints.
+
+    An empty key with `Exists` matches every taint. An empty effect matches every effect.
+    """
 
     key: str = ""
     operator: str = "Equal"
@@ -134,8 +138,8 @@ class Toleration:
 class PodTerm:
     """A required pod affinity or anti-affinity term.
 
-    `selector` None matches no pod. `namespaces` is the list the term names; with `namespace_selector` None and an
-    empty list it is the pod's own namespace, which the decoder fills in. `namespace_selector` of `{}` means all.
+    A `selector` of None matches no pod. If the term has neither namespaces nor a namespace selector, the decoder puts
+    the pod's own namespace in `namespaces`. An empty `namespace_selector` matches all namespaces.
     """
 
     topology_key: str
@@ -163,7 +167,7 @@ class SpreadConstraint:
 
 @dataclass(frozen=True, slots=True)
 class HostPort:
-    """A port a pod takes on its node; an empty address means all of them."""
+    """A port that a pod occupies on its node. An empty address means all addresses."""
 
     port: int
     protocol: str = "TCP"
@@ -172,11 +176,11 @@ class HostPort:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Constraints:
-    """A pod's hard scheduling constraints. Pods of one template share one object.
+    """A pod's hard scheduling constraints. Pods from the same template share one instance.
 
-    `node_terms` None means no required node affinity; an empty tuple matches no node. `node_features` are the
-    features that a node must declare to run the pod. `added_node_terms` are those of the scheduler's profile: they
-    hold beside `node_terms`, but do not narrow the nodes that a spread constraint counts.
+    `node_terms` is None if there is no required node affinity, whereas an empty tuple matches no node. `node_features`
+    are the features that a node must declare to run the pod. `added_node_terms` come from the scheduler's profile. They
+    apply in addition to `node_terms`, but do not restrict the nodes that a spread constraint counts.
     """
 
     node_selector: tuple[tuple[str, str], ...] = ()
@@ -209,25 +213,27 @@ UNCONSTRAINED = Constraints()
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Pod:
-    """A pod. Times are Unix seconds by the API server's clock, None where the event has not happened.
+    """A pod, trimmed to the fields that decisions need.
 
-    `requests` is what the scheduler counts: the sidecar formula over containers and init containers, plus
-    overhead, plus one `pods` slot; while an in-place resize is unfinished, the larger of wanted and allocated.
-    `request_parts` has its terms, unless there is only one container. `as_created` means that the spec is known not to
-    have changed since admission. `soft_spread` tells of a `ScheduleAnyway` spread constraint.
-    `local_storage` names volumes whose data a replacement does not get: they stay on the node (emptyDir, hostPath) or
-    end with the pod (ephemeral ones); `claims` names PersistentVolumeClaims, those of ephemeral volumes included;
-    `node_volumes` describes the emptyDir and hostPath volumes among `local_storage`;
-    `disks` are in-tree volumes without a claim that a CSI driver attaches;
-    `devices` names what it claims by ResourceClaims (`spec.resourceClaims`, and extended resources that DRA
-    serves). `groups` are those that it belongs to.
-    `detached` holds the marks of a surge; `owner` and `labels` are then those from before it.
-    `static` covers mirror pods and pods from a file.
-    `preempts` is False for `preemptionPolicy: Never`.
-    `pauses` means that it runs only the pause image; that is read only at a negative priority.
-    `unschedulable_since` is the last transition of PodScheduled to False once kube-scheduler has refused the pod; it
-    may have waited for scheduling gates since then (`refused_at`). `unscheduled` is what the condition says (reason and
-    message): a changed text means a new scheduling attempt.
+    Times are Unix seconds by the API server's clock, or None if the event has not happened. `unschedulable_since` is
+    when PodScheduled last became False, and is set once kube-scheduler has rejected the pod. It may include time spent
+    behind scheduling gates (see `refused_at`). `unscheduled` holds that condition's reason and message, so a change in
+    it indicates a new scheduling attempt.
+
+    `requests` is the total that kube-scheduler counts, including init containers, sidecars, overhead and one `pods`
+    slot. During an in-place resize it is the larger of the desired and allocated amounts. `request_parts` breaks the
+    total down, unless there is only one container. `as_created` means that the spec is known not to have changed since
+    admission.
+
+    `local_storage` names the volumes whose data a replacement would not get (emptyDir, hostPath and ephemeral).
+    `node_volumes` describes the emptyDir and hostPath volumes among them. `claims` names the PersistentVolumeClaims,
+    including those of ephemeral volumes. `disks` are in-tree volumes without a claim that a CSI driver attaches.
+    `devices` names the pod's ResourceClaims and the extended resources that DRA serves.
+
+    `detached` is set while a surge has detached the pod. `owner` and `labels` then keep their earlier values. `static`
+    covers static and mirror pods. `preempts` is False for `preemptionPolicy: Never`. `soft_spread` means that the pod
+    has a `ScheduleAnyway` spread constraint. `pauses` means that it runs only the pause image, which is checked only
+    for pods with negative priority.
     """
 
     namespace: str
@@ -283,7 +289,7 @@ class Pod:
 
     @property
     def ungated_untried(self) -> bool:
-        """Whether the pod's scheduling gates are removed and kube-scheduler has not tried it since."""
+        """Whether the pod's scheduling gates have been removed but kube-scheduler has not tried to schedule it yet."""
         return not self.gated and self.unscheduled.startswith(GATED)
 
     @property
@@ -293,5 +299,5 @@ class Pod:
 
 
 def live_pods(pods: Iterable[Pod]) -> list[Pod]:
-    """Return the pods that have not ended; faster than reading `Pod.ended` for a whole cluster."""
+    """Return the pods that have not ended. This is faster than checking `Pod.ended` on each pod."""
     return [pod for pod in pods if pod.phase not in _TERMINAL]

@@ -82,7 +82,7 @@ class Resources(_Hashed):
             return found
 
     def __getitem__(self, name: str) -> int:
-        """Return the amount of one resource, 0 where it is not named."""
+        """Return the amount of a resource, or 0 if it is absent."""
         return self.amounts.get(name, 0)
 
     def __add__(self, other: "Resources") -> "Resources":
@@ -98,15 +98,15 @@ class Resources(_Hashed):
         return Resources({name: max(self[name], other[name]) for name in names})
 
     def without(self, names: Collection[str]) -> "Resources":
-        """Return the amounts of all other resources."""
+        """Return a copy without the named resources."""
         if not names:
             return self
         return Resources({name: amount for name, amount in self.amounts.items() if name not in names})
 
     def lacking(self, room: "Resources") -> tuple[str, ...]:
-        """Return the resources, in alphabetical order, of which `room` has less than is requested here.
+        """Return the sorted names of the resources for which these requests exceed `room`.
 
-        A request of 0 fits everywhere, also where a node is over its capacity.
+        A request of 0 always fits, even on a node that is over its capacity.
         """
         return tuple(sorted(name for name, wanted in self.amounts.items() if wanted > 0 and wanted > room[name]))
 
@@ -130,7 +130,10 @@ def total(parts: Iterable[Resources]) -> Resources:
 
 @dataclass(frozen=True, slots=True)
 class ContainerRequests:
-    """What one container requests. An init container `ends` before the next one starts, unless it is a sidecar."""
+    """The requests of one container.
+
+    `ends` is True for an init container that is not a sidecar, since it exits before the next container starts.
+    """
 
     name: str
     requests: Resources
@@ -139,14 +142,14 @@ class ContainerRequests:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RequestParts:
-    """The requests in a pod's spec: of its containers in the order in which they start, and of the pod as a whole."""
+    """A pod's requests, broken down into containers (in start order), pod-level requests and overhead."""
 
     containers: tuple[ContainerRequests, ...] = ()
     pod_level: Resources = NOTHING
     overhead: Resources = NOTHING
 
     def total(self) -> Resources:
-        """Return what kube-scheduler counts for a new pod, its `pods` slot included."""
+        """Return the total requests that kube-scheduler counts for a new pod, including one `pods` slot."""
         running, peak = NOTHING, self.pod_level  # the API accepts no pod-level request below that of the containers
         for container in self.containers:
             together = running + container.requests
@@ -203,7 +206,7 @@ class Requirement:
 
 @dataclass(frozen=True, slots=True)
 class LabelSelector:
-    """All requirements must hold; without any it matches everything, as an empty Kubernetes selector does.
+    """A label selector, which matches if all its requirements hold. An empty selector matches everything.
 
     Kubernetes distinguishes an empty selector (everything) from an absent one (nothing), which is None here.
     """
@@ -215,14 +218,17 @@ class LabelSelector:
         return all(requirement.matches(labels) for requirement in self.requirements)
 
     def needed(self) -> tuple[Label, ...]:
-        """Return the labels of the first `In` requirement, if any; every matching object has exactly one of them."""
+        """Return the labels allowed by the selector's first `In` requirement, if it has one.
+
+        Every matching object has exactly one of these labels.
+        """
         first = next((each for each in self.requirements if each.operator is Operator.IN), None)
         return () if first is None else tuple((first.key, value) for value in dict.fromkeys(first.values))
 
 
 @dataclass(frozen=True, slots=True)
 class NodeSelectorTerm:
-    """One alternative of a required node affinity: all expressions on labels and all on fields must hold.
+    """One term of a required node affinity. A node must satisfy all of its label and field expressions.
 
     A term without any requirement matches no node (Kubernetes' rule).
     """

@@ -26,12 +26,14 @@ class Freshness(IntEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Grid:
-    """The result of one query: a row per object, a column per evaluation time, oldest first.
+    """The result of one query, with one row per object and one column per evaluation time, oldest first.
 
-    `values` (N x T, the query's own unit) is NaN wherever there is no finite number. `states` (N x T) holds
-    `Freshness` codes. `ages` (N x T, seconds at the evaluation time) is NaN where the age is not known.
-    `verified` is False for a query without an `age` query beside it: its values may score, but neither refuse a
-    node nor evict a pod. `objects` are node names, `namespace/name` of pods, or `namespace/name` of workloads.
+    `objects` are node names, or the `namespace/name` of pods or workloads. `values` is in the query's own unit, with
+    NaN wherever there is no finite number. `states` holds `Freshness` codes. `ages` holds each sample's age in seconds
+    at evaluation time, or NaN if unknown.
+
+    `verified` is False if the query has no accompanying `age` query. Its values may then be used to score nodes, but
+    not to filter out a node or evict a pod.
     """
 
     objects: tuple[str, ...] = ()
@@ -63,17 +65,17 @@ class Grid:
         return None if np.isnan(value) else value
 
     def state(self, name: str) -> Freshness:
-        """Return the state of an object's newest value; an object without a row is missing."""
+        """Return the freshness of an object's latest value, or MISSING if the object has no row."""
         at = self.row.get(name)
         return Freshness.MISSING if at is None else Freshness(int(self.states[at, -1]))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class ResourceReadings:
-    """The grids of one contended resource.
+    """The query results for one resource.
 
-    `node` and `pressure` cover every evaluation time; `pod` (what each pod takes) and `workload` (use by namespace
-    and controller) only the newest, so they have one column. A query that the policy does not have is None.
+    `node` and `pressure` cover every evaluation time. `pod` and `workload` hold the usage per pod and per controller at
+    the latest time only, so they have one column. A field is None if the policy does not define its query.
     """
 
     node: Grid
@@ -84,7 +86,9 @@ class ResourceReadings:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class SignalHistory:
-    """All readings up to `times[-1]`: `times` are evaluation times in Unix seconds, `step` apart, oldest first.
+    """All signal readings over a period of time.
+
+    `times` are the evaluation times in Unix seconds, `step` apart and oldest first.
 
     `resources` are keyed by the policy's resource names, `slos` by SLO name (in the indicator's own unit). `failures`
     gives the cause for each query without a usable result. `lost` is set if all queries failed because the source is
@@ -122,7 +126,7 @@ class Undecided:
 
 
 class Confidence(StrEnum):
-    """How much of a node's configured resources is measured and fresh."""
+    """Whether all, some or none of a node's configured resources have fresh measurements."""
 
     FULL = "full"
     PARTIAL = "partial"
@@ -131,12 +135,13 @@ class Confidence(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeStanding:
-    """One node's scores at one moment, including assumed load. Symbols are those of docs/design/buoyancy.md.
+    """One node's scores at one moment, including the load assumed for newly placed pods.
 
-    `scores` are `R_n` by resource, fresh values only, assumed load included; `headroom` is `O_n = 1 - max R`,
-    `slack` the least `s_bar` of the node's pods. `filter_buoyancy` and `score_buoyancy` are `B_n` as the filter
-    and the score take it (`includeSlack`). `refusable` is False where an unverified value decides: such a node may
-    be scored but never refused. `assumed` is the part of `scores` that is not measured yet.
+    `scores` holds the fresh scores by resource, and `assumed` the part of them that is not measured yet. `headroom` is
+    1 minus the highest score. `slack` is the lowest average slack of the node's pods. `filter_buoyancy` and
+    `score_buoyancy` are the node's buoyancy as used for filtering and for scoring (see `includeSlack`). `refusable` is
+    False if the result depends on a value of unknown age. Such a node may be scored but never filtered out.
+    docs/design/buoyancy.md has the formulas.
     """
 
     node: str

@@ -1,4 +1,4 @@
-"""The descheduler's state, as its report, its metrics and the page show it."""
+"""The descheduler's state, as shown in its report, its metrics and the web page."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -28,18 +28,18 @@ class State(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """Every state that applies, at least one, with its cause."""
+    """All states that currently apply to the descheduler, each with its cause. There is always at least one."""
 
     causes: Mapping[State, str]
 
     @property
     def state(self) -> State:
-        """The one state to show."""
+        """The state to display, which is the first applicable one in the order of `State`."""
         return next(state for state in State if state in self.causes)
 
     @property
     def cause(self) -> str:
-        """The cause of that state."""
+        """The cause of the displayed state."""
         return self.causes[self.state]
 
     def __str__(self) -> str:

@@ -1,4 +1,4 @@
-"""A surge, the move that starts the replacement first: its phases, and the marks on the pod that it detaches."""
+"""Types and labels for surges. A surge is a move that starts the replacement before evicting the old pod."""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -13,7 +13,10 @@ SURGE: Final = "bayplan.dev/surge"  # an annotation by which a workload opts out
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Detachment:
-    """The marks of a detached pod. `move` is its record as `namespace/name`; `deadline` is 0 if it is missing."""
+    """The metadata that a surge puts on a pod when it detaches the pod from its ReplicaSet.
+
+    `move` is the `namespace/name` of the surge's record. `deadline` is 0 if it is missing from the pod.
+    """
 
     template_hash: str
     move: str = ""
@@ -21,7 +24,7 @@ class Detachment:
 
 
 class SurgePhase(StrEnum):
-    """How far a surge has got."""
+    """The phase of a surge."""
 
     RECORDED = "Recorded"
     DETACHED = "Detached"
@@ -61,11 +64,11 @@ FAILURES: Final = NOT_STARTING | {Cause.UNSCHEDULABLE, Cause.BAD_NODE, Cause.REF
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Surge:
-    """The part of a record that only a surge has. Times are Unix seconds by the API server's clock.
+    """The surge-specific part of an eviction record. Times are Unix seconds by the API server's clock.
 
-    `generation` is the Deployment's at the start. `plan` names the plan that drives the move, if one does.
-    `confined` means that only the record's alternatives keep the pod's topology spread once the old pod is gone.
-    `message` says what the move waits for, or why it ended.
+    `generation` is the Deployment's generation when the surge began. `plan` names the plan that drives the move, if
+    any. `confined` means that the replacement must go to one of the record's `alternatives`, so that its topology
+    spread still holds once the old pod is gone. `message` says what the move is waiting for, or why it ended.
     """
 
     phase: SurgePhase
@@ -80,7 +83,10 @@ class Surge:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Strategy:
-    """What a Deployment says about extra pods. `max_surge` is resolved against its replicas, and 0 for `Recreate`."""
+    """The rollout settings of a Deployment that affect a surge.
+
+    `max_surge` is a number of pods, with percentages already resolved. It is 0 for the `Recreate` strategy.
+    """
 
     recreate: bool = False
     max_surge: int = 1

@@ -1,4 +1,4 @@
-"""Pod templates of controllers, trimmed to what decides where their pods fit."""
+"""Controllers' pod templates, trimmed to the fields that affect scheduling."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -9,11 +9,11 @@ from policies.values.resources import NO_PARTS, LabelSelector, RequestParts
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodTemplate:
-    """What a controller creates, with the API server's defaults and before admission.
+    """A controller's pod template, with API server defaults applied but before admission.
 
-    `controller_uid` and `selector` are the controller's. `edited` means that running pods may come from an earlier
-    template, as those of a ReplicaSet without a Deployment do. `node` is `spec.nodeName`.
-    `probed` means that it has a readiness probe or gate. The rest is as in `Pod`.
+    `controller_uid` and `selector` belong to the controller. `edited` means that running pods may come from an earlier
+    template, as can happen with a standalone ReplicaSet. `node` is `spec.nodeName`. `probed` means that the template
+    has a readiness probe or gate. The other fields have the same meaning as in `Pod`.
     """
 
     controller_uid: str

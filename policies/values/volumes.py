@@ -39,18 +39,18 @@ class Claim:
 
     @property
     def shared(self) -> bool:
-        """Whether pods on several nodes may use it at once."""
+        """Whether pods on several nodes may use the claim at once."""
         return bool(self.access_modes & _SHARED)
 
     @property
     def exclusive(self) -> bool:
-        """Whether only one pod in the cluster may use it at a time."""
+        """Whether only one pod in the cluster may use the claim at a time."""
         return "ReadWriteOncePod" in self.access_modes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Volume:
-    """A PersistentVolume. `node_terms` None means that it can be reached from every node.
+    """A PersistentVolume. `node_terms` is None if the volume can be reached from every node.
 
     `driver` is its CSI driver, if any; for an in-tree volume, the driver that Kubernetes migrated it to. `handle` is
     the driver's ID for it, or empty if unknown: two volumes with the same handle are one disk.
@@ -67,7 +67,7 @@ class Volume:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StorageClass:
-    """A StorageClass; `allowed_topologies` None means every node.
+    """A StorageClass. `allowed_topologies` is None if every node is allowed.
 
     `driver` provisions its volumes. A `static` class has no provisioner: its volumes are created by hand, per node.
     """
@@ -93,9 +93,10 @@ class CsiNode:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CsiDriver:
-    """A CSIDriver. If it is `needed`, pods with its volumes can only go to nodes where it is registered.
+    """A CSIDriver object.
 
-    If it is `finite`, volumes are provisioned only where the driver reports capacity.
+    `needed` means that pods with its volumes can only run on nodes where the driver is registered. `finite` means that
+    volumes are provisioned only where the driver reports capacity.
     """
 
     name: str

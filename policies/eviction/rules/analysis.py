@@ -1,4 +1,4 @@
-"""The analysis of cluster, signal history and ledger that the rules share, and the building of candidates.
+"""Analyses the cluster, signal history and ledger for the eviction rules, and builds their candidates.
 
 Per-pod usage is a large query, so it is fetched in a second step, and only for the contested resources of nodes with a
 problem.
@@ -46,10 +46,10 @@ from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecid
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class SignalAnalysis:
-    """A cluster with its measured saturation, its contention corrected by the ledger, and every objective.
+    """The result of analysing a cluster's signals: node saturation, contention and the state of each SLO.
 
-    `pod_scores` is keyed by resource and `namespace/name`, at least for `resources_to_query`. `saturation` has
-    no rows for the nodes that are left out.
+    `contention` excludes the load of pods that the ledger shows as evicted. `pod_scores` is keyed by resource and
+    `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
     """
 
     cluster: Cluster
@@ -70,7 +70,7 @@ def analyse_signals(
     policy: Policy,
     bound_pods: LiveBoundPods | None = None,
 ) -> SignalAnalysis:
-    """Analyse a history at its newest evaluation. `with_pod_use` adds the pod scores.
+    """Analyse a signal history as of its latest evaluation. Pod scores are added later by `with_pod_use`.
 
     The history is trimmed to the policy's span, so that a long-running loop decides as a single run does.
     Pass `bound_pods` to avoid indexing the cluster's pods again.
@@ -99,10 +99,10 @@ def _judged_nodes(cluster: Cluster, history: SignalHistory, policy: Policy) -> t
 def undecided(
     recent: SignalHistory, *, cluster: Cluster, records: Iterable[EvictionRecord], policy: Policy
 ) -> Undecided:
-    """Return the objects for which older evaluations can change what the shipped rules decide.
+    """Return the nodes, pods and workloads whose older history could affect the built-in rules' decisions.
 
-    A node whose newest headroom is above `clearAbove` is healthy regardless of its past; subtracting the load of
-    departed pods later only adds headroom. An SLO's debounce matters only while its newest average breaches.
+    A node whose latest headroom is above `clearAbove` is healthy regardless of its past, and subtracting the load of
+    departed pods can only add headroom. An SLO's history matters only while its latest average is in breach.
     """
     policy = with_rate_windows(policy, recent.rate_windows)
     measured = compute_saturation(
@@ -121,7 +121,10 @@ def undecided(
 
 
 def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the nodes where a departed pod can change a decision: hot, in trouble, or with a breaching pod."""
+    """Return the nodes where the load of a departed pod could change a decision.
+
+    These are the nodes that are or recently were overloaded, and the nodes that run a pod in breach of an SLO.
+    """
     breaching = (pod.node or "" for objective in analysis.objectives for pod in objective.breaching())
     return analysis.contention.troubled.union(analysis.contention.hot, breaching)
 
@@ -165,7 +168,7 @@ def _departed_loads(seen: SignalAnalysis, resource: str, traces: Traces) -> Iter
 
 
 def _last_notable_departure(left: Iterable[DepartedLoad], saturation: Saturation) -> Mapping[str, float]:
-    """Return for each node the last time at which a departed pod used a notable share of it."""
+    """Return, for each node, the last time a departed pod used a significant share of its capacity."""
     found: dict[str, float] = {}
     for one in left:
         times = saturation.times[-len(one.scores) :]
@@ -186,7 +189,7 @@ def buoyancy_trigger(policy: Policy, *, step: float) -> Trigger:
 
 
 def arithmetic(signals: Signals) -> ResourceArithmetic:
-    """Return which resources may be added and subtracted."""
+    """Return the policy's additive resources and the rate window of each resource."""
     resources = signals.resources
     return ResourceArithmetic(
         additive=frozenset(name for name, signal in resources.items() if signal.additive),
@@ -208,12 +211,12 @@ def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
 
 
 def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the `namespace/name` of every pod on the source nodes; the rules compare their usage."""
+    """Return the `namespace/name` of every pod on a source node, so that the rules can compare their usage."""
     return frozenset(str(pod) for node in troubled_source_nodes(analysis) for pod in analysis.bound_pods.on(node))
 
 
 def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAnalysis:
-    """Return the analysis with pod scores, from the newest usage of each resource."""
+    """Return the analysis with pod scores added, computed from the latest usage of each resource."""
     scores = {name: pod_scores(analysis, grid, resource=name) for name, grid in use.items()}
     return replace(analysis, pod_scores=scores)
 
@@ -221,7 +224,7 @@ def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAna
 def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mapping[str, float]:
     """Return the scores of the pods on known nodes that have a fresh value, by `namespace/name`.
 
-    Values of unknown age (no `age` query) give no scores, because pod scores choose victims.
+    Values of unknown age (no `age` query) give no scores, because these scores decide which pod is evicted.
     """
     if not grid.verified or not grid.objects:
         return {}
@@ -238,7 +241,7 @@ def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats
 
 
 def _capacities(grid: Grid, analysis: SignalAnalysis, resource: str) -> Floats:
-    """Return the capacity of each pod's node, NaN where pod or node are not known."""
+    """Return the capacity of each pod's node, or NaN if the pod or its node is unknown."""
     pods = (analysis.bound_pods.by_name.get(name) for name in grid.objects)
     nodes = (None if pod is None else analysis.cluster.nodes.get(pod.node or "") for pod in pods)
     return np.array([math.nan if node is None else capacity(node.allocatable, resource) for node in nodes])
@@ -269,10 +272,10 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
 
 
 def apply_fall_back(pods: Sequence[Pod], *, fall_back: Literal["next", "none"]) -> tuple[Pod, ...]:
-    """Return all pods under `next`, or only the first under `none`.
+    """Return the pods to try for eviction: all of them if `fall_back` is `next`, otherwise only the first.
 
-    The single attempt skips pods that can never be evicted (DaemonSet, static, system-critical, bare) if there is
-    another: the paper ranks a node's workloads, not its daemons.
+    When only one pod is tried, pods that can never be evicted (DaemonSet, static, system-critical, bare) are skipped
+    unless there is no other.
     """
     if fall_back == "next":
         return tuple(pods)
@@ -281,7 +284,7 @@ def apply_fall_back(pods: Sequence[Pod], *, fall_back: Literal["next", "none"]) 
 
 
 def is_evictable_kind(pod: Pod) -> bool:
-    """Return whether evicting a pod moves it, that is, whether its controller recreates it elsewhere."""
+    """Return whether a pod is of a kind that may be evicted and would be recreated on another node."""
     return (
         pod.owner is not None
         and pod.owner.kind != "DaemonSet"

@@ -1,4 +1,4 @@
-"""The buoyancy rule: evict the pod that uses most of an oversubscribed node's contested resource.
+"""The buoyancy rule: evict the largest consumer of an oversubscribed node's contested resource.
 
 It uses headroom alone. An SLO breach never evicts a neighbour, because it may come from a bad release or a slow
 backend. Protected pods stay in the ranking; the rails refuse them.
@@ -27,7 +27,7 @@ _IDLE_SCORE: Final = 0.005
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
-    """Return one proposal for each oversubscribed node, by name."""
+    """Return one proposal for each oversubscribed node, sorted by node name."""
     contention = analysis.contention
     if not contention.remembers:
         return tuple(_refused(analysis, node, _no_history(analysis)) for node in sorted(contention.hot))
@@ -40,7 +40,7 @@ def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
-    """Return why this rule cannot evaluate any node, or None if it can."""
+    """Return why the buoyancy rule is unable to evaluate the cluster, or None if it is able to."""
     if not analysis.policy.signals.resources:
         return None
     return _thin_coverage(analysis) if analysis.contention.remembers else _no_history(analysis)
@@ -97,7 +97,10 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
 
 
 def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy: Policy) -> list[Candidate]:
-    """Order the candidates that suffice alone by `eviction.moveCost`. They come largest first, and ties stay so."""
+    """Sort by `eviction.moveCost` the candidates that would each relieve the node on their own.
+
+    Candidates arrive largest first and keep that order at equal cost. Candidates that are too small stay at the end.
+    """
     enough = [*takewhile(overload.suffices, candidates)]
     costs = {one.pod.uid: move_cost(one.pod, policy) for one in enough}
     noted = [
@@ -118,10 +121,11 @@ def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
 def _overload(
     analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...], *, share: float
 ) -> Overload:
-    """Return what a move off the node must achieve to remove a share of its excess load.
+    """Return an `Overload` that says how much load an eviction must remove from the node.
 
-    Pressure is assumed to fall linearly to 0 at the gate. Non-additive scores only show which pods stand out, so for
-    those a victim also needs `minRelief` of the highest pod score.
+    `share` is the fraction of the excess load that must go. Pressure is assumed to fall linearly with usage, reaching 0
+    at the usage threshold above which it counts. Non-additive scores only show which pods stand out, so for such a
+    resource a victim also needs `minRelief` of the highest pod score.
     """
     policy, scores = analysis.policy, analysis.pod_scores[resource]
     additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]
@@ -152,7 +156,7 @@ def _trouble(analysis: SignalAnalysis, node: str) -> str:
     score = analysis.contention.scores_on(node)[resource]
     threshold = analysis.policy.buoyancy.deschedule_below
     pressure, _ = analysis.contention.pressure_on(node, resource)
-    part = f"{format_share(pressure)} of it for pressure; " if round(pressure, 2) > 0 else ""
+    part = f"{format_share(pressure)} of it due to pressure; " if round(pressure, 2) > 0 else ""
     return f"{node} is at {format_share(score)} of {resource} ({part}limit {format_share(1 - threshold)})"
 
 

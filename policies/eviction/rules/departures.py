@@ -1,4 +1,4 @@
-"""Pods that have left their nodes, whose load must not count against the remaining pods.
+"""Finds the pods that have left their nodes, so that their load is not blamed on the remaining pods.
 
 Bayplan's own evictions come from the ledger, whose evidence keys are defined here. Other departures (completion,
 deletion, scale-down) are inferred from the snapshot and from samples that still show the pod, so a single run finds the
@@ -29,7 +29,7 @@ DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period
 
 
 def evidence(*, node: Mapping[str, float], pod: Mapping[str, float], **figures: float | None) -> dict[str, float]:
-    """Return the evidence for a candidate: node and pod scores by resource, and those of `figures` that are known."""
+    """Build a candidate's evidence from the node's scores, the pod's scores and any `figures` that are not None."""
     known = {name: figure for name, figure in figures.items() if figure is not None}
     scores = {f"{NODE_PREFIX}{name}": score for name, score in node.items()}
     return known | scores | {f"{POD_PREFIX}{name}": score for name, score in pod.items()}
@@ -60,7 +60,7 @@ def requests_in(recorded: Mapping[str, float]) -> dict[str, float]:
 class PastEvictions:
     """Past evictions, and the time of the latest one for each node and workload.
 
-    `left_at` is when each pod (`namespace/name`, node) left, or infinity while it is terminating.
+    `left_at` maps a pod's `namespace/name` and node to the time it left, which is infinity while it is terminating.
     """
 
     departures: tuple[Departure, ...] = ()
@@ -72,10 +72,11 @@ class PastEvictions:
 def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvictions:
     """Return the evictions that removed, or may have removed, load from a node.
 
-    The ledger does not record when a pod exited, so the end of its grace period is assumed; a terminating pod has not
-    left yet. Erring late is safe, whereas erring early would cost the node another pod.
+    The ledger does not record when a pod exited, so the end of its grace period is assumed. A terminating pod has not
+    left yet. Assuming too late an exit is safe, whereas too early an exit could cause a needless second eviction.
 
-    Observed and refused evictions are skipped. Intent and Unknown count, so that one load never causes two evictions.
+    Observed and refused evictions are skipped. Records in the Intent and Unknown states count, so that the same load
+    never causes two evictions.
     """
     by_node: dict[str, float] = {}
     by_workload: dict[WorkloadRef, float] = {}
@@ -103,7 +104,10 @@ def _left_at(record: EvictionRecord, cluster: Cluster) -> float:
 
 @dataclass(frozen=True, slots=True)
 class PossibleDepartures:
-    """The names (`namespace/name`) that may belong to a departed pod: all except `staying`."""
+    """A container that matches every `namespace/name` that could belong to a departed pod.
+
+    It matches all names except those in `staying`.
+    """
 
     staying: frozenset[str] = field(default_factory=frozenset)
 
@@ -112,13 +116,19 @@ class PossibleDepartures:
 
 
 def possible_departures(cluster: Cluster, *, since: float) -> PossibleDepartures:
-    """Return the names of pods that may have left since a time. A pod bound later may reuse such a name."""
+    """Return the names of the pods that may have left their nodes since the given time.
+
+    The name of a pod that was bound after that time is included, because an earlier pod may have had the same name.
+    """
     return PossibleDepartures(frozenset(str(pod) for pod in _staying_pods(cluster) if _bound_at(pod) <= since))
 
 
 @dataclass(frozen=True, slots=True)
 class DepartedSince:
-    """Like `possible_departures`, but looks up each `namespace/name` among the bound pods on demand."""
+    """A container that matches the `namespace/name` of each pod that may have left its node since `since`.
+
+    Names are looked up on demand, so no set of all pods has to be built.
+    """
 
     bound: Mapping[str, Pod]
     since: float
@@ -181,5 +191,5 @@ def _stays(pod: Pod) -> bool:
 
 
 def _bound_at(pod: Pod) -> float:
-    """Return when a pod was bound, or else created: static pods have no binding time."""
+    """Return when a pod was bound. Fall back to its creation time, as static pods have no binding time."""
     return pod.created_at if pod.bound_at is None else pod.bound_at

@@ -1,4 +1,4 @@
-"""Evaluation of service level objectives by pod or workload: average slack and lasting breaches.
+"""Evaluates service level objectives (SLOs) per pod or workload, finding average slack and sustained breaches.
 
 Series that match no live pod or workload are ignored, because those of deleted pods linger.
 """
@@ -28,7 +28,10 @@ PodMatcher: TypeAlias = Callable[[Pod], bool]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class LiveBoundPods:
-    """Live bound pods, protected ones included, by node and by `namespace/name`, and their workloads by UID."""
+    """An index of the live, bound pods by node and by `namespace/name`.
+
+    Protected pods are included. `workload_of` maps a pod's UID to its workload.
+    """
 
     by_node: Mapping[str, tuple[Pod, ...]]
     by_name: Mapping[str, Pod]
@@ -61,7 +64,10 @@ class LiveBoundPods:
 
 @dataclass(frozen=True, slots=True)
 class SloSubject:
-    """What one series of an indicator measures: its row, a pod (or a workload's pods), and their workload."""
+    """The pod or workload that one time series of an SLO measures.
+
+    `row` is the series' row in the query result.
+    """
 
     row: int
     pods: tuple[Pod, ...]
@@ -75,10 +81,10 @@ class SloSubject:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SloReading:
-    """The result of one objective for one pod or workload.
+    """The result of evaluating one SLO for one pod or workload.
 
-    `average` is the average slack, None if unknown. `trouble` includes debounce and hysteresis; `breaching` reflects
-    only the newest evaluation.
+    `average` is the average slack, or None if unknown. `trouble` is whether the breach is sustained, after debounce and
+    hysteresis. `breaching` reflects only the latest evaluation.
     """
 
     pods: tuple[Pod, ...]
@@ -89,10 +95,10 @@ class SloReading:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Objective:
-    """An evaluated SLO; `subjects` and `verdicts` are in the same order.
+    """An SLO with its results for every pod or workload that it measures.
 
-    `verified` is False without an `age` query; the SLO then causes no eviction. `remembers` is False while the history
-    is too short for the window and the debounce.
+    `subjects` and `verdicts` are in the same order. `verified` is False if there is no `age` query, in which case the
+    SLO causes no eviction. `remembers` is False while the history is too short for the window and the debounce.
     """
 
     slo: Slo
@@ -107,12 +113,12 @@ class Objective:
             yield from self.subjects[at].pods
 
     def breaching(self) -> Iterator[Pod]:
-        """Yield the pods whose newest average breaches, however briefly."""
+        """Yield the pods whose latest average is in breach of the SLO, even if the breach has only just begun."""
         for at in np.flatnonzero(self.verdicts.breaching):
             yield from self.subjects[at].pods
 
     def breached(self) -> dict[str, list[SloReading]]:
-        """Return all readings of each owner with a current breach, keyed and sorted by the owner's name."""
+        """Return the readings of each workload or bare pod that is currently in breach, keyed and sorted by name."""
         owners = {self.subjects[at].owner for at in np.flatnonzero(self.verdicts.breaching)}
         groups: dict[str, list[SloReading]] = {owner: [] for owner in sorted(owners)}
         for at, subject in enumerate(self.subjects) if groups else ():
@@ -162,7 +168,7 @@ def evaluations_averaged(policy: Policy) -> int:
 
 
 def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
-    """Return the names of the objects whose latest average breaches an objective when no samples are excluded.
+    """Return the pods or workloads whose latest average breaches an SLO if all samples are counted.
 
     No other object can be in breach: excluding samples (from before a pod was Ready, or before an eviction) can make an
     average unknown, but cannot change it.
@@ -182,7 +188,7 @@ def slack_by_pod(objectives: Iterable[Objective]) -> Mapping[str, float]:
 
 
 def node_slacks(objectives: Iterable[Objective]) -> NodeSlacks:
-    """Return the lowest known average slack on each node, with and without unverified objectives."""
+    """Return the lowest average slack on each node, both over all SLOs and over only those with an `age` query."""
     measured = tuple(objectives)
     verified = [objective for objective in measured if objective.verified]
     least = _least(_nodes(measured))
@@ -221,7 +227,7 @@ def _pods(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iter
 
 
 def _workloads(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
-    """Yield one subject for each workload with a series and live pods; bare pods have none and are not measured."""
+    """Yield one subject for each workload that has a series and live pods. Bare pods are skipped."""
     members: dict[WorkloadRef, list[Pod]] = {}
     for pod in bound_pods:
         ref = bound_pods.workload(pod)

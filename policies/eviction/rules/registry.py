@@ -1,4 +1,4 @@
-"""What a rule is, and the shipped rules in the order in which their proposals are checked."""
+"""Defines the `Rule` type, and lists the built-in rules in the order in which their proposals are checked."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
@@ -14,7 +14,10 @@ from policies.values.evictions import PlacementGain, Proposal
 
 @dataclass(frozen=True, slots=True)
 class RuleInput:
-    """What a rule decides on. `analysis` is None without signal history; values in it may be missing."""
+    """The input to an eviction rule.
+
+    `analysis` is None if there is no signal history. Even when it is present, individual values may be missing.
+    """
 
     cluster: Cluster
     policy: Policy
@@ -22,7 +25,7 @@ class RuleInput:
 
     @property
     def signals(self) -> SignalAnalysis:
-        """The analysis, for a rule that declares `needs_signals`."""
+        """The signal analysis. Only a rule that sets `needs_signals` may rely on it."""
         if self.analysis is None:
             raise LookupError("no signals available: a rule that reads them must declare needs_signals")
         return self.analysis
@@ -30,10 +33,11 @@ class RuleInput:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rule:
-    """A reason to move pods. Rails, limits and feasibility apply to the candidates of every rule.
+    """An eviction rule, which proposes pods to move.
 
-    A rule that `needs_signals` is skipped without signal history. `gain` says which destinations are an improvement;
-    None means measured headroom, for which source and destination must both be measured in full.
+    Rails, limits and feasibility checks apply to the candidates of every rule. A rule with `needs_signals` is skipped
+    if there is no signal history. `gain` tests whether a destination is an improvement. If it is None, measured
+    headroom decides, and both the source and the destination must be fully measured.
     """
 
     name: str

@@ -1,7 +1,7 @@
-"""The soft SLO rule: move a pod with a lasting breach of its average slack, if placement can be the cause.
+"""The soft SLO rule: move a pod that keeps breaching its SLO, if its node could be the cause.
 
-That requires a node short of headroom and healthy sibling replicas. Anything else is refused as "not a placement
-problem", because a bad release breaches on every node.
+The node must be short of headroom, and the pod's sibling replicas must be healthy. Anything else is refused as "not a
+placement problem", because a bad release breaches the SLO on every node.
 """
 
 import math
@@ -29,7 +29,7 @@ def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
-    """Return why this rule cannot evaluate an objective, or None if it can evaluate all."""
+    """Return a refusal if any SLO has too little history to be evaluated, otherwise None."""
     short = (objective.slo for objective in analysis.objectives if objective.verified and not objective.remembers)
     return next((_no_history(analysis, slo) for slo in short), None)
 
@@ -78,9 +78,9 @@ def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iter
 
 
 def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]) -> Iterator[Proposal]:
-    """Yield the pods on contended nodes as one proposal, and a refused one for those elsewhere.
+    """Yield one proposal for the pods on contended nodes, and refused proposals for the other pods.
 
-    A refused proposal carries no candidates, so that none can be chosen from it by mistake; its text names them.
+    A refused proposal names its pods only in its message, so that they cannot be chosen by mistake.
     """
     limit = analysis.policy.eviction.only_if_node_below
     if limit == "off":

@@ -115,7 +115,7 @@ def test_node_that_the_extender_steers_away_from_is_no_destination() -> None:
     steered = _search(make_standings(n1=4.6, n2=1.0), records=(record,))
     observed_only = _search(make_standings(n1=4.6, n2=1.0), records=())
 
-    assert "1 recently evicted from there" in _message(steered)
+    assert "1 with a recent eviction of this workload" in _message(steered)
     assert _names(observed_only) == ["n2"]
 
 
