@@ -43,7 +43,7 @@ def write_frame(pipe: IO[bytes], message: object) -> None:
 
 
 def read_frame(pipe: IO[bytes]) -> Any:  # noqa: ANN401  # whatever JSON the other side sent
-    """Wait for one message.
+    """Read one message from a pipe, blocking until it arrives.
 
     Raises:
         WorkerError: the pipe ended or did not contain a message.

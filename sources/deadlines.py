@@ -56,7 +56,7 @@ class _BoundedResponse(HTTPResponse):
 
 
 class _BoundedConnection(HTTPConnection):
-    """Connects and sends within its timeout, or sends nothing."""
+    """An HTTP connection that sends no request if connecting uses up its timeout."""
 
     response_class = _BoundedResponse
 
@@ -78,7 +78,7 @@ class _BoundedConnection(HTTPConnection):
 
 
 class _BoundedTlsConnection(_BoundedConnection, HTTPSConnection):
-    """The same over TLS: `super().connect()` reaches the handshake."""
+    """An HTTPS connection whose timeout also covers the TLS handshake."""
 
 
 class _BoundedPool(HTTPConnectionPool):

@@ -42,7 +42,7 @@ class PolicyFile:
     """The active policy. If the file becomes invalid, the old policy stays active and `trouble` has the error."""
 
     def __init__(self, path: Path, *, listener: PolicyListener | None = None, clock: Clock | None = None) -> None:
-        """Read the file; raise `PolicyErrors` if it is not a valid policy."""
+        """Read the policy file, raising `PolicyErrors` if it is invalid."""
         self._path = path
         self._listener = listener
         self._clock = clock or SystemClock()
@@ -138,7 +138,7 @@ def _read(path: Path) -> bytes:
 
 
 def read_yaml_text(path: Path) -> str:
-    """Return the text of a file under the size and encoding rules of policies, or raise `PolicyErrors`."""
+    """Read a YAML file with the same size and encoding checks as a policy, raising `PolicyErrors` on failure."""
     return _decode(_read(path), path)
 
 

@@ -32,11 +32,11 @@ class Clock(Protocol):
     """
 
     def now(self) -> float:
-        """Return Unix seconds; may jump when the machine's clock is set."""
+        """Return the wall-clock time in Unix seconds, which may jump if the clock is set."""
         ...
 
     def monotonic(self) -> float:
-        """Return seconds that never jump and count while the machine sleeps; only differences mean anything."""
+        """Return monotonic time in seconds, including any time the machine spent suspended."""
         ...
 
 
@@ -177,7 +177,7 @@ class GcControl:
 
 
 COLLECTOR: Final = GcControl()
-"""The process-wide instance."""
+"""The garbage collector control shared by the whole process."""
 
 
 def keep_freed_memory() -> None:

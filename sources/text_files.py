@@ -55,7 +55,7 @@ def read_token(path: Path) -> str:
 
 
 def as_utf8(content: bytes) -> bytes:
-    """Convert content that has a BOM to UTF-8 without one; return other content unchanged."""
+    """Convert content that starts with a BOM to UTF-8 without one. Other content is returned unchanged."""
     for mark, encoding in _BOMS:
         if content.startswith(mark):
             try:

@@ -124,7 +124,10 @@ def parent_connection() -> Iterator[Connection]:
 
 
 def spawn_with_pipe(module: str, *arguments: str) -> tuple[Connection, WorkerPopen]:
-    """Run a module in a child, with a pipe's descriptor as its first argument; return our end and the process."""
+    """Run a module in a child process, and return a connection to it and the process.
+
+    The child receives the file descriptor of its end of the pipe as its first argument.
+    """
     ours, theirs = Pipe()
     with theirs:
         descriptor = theirs.fileno()
@@ -132,7 +135,7 @@ def spawn_with_pipe(module: str, *arguments: str) -> tuple[Connection, WorkerPop
 
 
 def spawn_module(module: str, *arguments: str, **options: Any) -> WorkerPopen:  # noqa: ANN401  # those of Popen
-    """Run a module with this interpreter, so that it finds our packages and imports nothing from the working directory.
+    """Run a module in a child process that can import Bayplan's packages but nothing from the working directory.
 
     Python adds the working directory to the import path for `-m` without `-P`, and for an empty entry in PYTHONPATH.
     """

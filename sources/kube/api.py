@@ -96,19 +96,22 @@ class Unauthorized(StatusError):
 
 
 class Forbidden(StatusError):
-    """403: a permission is missing, or admission or a PDB (`causes` names it) forbids it."""
+    """HTTP 403: the request was denied by RBAC, by admission, or by a PDB named in `causes`."""
 
 
 class NotFound(StatusError):
     """404: no such object, or no such kind."""
 
     def names(self, name: str) -> bool:
-        """Return whether the 404 is about the named object; a server that has just started may not know the kind."""
+        """Return whether the 404 is about the named object.
+
+        A server that has just started may also return 404 because it does not know the kind yet.
+        """
         return f'"{name}"' in self.message
 
 
 class Conflict(StatusError):
-    """409: a precondition or a resource version does not hold."""
+    """HTTP 409: a precondition failed, or the resource version is out of date."""
 
 
 class AlreadyExists(Conflict):
@@ -120,11 +123,11 @@ class Gone(StatusError):
 
 
 class TooManyRequests(StatusError):
-    """429: a PDB forbids it (`causes` names it), or the server is busy."""
+    """HTTP 429: the server is busy, or a PDB named in `causes` blocks the eviction."""
 
 
 class ServerError(StatusError):
-    """5xx."""
+    """HTTP 5xx: the server failed to handle the request."""
 
 
 class GatewayTimeout(ServerError):
@@ -143,7 +146,10 @@ _BY_STATUS: Final[Mapping[int, type[StatusError]]] = {
 
 
 def status_error(status: int, body: Mapping[str, Any], *, retry_after: float | None = None) -> StatusError:
-    """Return the exception for an error response; `body` is usually, but not always, a Status object."""
+    """Return the exception for an error response.
+
+    `body` is usually a Status object, but may be any JSON object.
+    """
     details = body.get("details")
     details = details if isinstance(details, dict) else {}
     kind = _BY_STATUS.get(status, ServerError if status >= 500 else StatusError)  # noqa: PLR2004  # HTTP's own line
@@ -169,7 +175,7 @@ def _causes(details: Mapping[str, Any]) -> tuple[StatusCause, ...]:
 
 @dataclass(frozen=True, slots=True)
 class ApiResponse:
-    """A response with a 2xx status; any other status is raised as a `StatusError`.
+    """A successful (2xx) response from the API server.
 
     `body` is {} if the response was not a JSON object. `date` is its Date header in Unix seconds.
     """
@@ -200,7 +206,7 @@ class KubeApi(Protocol):
         ...
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
-        """Watch: yield one event per JSON line until the server ends the stream.
+        """Open a watch and yield its events until the server ends the stream.
 
         `timeout` bounds the wait for the next byte. `query` is sent unchanged, so it must include `watch=1`.
 
@@ -269,7 +275,7 @@ class TimedApi:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Make one call; see `KubeApi.request`."""
+        """Send one request, as described in `KubeApi.request`."""
         sent = self._clock.monotonic()
         answer = self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
         if answer.date is not None:
@@ -277,5 +283,5 @@ class TimedApi:
         return answer
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
-        """Watch; see `KubeApi.stream`."""
+        """Open a watch and yield its events, as described in `KubeApi.stream`."""
         return self._api.stream(path, query=query, timeout=timeout)

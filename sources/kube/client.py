@@ -79,7 +79,9 @@ class PreparedApiRequest:
 def exchange(
     pool: urllib3.PoolManager, call: PreparedApiRequest, timeout: urllib3.Timeout, *, trim: bool = False
 ) -> ApiResponse:
-    """Send a request and read the whole answer; with `trim`, a long list has only the fields that decoders read.
+    """Send a request and read the whole response.
+
+    With `trim`, lists of pods, nodes and controllers keep only the fields that the decoders read.
 
     Raises:
         Unreachable, Unanswered, StatusError: the request failed.
@@ -105,7 +107,10 @@ def _read_whole(
 
 
 def _body(response: urllib3.BaseHTTPResponse) -> bytes:
-    """Read a body. gzip is inflated into a buffer of its stated size; urllib3 would copy a page's 3 MB twice more."""
+    """Read a response body, decompressing it if it is gzipped.
+
+    The buffer is allocated at its final size, because urllib3 would copy each 3 MB page two more times.
+    """
     if response.headers.get("Content-Encoding") != "gzip":
         return response.read()
     packed = response.read(decode_content=False)
@@ -119,7 +124,7 @@ def _body(response: urllib3.BaseHTTPResponse) -> bytes:
 def open_stream(
     pool: urllib3.PoolManager, call: PreparedApiRequest, timeout: urllib3.Timeout
 ) -> urllib3.BaseHTTPResponse:
-    """Send a watch request and return the streaming response; an error status is raised.
+    """Send a watch request and return the streaming response.
 
     Raises:
         Unreachable, Unanswered, StatusError: the request failed.
@@ -234,7 +239,8 @@ def _json_object(payload: bytes, *, trim: bool = False) -> dict[str, Any]:
 def _parse_list(payload: bytes) -> object:
     """Parse a list without its items' `managedFields`, which nothing reads and which take half of the time.
 
-    They hold no array, so the first bracket ends them. If that is inside a string, the rest is not valid JSON.
+    `managedFields` contains no nested array, so it ends at the first `]`. If that bracket is inside a string, the
+    result is invalid JSON and the original payload is parsed instead.
     """
     head, *items = payload.split(b',"managedFields":[')
     try:
@@ -256,12 +262,12 @@ def _delay(text: str | None) -> float | None:
 
 
 def connect(kubeconfig: Path | None = None, *, trim: bool = False) -> "KubeClient":
-    """Return a client for the cluster of a kubeconfig file, or of the pod we run in. Makes no request yet.
+    """Create a client from a kubeconfig file or the pod's ServiceAccount, without sending a request.
 
     `trim` is for callers that pass listed pods, nodes and controllers to the decoders and read no other field of them.
 
     Raises:
-        Misconfigured: neither is usable.
+        Misconfigured: no usable credentials were found.
     """
     return KubeClient(kubeconfig, trim=trim)
 
@@ -291,7 +297,7 @@ class _ApiSession:
 
 
 class KubeClient:
-    """Implements `KubeApi`; safe to use from several threads."""
+    """A thread-safe HTTP client that implements `KubeApi`."""
 
     def __init__(self, kubeconfig: Path | None, *, trim: bool = False) -> None:
         self._kubeconfig = kubeconfig
@@ -311,7 +317,7 @@ class KubeClient:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Make one call; see `KubeApi.request`."""
+        """Send one request, as described in `KubeApi.request`."""
         until = time.monotonic() + timeout
         payload = None if body is None else orjson.dumps(body)
 
@@ -326,7 +332,7 @@ class KubeClient:
 
     @property
     def configuration(self) -> Configuration:
-        """The address and TLS settings, for connections that are not plain HTTP."""
+        """The API server's address and TLS settings, for opening WebSocket connections."""
         return self._link.configuration
 
     def prepare(self, path: str) -> PreparedApiRequest:
@@ -347,7 +353,7 @@ class KubeClient:
         return self._with_fresh_credentials(once, repeatable=True)
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
-        """Watch; see `KubeApi.stream`."""
+        """Open a watch and yield its events, as described in `KubeApi.stream`."""
         patience = urllib3.Timeout(connect=min(timeout, _CONNECT_WITHIN), read=timeout)
 
         def once(link: _ApiSession) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:

@@ -33,7 +33,10 @@ _NO_FILE: Final = (
 
 
 def kubeconfig_files(given: Path) -> tuple[Path, ...]:
-    """Return the files that KUBECONFIG or a flag names: one, or those of a list (`a:b`) that exist."""
+    """Return the kubeconfig files named by KUBECONFIG or a flag.
+
+    For a list such as `a:b`, files that do not exist are skipped.
+    """
     if given.exists() or os.pathsep not in str(given):
         return (given,)
     listed = (Path(part).expanduser() for part in str(given).split(os.pathsep) if part)
@@ -41,7 +44,9 @@ def kubeconfig_files(given: Path) -> tuple[Path, ...]:
 
 
 def apply_kubeconfig(given: Path, configuration: Configuration) -> None:
-    """Put address and credentials of the current context into a configuration; this may run a credential plugin.
+    """Copy the current context's address and credentials into `configuration`.
+
+    This may run a credential plugin.
 
     Raises:
         ConfigException, yaml.YAMLError, OSError, ValueError, TypeError, KeyError, AttributeError: it is unusable.
@@ -66,7 +71,10 @@ def apply_kubeconfig(given: Path, configuration: Configuration) -> None:
 
 
 class _KubectlMerger(KubeConfigMerger):
-    """The library's merger, which persists refreshed tokens, with BOM handling and kubectl's precedence."""
+    """A kubeconfig merger that handles byte order marks and follows kubectl's precedence.
+
+    It extends the library's merger, which saves refreshed tokens.
+    """
 
     def load_config(self, path: str) -> None:
         config = yaml.safe_load(read_utf8(Path(path)))
@@ -82,7 +90,7 @@ class _KubectlMerger(KubeConfigMerger):
 
 
 def _with_token(user: ConfigNode) -> ConfigNode:
-    """Return a copy of a user entry with its token read and stripped; the persisted entry is unchanged."""
+    """Return a copy of a kubeconfig user entry with its token loaded and stripped of white space."""
     if user.safe_get("tokenFile"):
         token = read_token(Path(user.path).parent / user["tokenFile"])
     elif user.safe_get("token"):
@@ -104,7 +112,7 @@ def _must_be_installed(plugin: ConfigNode, *, folder: Path) -> None:
 
 
 def load(kubeconfig: Path | None) -> Configuration:
-    """Return host, certificates and token: from the file, or from the pod's service account without one.
+    """Load the host, certificates and token from a kubeconfig, or from the pod's ServiceAccount if none is given.
 
     Raises:
         Misconfigured: no usable credentials were found; the message lists the places searched.
@@ -124,7 +132,9 @@ def load(kubeconfig: Path | None) -> Configuration:
 
 
 def authorization(configuration: Configuration) -> str | None:
-    """Return the Authorization header; a service account's token file is read again once a minute.
+    """Return the value of the Authorization header.
+
+    A ServiceAccount's token file is reread once a minute.
 
     Raises:
         Misconfigured: the token cannot be read now (a rotation may be half done: try again).

@@ -40,13 +40,16 @@ MOST_BYTES: Final = 256 * 1024  # etcd takes 1.5 MiB; every status write and eve
 
 
 def custom_path(namespace: str, plural: str, name: str | None) -> str:
-    """Return the path of all objects of a kind in a namespace, or of one."""
+    """Return the API path of a custom resource, or of its collection if `name` is None."""
     base = f"/apis/{API_VERSION}/namespaces/{namespace}/{plural}"
     return base if name is None else f"{base}/{name}"
 
 
 def decode_enum(kind: type[E], text: str | None, otherwise: E) -> E:
-    """Decode an enum value; return `otherwise` for an unknown one, which a newer version may have written."""
+    """Decode an enum value, or return `otherwise` if it is missing or unknown.
+
+    A newer version of Bayplan may have written a value that this one does not know.
+    """
     try:
         return otherwise if text is None else kind(text)
     except ValueError:
@@ -54,12 +57,12 @@ def decode_enum(kind: type[E], text: str | None, otherwise: E) -> E:
 
 
 def encode_ref(ref: WorkloadRef | None) -> dict[str, str] | None:
-    """Encode an owner reference; None stays None."""
+    """Encode a workload reference, or return None if there is none."""
     return None if ref is None else {"kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
 
 
 def decode_ref(raw: Mapping[str, str] | None) -> WorkloadRef | None:
-    """Decode an owner reference; None stays None."""
+    """Decode a workload reference, or return None if there is none."""
     return None if not raw else WorkloadRef(raw["kind"], raw["namespace"], raw["name"])
 
 
@@ -69,12 +72,12 @@ def finite(figures: Mapping[str, float]) -> dict[str, float]:
 
 
 def records_path(namespace: str, name: str | None = None) -> str:
-    """Return the path of all records, or of one."""
+    """Return the API path of an EvictionRecord, or of the collection if `name` is None."""
     return custom_path(namespace, "evictionrecords", name)
 
 
 def reports_path(namespace: str, name: str | None = None) -> str:
-    """Return the path of the descheduler's reports, or of one."""
+    """Return the API path of a DeschedulerReport, or of the collection if `name` is None."""
     return custom_path(namespace, "deschedulerreports", name)
 
 
@@ -108,7 +111,10 @@ def _encode_record_spec(record: EvictionRecord) -> dict[str, Any]:
 
 
 def encode_record_status(record: EvictionRecord) -> dict[str, Any]:
-    """Return a record's `status`; in a merge patch, None removes a field."""
+    """Encode an EvictionRecord's `status`.
+
+    In a merge patch, a value of None removes the field.
+    """
     seen = record.verification
     replacement = {"name": seen.replacement, "uid": seen.replacement_uid} if seen.replacement is not None else None
     return {
@@ -138,7 +144,10 @@ def _encode_surge(surge: Surge) -> dict[str, Any]:
 
 
 def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
-    """Read a surge. One in a phase that this version does not know is given back."""
+    """Decode a surge's status.
+
+    An unknown phase is read as `GIVING_BACK`, so that the surge is rolled back.
+    """
     return Surge(
         phase=decode_enum(SurgePhase, raw.get("phase"), SurgePhase.GIVING_BACK),
         started_at=started_at,
@@ -152,7 +161,10 @@ def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
 
 
 def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
-    """Decode a record. An unrecognised state or landing becomes `Unknown` or `Pending`, so it counts against limits.
+    """Decode an EvictionRecord.
+
+    An unrecognised state is read as `Unknown` and an unrecognised landing as `Pending`, so that the eviction still
+    counts against the limits.
 
     Raises:
         KeyError, TypeError, ValueError: the object is not a record.
@@ -204,12 +216,12 @@ def _figures(raw: Mapping[str, float] | None) -> dict[str, float]:
 
 
 def plans_path(namespace: str, name: str | None = None) -> str:
-    """Return the path of all plans, or of one."""
+    """Return the API path of a PlacementPlan, or of the collection if `name` is None."""
     return custom_path(namespace, "placementplans", name)
 
 
 def slots_path(namespace: str, name: str | None = None) -> str:
-    """Return the path of all slots (there is one, `SLOT_NAME`), or of one."""
+    """Return the API path of a PlanSlot, or of the collection if `name` is None."""
     return custom_path(namespace, "planslots", name)
 
 
@@ -340,7 +352,9 @@ def _ports(ports: tuple[HostPort, ...]) -> list[dict[str, Any]] | None:
 
 
 def decode_plan(raw: Mapping[str, Any]) -> Plan:
-    """Decode a plan. An unknown phase is read as Aborted, so that a plan that is not understood is not enforced.
+    """Decode a PlacementPlan.
+
+    An unknown phase is read as Aborted, so that this version never enforces a plan it cannot understand.
 
     Raises:
         KeyError, TypeError, ValueError: the object is not a plan.
@@ -441,7 +455,7 @@ def _decode_condition(raw: Mapping[str, Any]) -> PlanCondition:
 
 
 def encode_slot(slot: PlanSlot, namespace: str) -> dict[str, Any]:
-    """Return the slot for a create request or, if it has a resourceVersion, a replace request."""
+    """Encode the PlanSlot for a create request, or for a replace request if it has a resourceVersion."""
     metadata = {"name": SLOT_NAME, "namespace": namespace}
     if slot.resource_version:
         metadata["resourceVersion"] = slot.resource_version
@@ -456,7 +470,7 @@ def encode_slot(slot: PlanSlot, namespace: str) -> dict[str, Any]:
 
 
 def decode_slot(raw: Mapping[str, Any]) -> PlanSlot:
-    """Read the slot.
+    """Decode the PlanSlot.
 
     Raises:
         KeyError, TypeError, ValueError: the object is not a slot.

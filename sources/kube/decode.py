@@ -39,7 +39,7 @@ def decode_node(raw: _Raw) -> Node:
     """Read a node.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, spec, status = raw["metadata"], raw.get("spec") or {}, raw.get("status") or {}
     conditions = status.get("conditions") or ()
@@ -62,10 +62,12 @@ def decode_node(raw: _Raw) -> Node:
 
 
 def decode_device_class(raw: _Raw) -> tuple[str, ...]:
-    """Read the resource names by which pods request devices of a class: the implicit one, and one that it declares.
+    """Return the resource names that pods can use to request devices of a DeviceClass.
+
+    Every class has an implicit name, and may also declare an `extendedResourceName`.
 
     Raises:
-        KeyError, TypeError, AttributeError: malformed.
+        KeyError, TypeError, AttributeError: the object is malformed.
     """
     implicit = f"deviceclass.resource.kubernetes.io/{raw['metadata']['name']}"
     declared = (raw.get("spec") or {}).get("extendedResourceName")
@@ -76,7 +78,7 @@ def decode_pdb(raw: Mapping[str, Any]) -> Pdb:
     """Read a PDB. The allowed disruptions are unknown if its status is for an older generation.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, spec, status = raw["metadata"], raw.get("spec") or {}, raw.get("status") or {}
     current = status.get("observedGeneration", -1) >= metadata.get("generation", 0)
@@ -96,7 +98,10 @@ def decode_pdb(raw: Mapping[str, Any]) -> Pdb:
 
 
 def _pdb_sync_failure(status: Mapping[str, Any]) -> str:
-    """Return the PDB controller's sync error, after which it allows 0 disruptions and leaves the other counts stale."""
+    """Return the PDB controller's sync error, or "" if there is none.
+
+    After such an error, the controller allows no disruptions and stops updating the other counts.
+    """
     for condition in status.get("conditions") or ():
         if condition.get("type") == "DisruptionAllowed" and condition.get("reason") == "SyncFailed":
             return str(condition.get("message") or "SyncFailed")
@@ -119,10 +124,10 @@ _NO_PROVISIONER: Final = "kubernetes.io/no-provisioner"
 
 
 def decode_claim(raw: _Raw) -> Claim:
-    """Read a claim.
+    """Decode a PersistentVolumeClaim.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, spec = raw["metadata"], raw.get("spec") or {}
     return Claim(
@@ -138,10 +143,10 @@ def decode_claim(raw: _Raw) -> Claim:
 
 
 def decode_volume(raw: _Raw) -> Volume:
-    """Read a volume.
+    """Decode a PersistentVolume.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw["spec"]
     terms = node_terms((spec.get("nodeAffinity") or {}).get("required"))
@@ -158,7 +163,9 @@ def decode_volume(raw: _Raw) -> Volume:
 def _with_zone_labels(
     terms: tuple[NodeSelectorTerm, ...] | None, labels: Mapping[str, str]
 ) -> tuple[NodeSelectorTerm, ...] | None:
-    """Restrict a volume's node terms to its zone and region labels, which may be all that a static volume has.
+    """Add a volume's zone and region labels to its node affinity terms.
+
+    A statically provisioned volume may have these labels and no node affinity.
 
     As in kube-scheduler's VolumeZone plugin, a node without such labels accepts every volume, and a label with an empty
     part is ignored.
@@ -198,7 +205,7 @@ def decode_storage_class(raw: _Raw) -> StorageClass:
     """Read a storage class.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     return StorageClass(
         name=intern_text(raw["metadata"]["name"]),
@@ -213,7 +220,7 @@ def decode_csi_node(raw: _Raw) -> CsiNode:
     """Read a node's CSI drivers and the attach limits of those that report one.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     drivers = (raw.get("spec") or {}).get("drivers") or ()
     counts = {intern_text(one["name"]): (one.get("allocatable") or {}).get("count") for one in drivers}
@@ -228,7 +235,7 @@ def decode_csi_driver(raw: _Raw) -> CsiDriver:
     """Read whether scheduling requires a driver on the node, and whether the driver tracks storage capacity.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw.get("spec") or {}
     return CsiDriver(
@@ -239,10 +246,12 @@ def decode_csi_driver(raw: _Raw) -> CsiDriver:
 
 
 def decode_volume_attachment(raw: _Raw) -> VolumeAttachment:
-    """Read a VolumeAttachment; `volume` is empty for an inline volume, which is not counted.
+    """Decode a VolumeAttachment.
+
+    `volume` is empty for an inline volume, which is not counted.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw["spec"]
     return VolumeAttachment(
@@ -324,9 +333,10 @@ def _labelled_groups(texts: Mapping[str, str], namespace: str, owner: Owner | No
 
 
 def _replaces_singly(key: str, texts: Mapping[str, str], owner: Owner | None) -> bool:
-    """Return whether a tool made a group of an ordinary workload's pods, only to queue them.
+    """Return whether a pod group exists only to queue the pods of an ordinary workload.
 
-    Kueue does so for StatefulSets, Volcano for everything that its scheduler places, by the name of the owner's UID.
+    Kueue creates such groups for StatefulSets. Volcano creates one for every workload that it schedules, named after
+    the owner's UID.
     """
     if key == f"{_KUEUE_DOMAIN}/pod-group-name":
         return texts.get(_SERVING) == "true"
@@ -341,7 +351,7 @@ def decode_pod_group(raw: _Raw) -> Group:
     are disrupted singly. Parent groups and topology constraints are not read, so they make the minimum unknown.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec = raw["spec"]
     mode, policy = spec.get("disruptionMode"), spec["schedulingPolicy"]
@@ -361,7 +371,7 @@ def decode_coscheduled(raw: _Raw) -> Group:
     """Read a PodGroup of scheduler-plugins.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, minimum = raw["metadata"], (raw.get("spec") or {}).get("minMember")
     return Group(

@@ -70,7 +70,7 @@ class DecodeCache(Generic[T]):
         self._known: dict[bytes, T] = {}
 
     def of(self, *raw: object) -> T:
-        """Return the decoded part, the same object for equal raw parts.
+        """Decode part of an object, returning the same instance for equal inputs.
 
         Raises:
             Whatever the decoder raises; orjson's TypeError if the raw part is not JSON.
@@ -86,7 +86,7 @@ class DecodeCache(Generic[T]):
 
 
 class ListDecoder(Generic[T]):
-    """Decodes repeated lists of one kind, reusing the objects whose resource version is that of the last list."""
+    """Decodes successive lists of one kind, reusing objects whose resource version has not changed."""
 
     def __init__(self, decode: Callable[[Mapping[str, Any]], T]) -> None:
         self._decode = decode
@@ -129,17 +129,17 @@ def intern_text(text: str) -> str:
 
 
 def intern_or_none(text: str | None) -> str | None:
-    """Intern a string; return None if it is empty or absent."""
+    """Intern a string, or return None if it is empty or absent."""
     return sys.intern(text) if text else None
 
 
 def labels_of(raw: dict[str, str] | None) -> dict[str, str]:
-    """Return labels as a mapping that objects with equal labels share: it must not be changed."""
+    """Return an object's labels as a shared mapping, which callers must not modify."""
     return _LABELS.of(raw) if raw else _NO_LABELS
 
 
 def unix_seconds(text: str) -> float:
-    """Return Unix seconds of a time such as `2026-03-01T12:00:00Z`, with or without fractions.
+    """Convert a timestamp such as `2026-03-01T12:00:00Z` to Unix seconds. Fractions of a second are allowed.
 
     Raises:
         TypeError, ValueError: it is not such a time.
@@ -151,7 +151,7 @@ def unix_seconds(text: str) -> float:
 
 
 def unix_seconds_or_none(text: str | None) -> float | None:
-    """Return Unix seconds, or None where the API has no time (absent, null or empty)."""
+    """Convert a timestamp to Unix seconds, or return None if it is absent, null or empty."""
     return unix_seconds(text) if text else None
 
 
@@ -172,7 +172,7 @@ def amount(name: str, text: str | float) -> int:
 
 
 def resources(raw: Mapping[str, str] | None) -> Resources:
-    """Return a resource list such as `requests` or `allocatable`; amounts of 0 are left out.
+    """Decode a resource list such as `requests` or `allocatable`, omitting zero amounts.
 
     Raises:
         QuantityError: an amount is not a quantity.
@@ -183,7 +183,9 @@ def resources(raw: Mapping[str, str] | None) -> Resources:
 
 
 def label_selector(raw: _Raw | None) -> LabelSelector | None:
-    """Return a selector; None (absent) matches nothing, an empty one everything.
+    """Decode a label selector, or return None if it is absent.
+
+    An absent selector matches nothing, whereas an empty one matches everything.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: it is malformed or has an operator we do not know.
@@ -198,7 +200,9 @@ def label_selector(raw: _Raw | None) -> LabelSelector | None:
 
 
 def node_terms(raw: _Raw | None) -> tuple[NodeSelectorTerm, ...] | None:
-    """Return the alternatives of a NodeSelector; None (absent) matches every node, an empty tuple none.
+    """Decode the terms of a NodeSelector, or return None if it is absent.
+
+    An absent selector matches every node, whereas one without terms matches no node.
 
     Raises:
         The same errors as `label_selector`.
@@ -258,7 +262,7 @@ _DRIVERS: Final = {each.provisioner: each.driver for each in IN_TREE_SOURCES.val
 
 
 def driver_of(provisioner: str | None) -> str | None:
-    """Return the CSI driver behind a StorageClass's provisioner, which is a driver's own name or an in-tree one."""
+    """Return the CSI driver for a StorageClass's provisioner, translating in-tree provisioner names."""
     return intern_or_none(_DRIVERS.get(provisioner, provisioner) if provisioner else None)
 
 
@@ -275,5 +279,5 @@ def disk_of(source: Mapping[str, Any]) -> Attachment | None:
 
 
 def in_tree_source(disk: Attachment) -> dict[str, Any]:
-    """Return the volume source that `disk_of` reads as this disk; empty for a driver without an in-tree one."""
+    """Encode a disk as an in-tree volume source, or return {} if its driver has no in-tree equivalent."""
     return {name: {one.identity: disk.volume} for name, one in IN_TREE_SOURCES.items() if one.driver == disk.driver}

@@ -78,7 +78,7 @@ _PodDraft: Final = make_dataclass(
 
 
 def pod_requests(spec: _Raw, status: _Raw) -> Resources:
-    """Return the pod's effective requests; pods with equal inputs share the result.
+    """Return the pod's effective resource requests. Identical pods share the result.
 
     Counts containers, init containers, sidecars, overhead, resizes and one `pods` slot, by the formula of
     kube-scheduler 1.37 (kubernetes/component-helpers, resource/helpers.go).
@@ -149,7 +149,10 @@ def _parts(containers: list[Any], init: list[Any], pod_level: _Raw | None, overh
 
 
 def _with_init_containers(running: Resources, init: Iterable[tuple[list[Any], Resources]]) -> Resources:
-    """Init containers run one after another before the pod's containers; sidecars among them keep running."""
+    """Return a pod's peak requests, including its init containers and sidecars.
+
+    Init containers run one at a time before the main containers start, whereas sidecars keep running.
+    """
     sidecars, peak = NOTHING, NOTHING
     for container, requests in init:
         peak = peak.largest_with(requests + sidecars)
@@ -159,7 +162,10 @@ def _with_init_containers(running: Resources, init: Iterable[tuple[list[Any], Re
 
 
 def _stages(container: list[Any], statuses: _Raw, *, infeasible: bool) -> tuple[Resources, Resources, Resources]:
-    """Return a container's desired, allocated and actuated requests; one that is not reported equals the one before."""
+    """Return a container's desired, allocated and actuated requests.
+
+    If a value is not reported, it defaults to the previous one in that order.
+    """
     actuated, allocated = statuses.get(container[0], (None, None))
     desired = NOTHING if infeasible else resources(container[1])
     admitted = desired if allocated is None else resources(allocated)
@@ -167,7 +173,10 @@ def _stages(container: list[Any], statuses: _Raw, *, infeasible: bool) -> tuple[
 
 
 def _pod_level(whole: list[Any], overhead: Resources, *, infeasible: bool) -> dict[str, int]:
-    """Return the pod-level requests, which override the containers' sum; during a resize, the larger value."""
+    """Return the pod-level requests, which override the sum of the containers' requests.
+
+    During a resize, the larger of the old and new values is used.
+    """
     wanted, actual, allocated = map(resources, whole)
     named = {name: amount for name, amount in wanted.amounts.items() if name.startswith(_POD_LEVEL)}
     if whole[1] is None:
@@ -180,7 +189,9 @@ _REQUESTS: Final = DecodeCache(_total_requests)
 
 
 def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) -> Constraints:
-    """Return the pod's required constraints, shared between equal pods. Preferred terms filter out no node.
+    """Return the pod's required scheduling constraints.
+
+    Preferred terms are ignored because they never rule out a node. Identical pods share the result.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: a part is malformed.
@@ -198,7 +209,7 @@ def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) ->
 
 
 def has_soft_spread(spec: _Raw) -> bool:
-    """Return whether a spec has a spread constraint that `pod_constraints` leaves out."""
+    """Return whether a pod spec has a soft (`ScheduleAnyway`) topology spread constraint."""
     spread = spec.get("topologySpreadConstraints")
     return spread is not None and any(one.get("whenUnsatisfiable") != "DoNotSchedule" for one in spread)
 
@@ -216,7 +227,7 @@ def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
 
 
 def _host_ports(spec: _Raw) -> list[_Raw]:
-    """Collect ports taken on the node; an init container holds one only when it keeps running (a sidecar)."""
+    """Return the host ports used by a pod's containers and sidecars."""
     running = spec["containers"]
     if init := spec.get("initContainers"):
         running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
@@ -224,7 +235,9 @@ def _host_ports(spec: _Raw) -> list[_Raw]:
 
 
 def _node_features(spec: _Raw) -> list[str]:
-    """List the declared features that kube-scheduler 1.37 infers from a spec (component-helpers, nodedeclaredfeatures).
+    """List the node features that a pod spec requires, as kube-scheduler 1.37 infers them.
+
+    See `nodedeclaredfeatures` in Kubernetes' component-helpers.
 
     Ephemeral containers are left out: a replacement has none.
     """
@@ -302,7 +315,10 @@ def _spread(raw: _Raw, labels: Mapping[str, str]) -> SpreadConstraint:
 
 
 def _narrowed(selector: LabelSelector | None, keys: Any, labels: Mapping[str, str]) -> LabelSelector | None:  # noqa: ANN401
-    """Add `matchLabelKeys`: the pod's own values of these labels. Newer API servers have already added them."""
+    """Extend a selector with the pod's own values for the labels in `matchLabelKeys`.
+
+    Newer API servers have already done this, so duplicates are skipped.
+    """
     if selector is None:
         return None
     own = tuple(Requirement(key, Operator.IN, (labels[key],)) for key in keys if key in labels)
@@ -323,7 +339,7 @@ def decode_pod(raw: _Raw) -> Pod:
     """Decode a pod with every field that a rule or rail uses.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
     annotations = metadata.get("annotations") or _EMPTY
@@ -349,7 +365,7 @@ def decode_lean_pod(raw: _Raw) -> Pod:
     """Decode only the fields that the extender needs: no annotations or volumes, and few constraints.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
     if pod.priority < 0 and (pod.pauses or _grace(raw["metadata"], raw["spec"]) == 0):
@@ -393,7 +409,7 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
 
 
 def _read_marks(pod: Any, metadata: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
-    """Give a detached pod the hash and the owner that it had, so that it still counts as its workload's."""
+    """Restore a detached pod's template hash and owner, so that it still counts as part of its workload."""
     labels, annotations = dict(pod.labels), metadata.get("annotations") or _EMPTY
     template_hash = labels.pop(DETACHED)
     try:
@@ -412,7 +428,7 @@ def _frozen(draft: Any) -> Pod:  # noqa: ANN401  # a `_PodDraft`
 
 
 def controller_of(metadata: _Raw) -> Owner | None:
-    """Return an object's controlling owner; objects with the same owner share the result.
+    """Return an object's controlling owner, or None. Objects with the same owner share the result.
 
     Raises:
         KeyError, TypeError, AttributeError: a reference is malformed.
@@ -424,7 +440,7 @@ def controller_of(metadata: _Raw) -> Owner | None:
 
 
 def _owner(kind: str, name: str, uid: str, api_version: str | None) -> Owner:
-    """Qualify another API group's Deployment, ReplicaSet or StatefulSet, to tell it from the built-in kind."""
+    """Build an `Owner`, appending the API group if a custom kind has the same name as a built-in one."""
     group = (api_version or "apps").partition("/")[0]
     foreign = kind in LISTS_OF and group not in {"apps", "extensions"}
     return Owner(f"{kind}.{group}" if foreign else kind, name, uid)
@@ -476,7 +492,7 @@ def _is_left_behind(volume: _Raw) -> bool:
 
 
 def _node_volumes(volumes: list[_Raw], spec: _Raw) -> tuple[NodeVolume, ...]:
-    """Describe the emptyDir and hostPath volumes; pods of one template share the result."""
+    """Decode a pod's emptyDir and hostPath volumes. Pods from the same template share the result."""
     on_node = [one for one in volumes if "emptyDir" in one or "hostPath" in one]
     names = [one["name"] for one in on_node if "emptyDir" in one]
     containers = (*spec["containers"], *(spec.get("initContainers") or ())) if names else ()
@@ -508,7 +524,10 @@ def _node_volume(volume: _Raw, paths: list[str]) -> NodeVolume:
 
 
 def _claim(volume: _Raw, pod: str) -> str | None:
-    """Return the claim behind a volume; that of an ephemeral volume is named `<pod>-<volume>` by its controller."""
+    """Return the name of a volume's PersistentVolumeClaim, or None if it has none.
+
+    Kubernetes names the claim of an ephemeral volume `<pod>-<volume>`.
+    """
     if "persistentVolumeClaim" in volume:
         return str(volume["persistentVolumeClaim"]["claimName"])
     return f"{pod}-{volume['name']}" if "ephemeral" in volume else None

@@ -18,10 +18,12 @@ _LABEL_KEYS: Final = (("matchLabelKeys", "In"), ("mismatchLabelKeys", "NotIn"))
 def decode_template(
     controller: _Raw, *, selector: LabelSelector | None, edited: bool = False, added_labels: Mapping[str, str] = _EMPTY
 ) -> PodTemplate | None:
-    """Decode a controller's pod template, adding `added_labels` to its labels; None if it has no template.
+    """Decode a controller's pod template, or return None if it has none.
+
+    `added_labels` are merged into the template's labels.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, template = controller["metadata"], (controller.get("spec") or _EMPTY).get("template") or _EMPTY
     spec = template.get("spec")

@@ -1,4 +1,6 @@
-"""Reads and writes what enrolment depends on: its switch, the second scheduler's Lease, and a probe of admission.
+"""Read and write the Enrolment object that switches enrolment on, and check that enrolment works.
+
+The checks read the second scheduler's Lease and send a dry run through admission.
 
 The switch is a custom resource because kube-apiserver never restarts its cache of a built-in parameter kind: after a
 reinstallation, a ConfigMap or Lease would keep its old value.
@@ -29,12 +31,12 @@ _CACHE_SECONDS: Final = 5.0
 
 
 def enrolments_path(namespace: str, name: str | None = None) -> str:
-    """Return the path of all Enrolments (there is one, `NAME`), or of one."""
+    """Return the API path of an Enrolment, or of the collection if `name` is None."""
     return custom_path(namespace, "enrolments", name)
 
 
 def decode_enrolment(raw: Mapping[str, Any]) -> Enrolment:
-    """Read an Enrolment; a missing field is off."""
+    """Decode an Enrolment. Missing fields default to false or empty."""
     spec, status = raw.get("spec") or {}, raw.get("status") or {}
     return Enrolment(
         enabled=spec.get("enabled") is True,
@@ -68,7 +70,7 @@ def read_enrolment(api: KubeApi, namespace: str) -> StoredEnrolment:
 
 
 def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value: Enrolment) -> StoredEnrolment:
-    """Replace the version that was read, or create the object; nothing is sent if it has this value already.
+    """Create or update the Enrolment, unless it already has this value.
 
     Raises:
         ApiError: the write failed; `NotFound` without the CRD, `Conflict` after another write.
@@ -89,7 +91,9 @@ def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value
 
 
 def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
-    """Return whether the second scheduler leads, or a standby may still take over. `now` stands in for a Date header.
+    """Return whether the second scheduler has a leader, or a standby still has time to take over.
+
+    `now` is used if the response has no Date header.
 
     Raises:
         ApiError: its Lease cannot be read.
@@ -110,8 +114,8 @@ def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
 def admission_enrols(api: KubeApi, namespace: str) -> bool:
     """Return whether admission would now enrol a pod in this namespace.
 
-    The admission policy also marks an Event named `PROBE`, so a dry run of one tests API, policy, binding, switch and
-    label without the right to create pods.
+    The admission policy also marks an Event named `PROBE`, so a dry run of that Event tests the whole admission
+    setup without needing permission to create pods.
 
     Raises:
         ApiError: the dry run failed.
@@ -147,7 +151,7 @@ class EnrolmentReader:
     _last: tuple[float, Enrolment | None] = field(default=(-math.inf, None), init=False)
 
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
-        """Return the cluster with `enrolled`, which is empty if the Enrolment cannot be read."""
+        """Return the cluster with its enrolled namespaces, which are empty if the Enrolment cannot be read."""
         if not policy.scope.enrolment:
             return cluster
         now = self.clock.monotonic()

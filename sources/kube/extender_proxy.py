@@ -50,7 +50,10 @@ class ExtenderPod:
 
 @dataclass(frozen=True, slots=True)
 class AdminPage:
-    """The extender's own response, whatever its status: `/readyz` has a body with 503 too."""
+    """A response from the extender's admin port.
+
+    Error responses are included, because `/readyz` also has a useful body when it returns 503.
+    """
 
     status: int
     body: bytes
@@ -70,7 +73,7 @@ class AdminPage:
 
 
 def find_replicas(api: KubeApi, namespace: str) -> tuple[ExtenderPod, ...]:
-    """Return the extender's pods in any shipped layout, Ready ones first; terminating and ended ones are left out.
+    """Return the extender's pods, Ready ones first, omitting those that are terminating or finished.
 
     Raises:
         ApiError: the pods cannot be listed.
@@ -106,7 +109,9 @@ def _on_loopback(arguments: Sequence[str]) -> bool:
 def get_page(
     client: KubeClient, replica: ExtenderPod, path: str, *, query: Mapping[str, str] | None = None, timeout: float = 5.0
 ) -> AdminPage:
-    """GET an admin page such as `/readyz`. Each of the two routes may take `timeout` seconds.
+    """Fetch an admin page such as `/readyz` through the pod proxy or a forwarded port.
+
+    Each of the two attempts may take `timeout` seconds.
 
     Raises:
         Unreachable: no route reached the extender; the message has the error of each.
@@ -175,7 +180,10 @@ def _tunnel(client: KubeClient, call: PreparedApiRequest, target: str, timeout: 
 
 
 def _read_response(frames: Iterator[bytes]) -> AdminPage | ApiError:
-    """Read frames until the response is complete; the admin listener always sends a Content-Length."""
+    """Read an HTTP response from WebSocket frames.
+
+    This relies on Content-Length, which the extender's admin server always sends.
+    """
     data, errors = bytearray(), bytearray()
     for frame in filter(None, frames):
         (data if frame[0] == _DATA else errors).extend(frame[1:])

@@ -39,7 +39,10 @@ _STALE_AFTER: Final = 150.0  # two and a half bookmark intervals; an older cache
 
 
 class OnChange(Protocol):
-    """Callback for each change: `before` is None for a new object, `after` for a deleted one."""
+    """A callback for changes to watched objects.
+
+    `before` is None for a new object, and `after` is None for a deleted one.
+    """
 
     def __call__(self, before: Any, after: Any, /) -> None: ...  # noqa: ANN401, D102  # values of the kind
 
@@ -88,7 +91,7 @@ class Reflector(Generic[T]):
         return self._values.get(key)
 
     def stale_for(self) -> float:
-        """Return the seconds since the last event, bookmark or completed list; infinite before the first list.
+        """Return the seconds since the last event, bookmark or completed list, or infinity before the first list.
 
         A quiet cluster sends a bookmark each minute.
         """
@@ -157,7 +160,10 @@ class Reflector(Generic[T]):
         return version
 
     def _finish_list(self, seen: AbstractSet[str], odd: AbstractSet[str]) -> None:
-        """Drop what a complete list did not contain: objects by key (`seen`), malformed ones by name (`odd`)."""
+        """Remove cached objects that were not in the latest list, and mark the cache as synced.
+
+        `seen` has the keys of the listed objects, and `odd` the names used to track malformed ones.
+        """
         for key in self.values().keys() - seen:
             self._drop(key)
         self._clear_skipped(self.skipped.keys() - odd)
@@ -266,7 +272,10 @@ def _version_of(raw: _Raw) -> str | None:
 
 
 def _went_back(known: str | None, now: str | None) -> bool:
-    """Return whether the resource version decreased, as after a restore, which undoes changes without events."""
+    """Return whether the resource version went backwards.
+
+    This happens after an etcd restore, which undoes changes without sending events.
+    """
     if known is None or now is None or not (known.isdecimal() and now.isdecimal()):
         return False
     return int(now) < int(known)
@@ -274,7 +283,10 @@ def _went_back(known: str | None, now: str | None) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class ObjectChange:
-    """A change to one object: `before` is None if it is new, `after` if deleted. `kind` is a `WatchedKind.name`."""
+    """A change to one watched object.
+
+    `before` is None for a new object, and `after` is None for a deleted one. `kind` is a `WatchedKind.name`.
+    """
 
     kind: str
     before: Any
@@ -286,7 +298,7 @@ Listener = Callable[[ObjectChange], None]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WatchSettings:
-    """The kinds to watch, the clocks, the health registry and the back-off seed."""
+    """Settings for a `ClusterWatch`."""
 
     kinds: tuple[WatchedKind[Any], ...] = DESCHEDULER_KINDS
     server_time: ServerTime | None = None
@@ -321,19 +333,25 @@ class ClusterWatch:
             thread.start()
 
     def step(self, stop: threading.Event) -> None:
-        """Step each reflector in turn without threads, for a server that ends a watch after its pending events."""
+        """Run one list-and-watch pass for each kind, in the calling thread.
+
+        This requires a server that ends each watch once it has sent the pending events.
+        """
         for reflector in self._reflectors.values():
             reflector.step(stop)
 
     def join(self, timeout: float) -> bool:
-        """Wait for the threads after `stop` was set; return whether all have exited."""
+        """Wait for the watch threads to exit after `stop` is set, and return whether they all did."""
         for thread in self._threads:
             thread.join(timeout)
         return not any(thread.is_alive() for thread in self._threads)
 
     @property
     def synced(self) -> bool:
-        """Whether every kind is listed, or is known not to be readable; nodes and pods must be listed."""
+        """Whether the initial lists are complete.
+
+        Nodes and pods must have been listed. Any other kind may have failed instead.
+        """
         needed = {cluster.NODES, cluster.PODS}
         return all(one.synced or (name not in needed and one.problem) for name, one in self._reflectors.items())
 
@@ -350,7 +368,10 @@ class ClusterWatch:
         return {name: one.skipped for name, one in self._reflectors.items() if one.skipped}
 
     def values(self, kind: str) -> dict[str, Any]:
-        """Return every object of one kind by key: UIDs of pods, names of nodes, `namespace/name`."""
+        """Return all cached objects of one kind.
+
+        Pods are keyed by UID, cluster-scoped objects by name, and other objects by `namespace/name`.
+        """
         return self._reflectors[kind].values()
 
     def get(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind
@@ -358,11 +379,11 @@ class ClusterWatch:
         return self._reflectors[kind].get(key)
 
     def workload_of(self, pod: Pod) -> WorkloadRef | None:
-        """Return the pod's workload, as far as its owners are watched."""
+        """Return the pod's workload, resolving its owners from the watch caches."""
         return workload_of(pod, self._find)
 
     def snapshot(self) -> Cluster:
-        """Return the cluster as last seen; kinds that cannot be trusted are `unreadable`."""
+        """Return a snapshot of the watch caches, marking stale or unlisted kinds as `unreadable`."""
         return assemble_cluster(
             self._stores(), now=self.server_time.now(), unreadable=self.troubles(), skipped=self.skipped()
         )

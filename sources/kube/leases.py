@@ -1,7 +1,7 @@
 """The Leases in Bayplan's namespace that control evictions: the pause, and the extender's heartbeats.
 
-The pause is a Lease because the descheduler may list those anyway, and no manifest contains it: neither Helm nor a
-GitOps sync takes it away.
+The pause is stored in a Lease because the descheduler already has permission to list Leases. It is not part of any
+manifest, so neither Helm nor a GitOps sync removes it.
 """
 
 from collections.abc import Collection, Mapping
@@ -19,7 +19,7 @@ _READ_SECONDS: Final = 2.0
 
 
 def leases_path(namespace: str, name: str | None = None) -> str:
-    """Return the path of a namespace's Leases, or of one."""
+    """Return the API path of a Lease, or of the collection if `name` is None."""
     return f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases" + (f"/{name}" if name else "")
 
 
@@ -44,7 +44,9 @@ def decode_pause(raw: Mapping[str, Any]) -> Pause:
 
 
 def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], now: float) -> Controls:
-    """List the Leases once; a failure is returned in `unreadable`.
+    """Read the pause Lease and the extender's heartbeats with one request.
+
+    A failure is reported in the result's `unreadable` field.
 
     A replica of an older release does not name its schedulers, and is taken to serve `schedulers`. `now` stands in for
     the server's time if the response has none.

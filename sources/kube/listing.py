@@ -90,7 +90,7 @@ class WatchedKind(Generic[T]):
 
 
 def by_uid(raw: _Raw) -> str:
-    """Return the UID: a pod that was recreated under its old name is another pod."""
+    """Return an object's UID, which distinguishes a recreated pod from its predecessor of the same name."""
     return str(raw["metadata"]["uid"])
 
 
@@ -189,7 +189,10 @@ LEAN_PODS: Final = WatchedKind(name=cluster.PODS, path=PODS.path, decode=decode_
 
 
 def remembering(kind: WatchedKind[T]) -> WatchedKind[T]:
-    """Return a kind that decodes each version of an object once. It forgets nothing, so it suits short runs only."""
+    """Wrap a kind so that each version of an object is decoded only once.
+
+    The cache grows without limit, so use this only in short-lived commands.
+    """
     known: dict[tuple[str | None, str | None], T] = {}
 
     def decode(raw: _Raw) -> T:
@@ -202,23 +205,26 @@ def remembering(kind: WatchedKind[T]) -> WatchedKind[T]:
 
 
 def records_of(namespace: str) -> WatchedKind[Any]:
-    """Return the kind for the ledger's EvictionRecords in one namespace."""
+    """Return the `WatchedKind` for the EvictionRecords in a namespace."""
     return WatchedKind(name=cluster.RECORDS, path=records_path(namespace), decode=decode_record, key=by_name)
 
 
 def plans_of(namespace: str) -> WatchedKind[Any]:
-    """Return the kind for the PlacementPlans in one namespace."""
+    """Return the `WatchedKind` for the PlacementPlans in a namespace."""
     return WatchedKind(name=cluster.PLANS, path=plans_path(namespace), decode=decode_plan, key=by_name, page=5)
 
 
 def slots_of(namespace: str) -> WatchedKind[Any]:
-    """Return the kind for a namespace's PlanSlot; objects not named `SLOT_NAME` are ignored."""
+    """Return the `WatchedKind` for the PlanSlot named `SLOT_NAME` in a namespace."""
     select = {"fieldSelector": f"metadata.name={SLOT_NAME}"}
     return WatchedKind(name=cluster.SLOTS, path=slots_path(namespace), decode=decode_slot, key=by_name, select=select)
 
 
 def leader_of(namespace: str) -> WatchedKind[Any]:
-    """Return the kind for the leader's Lease, decoded as holder and resource version, which each renewal changes."""
+    """Return the `WatchedKind` for the descheduler's leader Lease.
+
+    The Lease is decoded as its holder and its resource version, which changes with each renewal.
+    """
     return WatchedKind(
         name=cluster.LEASES,
         path=f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases",
@@ -233,13 +239,19 @@ def _decode_lease(raw: _Raw) -> tuple[str, str]:
 
 
 def extender_kinds(namespace: str) -> tuple[WatchedKind[Any], ...]:
-    """Return what the extender watches: nodes, lean pods, and in Bayplan's namespace ledger, plans, slot and leader."""
+    """Return the kinds that the extender watches.
+
+    These are nodes and pods, plus the EvictionRecords, PlacementPlans, PlanSlot and leader Lease in `namespace`.
+    """
     ours = (records_of(namespace), plans_of(namespace), slots_of(namespace), leader_of(namespace))
     return NODES, LEAN_PODS, *ours
 
 
 class RawList(NamedTuple):
-    """Raw objects at one version; `date` is the server's clock at the last page."""
+    """A list of undecoded objects at one resource version.
+
+    `date` is the server's time when it sent the last page.
+    """
 
     items: list[dict[str, Any]]
     date: float | None
@@ -248,7 +260,10 @@ class RawList(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DecodedList(Generic[T]):
-    """Decoded objects by key, at one resource version; `skipped` maps malformed objects to their errors."""
+    """A list of decoded objects, by key, at one resource version.
+
+    `skipped` maps the names of malformed objects to their errors.
+    """
 
     values: dict[str, T]
     resource_version: str
@@ -355,7 +370,7 @@ def _collect(pages: Iterable[RawList], kind: WatchedKind[T]) -> DecodedList[T]:
 def list_cluster(
     api: KubeApi, *, kinds: Iterable[WatchedKind[Any]] = DESCHEDULER_KINDS, server_time: ServerTime | None = None
 ) -> Cluster:
-    """Return the cluster as it is now; a kind that cannot be listed is named in `unreadable`.
+    """List the cluster's objects. Kinds that cannot be listed are recorded in `unreadable`.
 
     Raises:
         Unreachable, Misconfigured, Unauthorized: nothing at all can be read.
@@ -365,7 +380,10 @@ def list_cluster(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClusterLists:
-    """The list of each readable kind, why the others are not, and the server's time at the end."""
+    """The result of listing several kinds.
+
+    `unreadable` has the error for each kind that failed. `now` is the server's time after the last list.
+    """
 
     listed: Mapping[str, DecodedList[Any]]
     unreadable: Mapping[str, str]

@@ -12,10 +12,10 @@ _PREFIXES: Final = {"requests.": "requests", "limits.": "limits", "count/": "req
 
 
 def quota_shortfall(quota: _Raw, pod: _Raw) -> str | None:
-    """Return which resource of a quota lacks room for a copy of a pod; None if none does.
+    """Return a message if one more copy of a pod would exceed a ResourceQuota, or None if it fits.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     spec, status = quota.get("spec") or {}, quota.get("status") or {}
     needs = {side: _sum_of(pod["spec"], side) for side in ("requests", "limits")}
@@ -33,7 +33,7 @@ def quota_shortfall(quota: _Raw, pod: _Raw) -> str | None:
 
 
 def _sum_of(spec: _Raw, side: str) -> Resources:
-    """Add up a pod's requests or limits; the formula is the same."""
+    """Return a pod's total requests or limits, depending on `side`."""
 
     def as_requests(part: _Raw) -> _Raw:
         return {**part, "resources": {"requests": (part.get("resources") or {}).get(side)}}

@@ -52,7 +52,10 @@ class RefreshTarget:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _PartialList:
-    """A filtered list of one kind; `covers` selects the cached objects that its result replaces."""
+    """A request for some of the objects of one kind.
+
+    `covers` selects the cached objects that the response replaces.
+    """
 
     kind: WatchedKind[Any]
     select: Mapping[str, str]
@@ -93,7 +96,10 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
 
 
 def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
-    """Yield the lists to request. Lazy, because later ones depend on the results of earlier ones in `stores`."""
+    """Yield the list requests to send, one at a time.
+
+    Later requests depend on the results of earlier ones, which the caller adds to `stores`.
+    """
     pod = focus.pod
     for name in dict.fromkeys(filter(None, (pod.node, focus.destination))):
         yield _PartialList(kind=NODES, select={"fieldSelector": f"metadata.name={name}"}, covers=_named(name))
@@ -116,7 +122,7 @@ def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
 
 
 def _has_attach_limits(node: str, stores: Stores) -> bool:
-    """Return whether a node has any attach limit; without one, attachments need not be counted."""
+    """Return whether a node limits the number of attached volumes."""
     csi: CsiNode | None = stores.get(cluster.CSI_NODES, {}).get(node)
     itself: Node | None = stores.get(cluster.NODES, {}).get(node)
     amounts = () if itself is None else itself.allocatable.amounts
@@ -124,7 +130,10 @@ def _has_attach_limits(node: str, stores: Stores) -> bool:
 
 
 def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
-    """Yield the lists for the pod's controller and workload; for a custom workload kind, its possible ReplicaSets."""
+    """Yield the list requests for the pod's controller and workload.
+
+    If the workload is of a custom kind, all ReplicaSets in the namespace are requested.
+    """
     owner, workload, namespace = focus.pod.owner, focus.workload, focus.pod.namespace
     known = [] if owner is None else [WorkloadRef(owner.kind, namespace, owner.name)]
     known += [] if workload is None or workload in known else [workload]
@@ -137,9 +146,9 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
 
 
 def _siblings(stores: Stores, pod: Pod) -> _PartialList:
-    """Return the list of pods that the pod's controller selects, or of the whole namespace if that is unknown.
+    """Return the list request for the pods of the same controller, or for the whole namespace as a fallback.
 
-    Labels that siblings share are no help: binding, webhooks and controllers add some that a pending pod lacks.
+    The pod's own labels cannot be used: binding, webhooks and controllers add labels that a pending pod lacks.
     """
     selector = sibling_selector(stores, pod)
     select = {"labelSelector": selector_query(selector)} if selector.requirements else {}

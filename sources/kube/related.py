@@ -31,7 +31,7 @@ class ObjectQuery(NamedTuple):
 
     @property
     def path(self) -> str | None:
-        """The path of the namespace's list; None for the kind's own."""
+        """The API path of the namespaced list, or None for a cluster-wide query."""
         group, _, plural = self.kind.path.rpartition("/")
         return f"{group}/namespaces/{self.namespace}/{plural}" if self.namespace else None
 
@@ -53,11 +53,11 @@ class RelatedObjects:
         self._unreadable: dict[str, str] = {}
 
     def cluster(self) -> Cluster:
-        """Return what has been read."""
+        """Return the objects read so far as a `Cluster`."""
         return assemble_cluster(self._stores, now=self._clock.now(), unreadable=self._unreadable, skipped=self._skipped)
 
     def read(self, queries: Iterable[ObjectQuery]) -> None:
-        """Run the queries that are new, in parallel.
+        """Run the queries in parallel, skipping any that have already been run.
 
         Raises:
             ApiError: the API server cannot be reached, or does not accept the credentials.
@@ -87,10 +87,12 @@ class RelatedObjects:
         self._read_owners(list(self.cluster().pods.values()))
 
     def read_around(self, pods: Collection[Pod], *, scalable: Collection[str]) -> frozenset[str]:
-        """Read the pods' owners, siblings, budgets and volumes; return the UIDs of those whose siblings are unknown.
+        """Read the pods' owners, sibling pods, PDBs and volumes.
 
-        Siblings without a known selector take a list of the namespace, which only owners of a `scalable` kind get: the
-        others' pods are never evicted.
+        Returns the UIDs of the pods whose siblings could not be determined.
+
+        Without a known selector, finding siblings requires listing the whole namespace. That is done only for owners of
+        a `scalable` kind, because the pods of other owners are never evicted.
         """
         self._read_owners(pods)
         queries, unknown = [one for pod in pods for one in _referenced(pod)], set()

@@ -17,7 +17,10 @@ _CREATE_NO_PODS: Final = frozenset({"Deployment", "CronJob"})
 
 
 def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]) -> Callable[[Pod], bool]:
-    """Return a test of whether a pod of `owner` is a replica of `ref`. `find` looks up a controller by kind and key."""
+    """Return a predicate that checks whether a pod owned by `owner` is a replica of the workload `ref`.
+
+    `find` looks up a controller by kind and key.
+    """
     if owner.kind in _CREATE_NO_PODS:
         return _never
     if owner.kind not in cluster.LISTS_OF:

@@ -1,4 +1,4 @@
-"""Read what a surge depends on, for one pod or workload at a time. Nothing here is watched or written."""
+"""Read the objects that a surge depends on, for one pod or workload at a time."""
 
 import math
 from collections.abc import Iterator, Mapping
@@ -22,7 +22,11 @@ _Raw = Mapping[str, Any]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Surroundings:
-    """A pod's namespace: the selectors of Services and NetworkPolicies, those of ReplicaSets, and a full quota."""
+    """The objects in a pod's namespace that can prevent a surge.
+
+    `selectors` come from Services and NetworkPolicies, and `controllers` from ReplicaSets. `full_quota` describes a
+    ResourceQuota that has no room for another pod.
+    """
 
     selectors: Mapping[str, LabelSelector]
     controllers: Mapping[str, LabelSelector]
@@ -30,7 +34,7 @@ class Surroundings:
 
 
 def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
-    """Read what could object to detaching a pod.
+    """Read the Services, NetworkPolicies, ReplicaSets and quotas that could prevent detaching a pod.
 
     Raises:
         ApiError, MalformedObject: something could not be read.
@@ -71,14 +75,17 @@ def _network_selectors(raw: _Raw) -> Iterator[tuple[str, LabelSelector]]:
 
 
 class MoveReader:
-    """Reads the few objects that one move depends on, so that it goes on whatever the state of the watches."""
+    """Reads the objects that one move depends on directly, so that the move can continue if a watch fails."""
 
     def __init__(self, api: KubeApi, server_time: ServerTime) -> None:
         self._api = TimedApi(api, server_time)
         self._server_time = server_time
 
     def read(self, record: EvictionRecord) -> tuple[Cluster, str | None]:
-        """Return a cluster of the move's workload, pods and nodes, and why its ReplicaSet cannot create a pod."""
+        """Read the workload, pods and nodes involved in a move.
+
+        Returns them as a `Cluster`, together with the ReplicaSet's error if it cannot create pods.
+        """
         stores: dict[str, dict[str, Any]] = {}
         unreadable: dict[str, str] = {}
         for query in self._queries(record, stores):
@@ -96,7 +103,10 @@ class MoveReader:
         return cluster, None if replica_set is None else replica_set.failure
 
     def _queries(self, record: EvictionRecord, stores: Mapping[str, Mapping[str, Any]]) -> Iterator[ObjectQuery]:
-        """Yield the lists to request. Lazy, because later ones depend on the results of earlier ones in `stores`."""
+        """Yield the list requests to send, one at a time.
+
+        Later requests depend on the results of earlier ones, which the caller adds to `stores`.
+        """
         for kind, ref in ((listing.DEPLOYMENTS, record.workload), (listing.REPLICA_SETS, record.controller)):
             if ref is not None:
                 yield named(kind, ref.name, ref.namespace)

@@ -100,7 +100,10 @@ KEPT: Final[Mapping[str, Fields]] = {
 
 
 def trimmed_list(payload: bytes) -> dict[str, Any] | None:
-    """Return a page of a list with its items trimmed; None for another kind or shape, which is to be parsed whole."""
+    """Parse a page of a list, keeping only the fields that the decoders read.
+
+    Returns None for an unsupported kind or an unexpected shape. The caller then parses the page in full.
+    """
     head = _KIND.match(payload)
     kind = head[1].decode() if head else ""
     if kind not in KEPT:

@@ -43,7 +43,7 @@ _GROUPS: Final = (cluster.POD_GROUPS, cluster.COSCHEDULED)
 Stores = Mapping[str, Mapping[str, Any]]
 """Decoded objects by kind and key."""
 Find = Callable[[str, str], Any]
-"""Looks up a decoded object by kind and key; returns None if it does not exist."""
+"""Looks up a decoded object by kind and key, returning None if it does not exist."""
 
 # A change in an owner's pods invalidates its cached Scale at once; this bounds the delay for other changes.
 _CACHED_FOR: Final = 60.0
@@ -59,7 +59,8 @@ class PodController:
     """An object that creates pods, with its own controller if it has one (a ReplicaSet under a Deployment).
 
     `selector` matches its pods whatever labels they acquire later; it is None if it was not read. `template` is
-    kept only for a controller that creates pods itself and wants some. `failure` is why a ReplicaSet cannot.
+    kept only for a controller that creates pods directly and is still active. `failure` is the error of a ReplicaSet
+    that cannot create pods.
     """
 
     workload: Workload
@@ -74,7 +75,7 @@ def decode_deployment(raw: _Raw) -> PodController:
     """Read a Deployment.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
     return _controller("Deployment", raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw))
@@ -100,7 +101,7 @@ def decode_replica_set(raw: _Raw) -> PodController:
     """Decode a ReplicaSet. If only its metadata is given, only its owner is known.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     if "spec" not in raw:
         return _controller("ReplicaSet", raw)
@@ -115,7 +116,7 @@ def decode_stateful_set(raw: _Raw) -> PodController:
     """Read a StatefulSet.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     rollout = _stale(raw) or _rolling_stateful_set(raw) or _scaling(raw)
     revision = (raw.get("status") or {}).get("updateRevision")
@@ -126,7 +127,7 @@ def decode_daemon_set(raw: _Raw) -> PodController:
     """Read a DaemonSet.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     return _controller("DaemonSet", raw, rollout=_stale(raw))
 
@@ -135,7 +136,7 @@ def decode_job(raw: _Raw) -> PodController:
     """Read a Job.
 
     Raises:
-        KeyError, TypeError, ValueError, AttributeError: malformed.
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     return _controller("Job", raw)
 
@@ -296,7 +297,10 @@ def _replicas(pods: Iterable[Pod], stores: Stores, workloads: Mapping[WorkloadRe
 
 
 def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
-    """Return every workload; one known only from owner references is derived from the controllers that it owns."""
+    """Return all workloads.
+
+    A workload known only from owner references is derived from the controllers that it owns.
+    """
     found: dict[WorkloadRef, Workload] = {}
     below: dict[WorkloadRef, list[Workload]] = {}
     for name in _CONTROLLERS:
@@ -324,7 +328,11 @@ def _made_of(ref: WorkloadRef, controllers: list[Workload]) -> Workload:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _CachedScale:
-    """An owner's state or why it is not known, with the monotonic time and the UIDs of its pods when it was read."""
+    """The cached result of reading an owner's `scale` subresource.
+
+    `found` is the workload or an error message. `at` is the monotonic time of the read, and `pods` has the UIDs of the
+    owner's pods at that time.
+    """
 
     at: float
     pods: frozenset[str]
@@ -350,7 +358,9 @@ class ScaleReader:
     def add_to(
         self, cluster: Cluster, policy: Policy, *, only: Collection[WorkloadRef] | None = None, fresh: bool = False
     ) -> Cluster:
-        """Return the cluster with its pods' scalable owners added or, if given, those in `only`, even without pods.
+        """Return the cluster with the scalable owners of its pods added as workloads.
+
+        If `only` is given, just those owners are read, even if they have no pods.
 
         `fresh` bypasses the cache. An owner that cannot be read is left out, and `unreadable` has the first cause for
         its kind under `<Kind>/scale`.
@@ -379,7 +389,10 @@ class ScaleReader:
 
 
 class _ScaleRequests:
-    """The requests of one pass. A kind that does not answer is asked once, not once for each owner."""
+    """One round of requests for `scale` subresources.
+
+    If the API for a kind is unavailable, the remaining owners of that kind are skipped.
+    """
 
     def __init__(self, api: KubeApi) -> None:
         self._api = api
@@ -388,7 +401,10 @@ class _ScaleRequests:
     def read(
         self, ref: WorkloadRef, kinds: Sequence[ScalableOwner], *, pods: Sequence[Pod], before: Workload | None
     ) -> Workload | str:
-        """Return an owner's state, or why it is not known. UIDs tell kinds of the same name apart."""
+        """Read an owner's `scale` subresource, returning the workload or an error message.
+
+        If several API groups have a kind of this name, the owner's UID selects the right one.
+        """
         if ref.kind in self._outages:
             return self._outages[ref.kind]
         uids = {pod.owner.uid for pod in pods if pod.owner is not None} or ({before.uid} if before else set())
@@ -440,7 +456,10 @@ def _decode_scale(raw: Mapping[str, Any], ref: WorkloadRef) -> Workload:
 
 
 def _with_revisions(workload: Workload, pods: Sequence[Pod]) -> Workload:
-    """Detect from the pods what a Scale does not show: several revisions, or pods that are not replicas."""
+    """Mark a workload as rolling out if its pods have several revisions or outnumber its replicas.
+
+    The `scale` subresource shows neither condition.
+    """
     revisions = {pod.labels.get(_REVISION) for pod in pods}
     owned = sum(not pod.terminating for pod in pods)
     if workload.rollout is None and workload.wanted is not None and owned > workload.wanted:

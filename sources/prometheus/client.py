@@ -65,7 +65,7 @@ _TIMEOUTS: Final = (requests.Timeout, LibraryTimeoutError, TimeoutError)
 
 
 class PrometheusSource:
-    """Instant and range queries against one Prometheus; safe to use from several threads."""
+    """A thread-safe client for instant and range queries against one Prometheus server."""
 
     def __init__(self, settings: Prometheus, *, clock: Clock | None = None) -> None:
         self.url = _with_scheme(settings.url)
@@ -173,7 +173,7 @@ class _Transport(HTTPAdapter):
 
 
 def _duration(seconds: float) -> str:
-    """Write a duration as PromQL and its HTTP API read it: in whole units, `2500ms` and not `2.5s`."""
+    """Format a duration for Prometheus, which requires whole numbers (`2500ms` rather than `2.5s`)."""
     return f"{seconds:.0f}s" if seconds % 1 == 0 else f"{max(1, round(seconds * 1000))}ms"
 
 
@@ -205,7 +205,10 @@ def require_complete(answer: object) -> None:
 
 
 def _missing(answer: object) -> str | None:
-    """Return why a response is partial: Thanos and Prometheus warn, a VictoriaMetrics cluster sets a flag."""
+    """Return why a response is partial, or None if it is complete.
+
+    Thanos and Prometheus report this in warnings, whereas a VictoriaMetrics cluster sets `isPartial`.
+    """
     if not isinstance(answer, dict):
         return None
     warnings = responses.without_annotations(map(str, answer.get("warnings") or ()))
@@ -257,7 +260,10 @@ def _auth(settings: Prometheus) -> AuthBase | None:
 
 
 class _Session(requests.Session):
-    """Appends a query's parameters to the finished URL, as requests would parse and quote their kilobytes thrice."""
+    """A session that appends the query parameters after the URL has been prepared.
+
+    Otherwise, requests would parse and quote several kilobytes of PromQL three times.
+    """
 
     def prepare_request(self, request: requests.Request) -> requests.PreparedRequest:
         query, request.params = urlencode(request.params), {}
@@ -289,7 +295,7 @@ def _with_scheme(url: str) -> str:
 
 
 def _reason(response: requests.Response) -> str:
-    """Return Prometheus' error message, or enough of another server's page to recognise it."""
+    """Return Prometheus' error message, or the start of the body if the response has none."""
     if response.is_redirect:
         return f"redirects to {without_login(response.headers['Location'])}; use the final URL instead"
     try:
@@ -299,7 +305,10 @@ def _reason(response: requests.Response) -> str:
 
 
 def _chain(problem: BaseException | None) -> list[BaseException]:
-    """Return an error with all that it wraps: requests puts urllib3's error into `args`, urllib3 into `reason`."""
+    """Return an exception and all the exceptions nested in it.
+
+    requests keeps the underlying error in `args`, and urllib3 keeps it in `reason`.
+    """
     found: list[BaseException] = []
     waiting = [problem]
     while waiting:

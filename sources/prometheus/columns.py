@@ -1,4 +1,4 @@
-"""Decodes an ordinary response straight into columns, without an object for each series or sample that outlives it.
+"""Decode typical Prometheus responses directly into arrays, without keeping an object per series or sample.
 
 Whatever else a server may send (histograms, a partial response) is left to `responses.decode`.
 """
@@ -18,7 +18,10 @@ from sources.prometheus.responses import Series, without_annotations
 
 
 class Columns(NamedTuple):
-    """The labels and the number of samples of each series, and all their samples end to end."""
+    """A query result in columnar form.
+
+    `labels` and `counts` have one entry per series. `times` and `values` hold the samples of all series, concatenated.
+    """
 
     labels: Sequence[Mapping[str, str]]
     counts: NDArray[np.int64]
@@ -27,7 +30,10 @@ class Columns(NamedTuple):
 
 
 class ColumnarSeries(UserList[Series]):
-    """A list that builds its series lazily on first access; `tabulate` reads the columns directly."""
+    """A list of series that is built from columns on first access.
+
+    `tabulate` avoids that cost by reading the columns directly.
+    """
 
     columns: Columns | None = None
 
@@ -106,7 +112,7 @@ _DECODER: Final = msgspec.json.Decoder(_Response, strict=False)  # not strict: v
 
 
 def decode_columns(body: bytes, expected: Literal["vector", "matrix"]) -> ColumnarSeries | None:
-    """Decode a complete, all-numeric response of the expected type; return None for any other response."""
+    """Decode a complete, all-numeric response of the expected type, or return None for any other response."""
     if b"+" in body:
         body = body.replace(b'"+Inf"]', b'"Inf"]')  # msgspec takes no plus sign
     try:

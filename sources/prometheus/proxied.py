@@ -36,7 +36,7 @@ class ProxiedPrometheus:
 
     @staticmethod
     def find(api: KubeApi, settings: Prometheus, *, own_namespace: str) -> "ProxiedPrometheus | None":
-        """Return the source, or None if the URL's host is not a Service of this cluster."""
+        """Create a proxied client, or return None if the URL's host is not a Service in this cluster."""
         url = urlsplit(settings.url if "://" in settings.url else f"http://{settings.url}")
         name, dotted, _ = (url.hostname or "").partition(".")
         namespace = settings.namespace if dotted else own_namespace
@@ -53,11 +53,11 @@ class ProxiedPrometheus:
         return ProxiedPrometheus(api, path, name=f"{namespace}/{name}", timeout=settings.timeout)
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Evaluate at one moment."""
+        """Run an instant query at the given time."""
         return vector(self._result("query", query=query, time=f"{at:.3f}"))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Evaluate at every step."""
+        """Run a range query over the given span."""
         times = {"start": f"{span.start:.3f}", "end": f"{span.end:.3f}", "step": f"{span.step:g}"}
         return matrix(self._result("query_range", query=query, **times))
 

@@ -61,7 +61,9 @@ class DateHeader(NamedTuple):
 
 
 class Series(NamedTuple):
-    """One series: its labels, times and values, oldest first. `fault` says why it has no values.
+    """A time series with its labels and samples, oldest first.
+
+    If the samples could not be decoded, `fault` says why.
 
     Times and values are flat: a pair for each of 60 samples of 1,000 nodes would cost more than all the arithmetic.
     This is a tuple because one pod query creates 20,000 of them.
@@ -99,7 +101,7 @@ def format_series_labels(labels: Mapping[str, str]) -> str:
 
 
 def without_annotations(warnings: Iterable[str]) -> list[str]:
-    """Return the warnings that mean a partial response; PromQL's annotations are about the query alone."""
+    """Return the warnings that indicate a partial response, dropping PromQL's annotations about the query."""
     return [one for one in warnings if not _ANNOTATION.match(one)]
 
 
@@ -138,7 +140,7 @@ def _instant_series(raw: Mapping[str, Any]) -> Series:
 
 
 def compact(answer: object) -> object:
-    """Pack the samples of a decoded matrix into arrays, in place; non-numeric samples are left alone.
+    """Pack the numeric samples of a decoded matrix into arrays, in place.
 
     60,000 samples take 12 MB as JSON pairs and 1 MB packed.
     """

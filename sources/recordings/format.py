@@ -35,10 +35,12 @@ class RecordingLine(BaseModel):
 
 
 class RecordingHeader(RecordingLine):
-    """The first line. A replay begins at `start`; earlier samples are the history of its first cycle.
+    """The first line of a recording.
 
-    `queries` has the name of each query by digest, `rate_windows` what `$rateWindow` stood for in it. `namespace` is
-    Bayplan's own.
+    A replay begins at `start`. Earlier samples provide the history for its first cycle.
+
+    `queries` maps each query's digest to its name, and `rate_windows` maps it to the value of `$rateWindow`.
+    `namespace` is the namespace that Bayplan runs in.
     """
 
     kind: Literal["Recording"] = "Recording"
@@ -52,7 +54,9 @@ class RecordingHeader(RecordingLine):
 
 
 class SamplesLine(RecordingLine):
-    """`count` evaluations from `start`, by query digest and object; None marks a missing sample.
+    """A line of a recording that holds query results for `count` steps, beginning at `start`.
+
+    `values` is keyed by query digest, then by object. None marks a missing sample.
 
     Queries in `failed` have no samples.
     """
@@ -87,7 +91,10 @@ def exceeded_limit(*, nodes: int = 0, pods: int = 0, samples: int = 0, size: int
 
 
 def with_queries(policy: Policy) -> Policy:
-    """Return a metrics-server policy as a Prometheus policy with a nominal query per measurement; others unchanged."""
+    """Convert a metrics-server policy to a Prometheus policy with placeholder queries.
+
+    A Prometheus policy is returned unchanged.
+    """
     if policy.signals.source == "prometheus":
         return policy
     measured = ("node", "pod", "age", "pod_age")
@@ -100,7 +107,10 @@ def with_queries(policy: Policy) -> Policy:
 
 
 def query_digests(policy: Policy) -> dict[str, str]:
-    """Return a digest of each query by name. It covers the text, apart from its layout, and what is measured."""
+    """Return a digest of each query, by query name.
+
+    The digest covers the query's text, with white space normalised, and the kind of object that it measures.
+    """
     resolvers = NameResolvers(policy, Inventory())
     return {
         name: hashlib.sha256(" ".join([resolvers.of(name).what, *text.split()]).encode()).hexdigest()[:16]
@@ -147,7 +157,10 @@ def _snapshot(collections: Mapping[str, Any], now: float) -> Snapshot:
 
 
 def for_recording(snapshot: Snapshot) -> Snapshot:
-    """Drop ended pods, records that use no budget, and free text, which may quote anything."""
+    """Strip a snapshot of data that a recording does not need.
+
+    This removes finished pods, records that count against no budget, and free text, which may be sensitive.
+    """
     cluster = snapshot.cluster
     pods = {
         uid: replace(pod, unscheduled="") if pod.unscheduled else pod

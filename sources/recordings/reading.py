@@ -48,7 +48,9 @@ class RecordedSeries:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Recording:
-    """A recording in memory. `series` are by query digest, and `times` are the times of their columns.
+    """A recording loaded into memory.
+
+    `series` is keyed by query digest, and `times` has the time of each column.
 
     `truncated` means that an incomplete last line was skipped.
     """
@@ -99,7 +101,7 @@ def read_recording(path: Path) -> Recording:
 
 
 def _with_checked_times(snapshot: Snapshot, place: str) -> Snapshot:
-    """Refuse times that cannot be written as dates again, such as those in milliseconds."""
+    """Reject a snapshot with out-of-range timestamps, such as milliseconds instead of seconds."""
     cluster = snapshot.cluster
     members = {"nodes": cluster.nodes.values(), "pods": cluster.pods.values(), "records": snapshot.records}
     problems = [

@@ -92,7 +92,7 @@ class PrometheusSampler:
 
 
 class MetricsServerSampler:
-    """A `SignalSampler` for metrics-server, which knows only the present."""
+    """A `SignalSampler` for metrics-server, which provides only current values."""
 
     def __init__(self, policy: Policy, api: KubeApi) -> None:
         self.policy, self._inventory = policy, Inventory()
@@ -103,7 +103,7 @@ class MetricsServerSampler:
         return {}
 
     def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
-        """Return values for the last of the times only."""
+        """Return the current values as samples for the last of `times`, with NaN for the earlier ones."""
         self._inventory, at = inventory, float(times[-1])
         resource, _, measured = name.partition(".")
         of_pods = measured.startswith("pod")
@@ -155,9 +155,11 @@ class ClusterRecorder:
         return [self._queries[digest][0] for digest, objects in self._series.items() if not objects]
 
     def begin(self, cluster: Cluster, *, past: float) -> None:
-        """Write the cluster and `past` seconds of samples, with the history that a first cycle needs before them.
+        """Start the recording with a snapshot of the cluster and the last `past` seconds of samples.
 
-        Samples are fetched newest first, so that an interruption only shortens the past.
+        The earlier history that the first cycle of a replay needs is included.
+
+        Samples are fetched newest first, so that an interruption loses only the oldest ones.
 
         Raises:
             NoSignalsError, RecordingTooLargeError, OSError: an existing file is replaced only after the first samples.
@@ -216,7 +218,7 @@ class ClusterRecorder:
         )
 
     def _snapshot(self, cluster: Cluster) -> Snapshot:
-        """Add scalable owners and the ledger to a cluster, and strip what a recording must not hold."""
+        """Build a snapshot for the recording, including scalable owners and eviction records."""
         self._read_at = self.clock.monotonic()
         for scales, policy in zip(self._scales, self._policies, strict=True):
             cluster = scales.add_to(cluster, policy)
@@ -286,7 +288,7 @@ class ClusterRecorder:
 
 
 def _chunks(times: Floats) -> Iterator[Floats]:
-    """Split times into ranges for one query each; only the oldest may be short."""
+    """Split `times` into chunks of one range query each. Only the oldest chunk may be shorter."""
     for end in reversed(range(len(times), 0, -_STEPS_PER_QUERY)):
         yield times[max(0, end - _STEPS_PER_QUERY) : end]
 

@@ -44,11 +44,14 @@ class NameResolver(Protocol):
 
     @property
     def labels(self) -> tuple[str, ...]:
-        """Return the labels that are looked at, in order."""
+        """The labels that may identify the object, in order of precedence."""
         ...
 
     def known(self, labels: Labels) -> str | None:
-        """Return the object's name, `UNKNOWN_OBJECT` if no such object exists, or None if the labels name none."""
+        """Return the name of the object that the labels identify.
+
+        Returns `UNKNOWN_OBJECT` if that object does not exist, and None if the labels identify no object.
+        """
         ...
 
 
@@ -82,7 +85,10 @@ class NodeNameResolver:
 
 
 class PodNameResolver:
-    """Resolves pods to `namespace/name`; if `live` is None, every name is accepted."""
+    """Resolves a series' labels to a pod's `namespace/name`.
+
+    If `live` is None, pods are not checked for existence.
+    """
 
     what = "pod"
 
@@ -98,7 +104,7 @@ class PodNameResolver:
         return f"{namespace}/{pod}" if namespace and pod else None
 
     def known(self, labels: Labels) -> str | None:
-        """Return the name of a live pod: series of deleted ones linger for minutes."""
+        """Return the pod's name, or `UNKNOWN_OBJECT` if it is gone: series outlive their pods by several minutes."""
         name = self.claimed(labels)
         return name if name is None or self._live is None or name in self._live else UNKNOWN_OBJECT
 
@@ -119,12 +125,12 @@ class WorkloadNameResolver:
         return f"{namespace}/{workload}" if namespace and workload else None
 
     def known(self, labels: Labels) -> str | None:
-        """Return the same as `claimed`."""
+        """Return the workload's `namespace/name`, without checking that it exists."""
         return self.claimed(labels)
 
 
 def without_port(value: str) -> str:
-    """Return the host of `host`, `host:port` or `[address]:port`; a bare IPv6 address stays as it is."""
+    """Strip the port from `host:port` or `[address]:port`. A bare host or IPv6 address is unchanged."""
     if value.startswith("["):
         return value[1:].partition("]")[0]
     host, _, port = value.rpartition(":")
@@ -153,7 +159,9 @@ def _by_address(nodes: Mapping[str, Node]) -> dict[str, str]:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class SampleTable:
-    """The samples of one query by object and time; `present` marks the cells that have one, even a NaN.
+    """A table of one query's samples, with a row per object and a column per evaluation time.
+
+    `present` marks the cells that have a sample, even if its value is NaN.
 
     `trouble` describes unusable series, or is None if there are none.
     """
@@ -173,7 +181,10 @@ class Ages:
 
 
 class _Rows:
-    """Series sorted by what they measure; `of` has the series of each object, most often a single one."""
+    """Series grouped by the object that they measure.
+
+    `of` maps each object to its series. Most objects have just one.
+    """
 
     def __init__(self, resolver: NameResolver) -> None:
         self.resolver = resolver
@@ -194,7 +205,10 @@ class _Rows:
 
 
 class _Objects(NamedTuple):
-    """The known objects of some series, and each series' row, which is negative for an unknown object."""
+    """The objects that a list of series refers to.
+
+    `rows` has each series' index into `names`, or -1 if its object is unknown.
+    """
 
     names: tuple[str, ...]
     rows: Counts
@@ -207,7 +221,10 @@ class ResolvedNames:
     _known: list[tuple[NameResolver, Sequence[Labels], _Objects | None]] = field(default_factory=list)
 
     def distinct(self, labels: Sequence[Labels], resolver: NameResolver) -> _Objects | None:
-        """Return the objects, or None if there are none or the series do not each name a different one."""
+        """Resolve each series to its object.
+
+        Returns None if no object is known, if a series identifies no object, or if two series identify the same one.
+        """
         for used, seen, found in self._known:
             if used is resolver and seen == labels:
                 return found
@@ -223,7 +240,7 @@ class ResolvedNames:
 def tabulate(
     series: Iterable[Series], resolver: NameResolver, times: Floats, *, resolved: ResolvedNames | None = None
 ) -> SampleTable:
-    """Sort series by the object they measure and their samples by evaluation time."""
+    """Arrange series in a table with a row per object and a column per evaluation time."""
     if isinstance(series, ColumnarSeries) and (columns := series.columns) is not None:
         listed: Sequence[Series] = series
         sound = True
@@ -265,7 +282,10 @@ def _columns_of(series: Sequence[Series]) -> Columns:
 
 
 def _cells(row_of: Counts, series: Columns, *, times: Floats) -> tuple[Floats, Counts]:
-    """Return values and the number of samples by row and column, from the row and the samples of each series."""
+    """Return two matrices with the value and the number of samples in each cell.
+
+    `row_of` gives the row of each series.
+    """
     row = np.repeat(row_of, series.counts)
     column = _time_columns(series.times, times)
     inside = (row >= 0) & (column >= 0) & (column < len(times))
@@ -284,7 +304,7 @@ def _joined(parts: _Parts) -> Floats:
 
 
 def _time_columns(moments: Floats, times: Floats) -> Counts:
-    """Return the column of each sample; an instant query has one column, whatever its timestamps."""
+    """Return the table column for each sample. All samples of an instant query go in the first column."""
     if len(times) == 1:
         return np.zeros(len(moments), np.int64)
     return np.asarray(np.rint((moments - times[0]) / (times[1] - times[0])), np.int64)
@@ -298,7 +318,10 @@ def _note_doubles(rows: _Rows, counts: Counts) -> None:
 
 
 def grid_of(table: SampleTable, ages: Ages | None) -> Grid:
-    """Assign each value its freshness. `ages` is None if the policy has no age query; the grid is then unverified."""
+    """Build a grid that marks each value as fresh, stale, NaN or missing.
+
+    If the policy has no age query, `ages` is None and the grid is marked as unverified.
+    """
     shape = table.values.shape
     states: States = np.full(shape, Freshness.MISSING, np.uint8)
     states[table.present] = Freshness.NAN
@@ -326,7 +349,7 @@ def _aligned(ages: Ages, table: SampleTable) -> Floats:
 
 
 def align_to_step(at: float, step: float) -> float:
-    """Round a time down to a multiple of `step`, as query caches do with ranges and hence with their samples."""
+    """Round a time down to a multiple of `step`, as query caches do with range queries."""
     pace = max(1, round(step * 1000))  # in milliseconds, as servers count
     return round(at * 1000) // pace * pace / 1000
 

@@ -30,7 +30,7 @@ _MILLI: Final = 1000.0
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UsageSample:
-    """What one object used at one moment: cores and bytes by resource name."""
+    """The resource usage of one node or pod at one time, in cores and bytes."""
 
     name: str
     at: float
@@ -65,7 +65,7 @@ class _NodeHistory:
 
 
 class MetricsServerReader:
-    """Implements `SignalReader`; safe to use from several threads."""
+    """A thread-safe `SignalReader` for metrics-server."""
 
     def __init__(self, policy: Policy, api: KubeApi, inventory: InventoryProvider) -> None:
         self._policy = policy
@@ -99,11 +99,11 @@ class MetricsServerReader:
         return self._grid(tuple(used), np.array(rows, np.float64).reshape(len(used), 1, 2))
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces:  # noqa: ARG002  # part of the interface
-        """Return the current usage of departing pods; metrics-server has no data on deleted ones."""
+        """Return only the pods' current usage, because metrics-server has no data on deleted pods."""
         return Traces(times=np.array([at]), use=self.pods(resource, at))
 
     def clusters(self, resources: Iterable[str], at: float) -> None:
-        """Return None: metrics-server knows its own cluster only."""
+        """Return None, because metrics-server never has data from other clusters."""
 
     def workloads(self, resource: str, at: float) -> Grid:  # noqa: ARG002  # part of the interface
         """Return nothing: metrics-server has no workload data, so a pod is assumed to use what it requests."""
@@ -114,7 +114,7 @@ class MetricsServerReader:
         return dict(self._troubles.now())
 
     def close(self) -> None:
-        """Nothing is held open."""
+        """Do nothing, because this reader holds no connections of its own."""
 
     def _poll_nodes(self, at: float) -> None:
         uses = self._read(NODES_PATH, _NODES, _node_use)
@@ -190,7 +190,10 @@ def _amounts(usage: Mapping[str, str]) -> dict[str, float]:
 
 
 def _share(past: _NodeHistory, resource: str, moment: float, allocatable: int) -> tuple[float, float]:
-    """Return the share in use and the age of the sample; a node that allocates nothing has no share."""
+    """Return the fraction of allocatable in use, and the sample's age.
+
+    The fraction is NaN if the node has none of the resource allocatable.
+    """
     use = past.before(moment)
     if use is None:
         return math.nan, math.nan

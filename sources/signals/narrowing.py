@@ -1,4 +1,4 @@
-"""Read the policy's signals for a few nodes and pods only: those that a cycle depends on, or that `explain` shows."""
+"""Restrict signal queries to the nodes and pods that a descheduler cycle or `explain` needs."""
 
 import json
 import re
@@ -46,7 +46,7 @@ _KEEP: Final = "bayplan_keep"
 
 
 def narrow(query: str, labels: Collection[str], pattern: str) -> str:
-    """Return a query for those series of `query` in which one of `labels` matches a regular expression.
+    """Restrict a query to the series in which one of `labels` matches the regular expression `pattern`.
 
     Where that cannot change their values, the matcher goes into the selectors, so that Prometheus reads only these
     series. Otherwise it evaluates the whole query and filters the result.
@@ -82,7 +82,10 @@ def _node_pattern(nodes: Iterable[Node]) -> str:
 def _batches(
     query: str, labels: Collection[str], names: Collection[str], pattern: Callable[[list[str]], str]
 ) -> list[str]:
-    """Return narrowed queries that fit into a URL and together cover the names; none if too many are needed."""
+    """Split a query into narrower ones that each fit in a URL and together cover `names`.
+
+    Returns an empty list if that would take too many queries.
+    """
     ordered, count = sorted(names), 1
     most = _MOST_BATCHES if _preserved(query, frozenset(labels)) else 1  # else each batch evaluates the whole query
     while count <= min(most, len(ordered)):
@@ -94,13 +97,13 @@ def _batches(
 
 
 class NarrowingReader(PrometheusReader):
-    """A reader that, in a large cluster, asks only for what the inventory's scopes and pods require.
+    """A Prometheus reader that, in large clusters, queries only the nodes and pods that the caller needs.
 
     It keeps no sample from one read to the next, so late and corrected ones count as soon as Prometheus has them.
     """
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
-        """Read the latest values of all objects, then the full history of those that are still undecided."""
+        """Read every object's latest value, then the full history of the objects that need it for a decision."""
         scope, times = self._inventory().history, self._times(at, span)
         if (
             scope is None
@@ -147,7 +150,7 @@ class NarrowingReader(PrometheusReader):
         return self._round(texts, np.array([at]), lambda text: narrowed(text) or whole(text))
 
     def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
-        """Look up which pods left the nodes in scope, and read the usage of those alone."""
+        """Find the pods that left the relevant nodes, and read the past usage of only those pods."""
         scope, times = self._inventory().traces, self._times(at, span)
         if scope is None or not self._large or len(times) == 1:
             return super()._read_traces(name, query, at, span)
@@ -166,7 +169,7 @@ class NarrowingReader(PrometheusReader):
         return len(self._inventory().nodes) >= _FEWEST_NODES
 
     def _only(self, name: str, objects: Collection[str], ask: RunQuery) -> RunQuery:
-        """Return a function that runs the query of this name for at least these objects."""
+        """Return a function that runs the named query, restricted to `objects` where possible."""
         inventory = self._inventory()
         resolver, nodes = NameResolvers(self._policy, inventory).of(name), inventory.nodes
         if resolver.what == "workload" or len(objects) > _MOST_OBJECTS:
@@ -188,7 +191,7 @@ class NarrowingReader(PrometheusReader):
 
 
 def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:
-    """Join the answers of batches, leaving out the series that an earlier batch has matched too."""
+    """Merge the results of several batches, dropping duplicate series."""
     found: list[Series] = []
     for answer in answers:
         seen = {frozenset(one.labels.items()) for one in found}
@@ -197,16 +200,16 @@ def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:
 
 
 def _by_query(undecided: Undecided, names: Collection[str]) -> dict[str, frozenset[str]]:
-    """Return the undecided objects of each of the named queries that has any."""
+    """Map each query in `names` to the objects whose full history is needed, omitting queries with none."""
     found = {f"{name}.{field}": nodes for name, nodes in undecided.resources.items() for field in NODE_FIELDS}
     found |= {slo_name(name) + field: objects for name, objects in undecided.slos.items() for field in ("", ".age")}
     return {name: objects for name, objects in found.items() if objects and name in names}
 
 
 def _witnesses(recent: QueryRound) -> Iterator[tuple[str, str]]:
-    """Yield node age queries, each with a node that can show whether the newest point depends on the range.
+    """Yield each node age query with a sample node, to test whether the query range affects the newest point.
 
-    It does with VictoriaMetrics, which repeats an older point at the end of a range if there is one.
+    VictoriaMetrics, for example, repeats an older point at the end of a range if there is one.
     """
     for name, table in recent.tables.items():
         if is_age(name) and not name.startswith("slo/") and table.objects:
@@ -221,7 +224,10 @@ def _agree(one: SampleTable, other: SampleTable, objects: Collection[str]) -> bo
 
 
 def _extended(recent: SampleTable, older: SampleTable | None, objects: Collection[str], *, columns: int) -> SampleTable:
-    """Return a table over the whole span, with the rows of `objects` from `older` and only recent cells in the rest."""
+    """Merge recent and older samples into one table that covers the whole span.
+
+    The rows of `objects` come from `older`. All other rows have only their recent samples.
+    """
     taken = {} if older is None else {name: row for row, name in enumerate(older.objects) if name in objects}
     names = tuple(dict.fromkeys((*recent.objects, *taken)))
     values, present = np.full((len(names), columns), np.nan), np.zeros((len(names), columns), np.bool_)
@@ -236,7 +242,10 @@ def _extended(recent: SampleTable, older: SampleTable | None, objects: Collectio
 
 
 class NarrowedQueryRunner(ThreadedQueryRunner):
-    """Runs node queries for the inventory's nodes, usage queries for `residents` and SLO queries for `replicas`."""
+    """A query runner that restricts each query to a few objects.
+
+    Node queries cover the inventory's nodes, pod usage queries cover `residents`, and SLO queries cover `replicas`.
+    """
 
     def __init__(
         self, policy: Policy, inventory: Inventory, *, residents: Collection[str], replicas: Collection[str]

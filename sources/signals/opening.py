@@ -12,7 +12,9 @@ from sources.signals.reader import InventoryProvider, OpenReader
 def open_signals(
     policy: Policy, inventory: InventoryProvider, *, api: KubeApi | None = None, clock: Clock | None = None
 ) -> OpenReader:
-    """Return a reader for the policy's source, without querying it. Each read calls `inventory` for the objects.
+    """Create a reader for the policy's signal source, without querying it yet.
+
+    Each read calls `inventory` to get the current nodes and pods.
 
     Raises:
         ValueError: the source is metrics-server and no API is given.

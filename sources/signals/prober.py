@@ -29,7 +29,9 @@ RunProbes: TypeAlias = Callable[[Policy, Targets, threading.Event], Report | Non
 
 
 class Prober:
-    """Probes once the cluster is known, after each change of policy, and every ten minutes; sooner after findings.
+    """Periodically checks that the policy's queries return usable data.
+
+    It runs at startup, after each policy change and every ten minutes. After finding a problem, it retries sooner.
 
     `targets` returns None until the cluster is known. Without `run_probes`, probing is disabled.
     """
@@ -58,12 +60,12 @@ class Prober:
         return findings if probed is policy else [NOT_YET]
 
     def run(self, stop: threading.Event) -> None:
-        """Probe whenever it is due, until `stop` is set."""
+        """Check the queries on schedule until `stop` is set."""
         while not stop.wait(_TICK):
             self.step(stop)
 
     def step(self, stop: threading.Event) -> None:
-        """Probe if it is due."""
+        """Check the queries if the policy has changed or the next check is due."""
         policy = self._policy()
         due = self._last[0] is not policy or self._clock.monotonic() >= self._due
         if self._run_probes is None or not due or not _has_queries(policy):

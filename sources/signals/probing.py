@@ -37,7 +37,7 @@ _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh s
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Targets:
-    """What answers are compared with: the objects that exist at `at`, and those that should have series.
+    """The objects that query results are checked against: all that exist at `at`, and those that need series.
 
     `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO. Nothing is expected of the nodes
     in `left_out`, nor of their pods.
@@ -51,14 +51,17 @@ class Targets:
 
     @staticmethod
     def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
-        """Expect series of Ready nodes, and of their pods in the scope's namespaces that have run for a while."""
+        """Build the targets for a cluster.
+
+        Series are expected for Ready nodes, and for their pods that are in scope and have run for five minutes.
+        """
         live = {str(pod): pod for pod in pods if not pod.ended}
         running = {name: pod for name, pod in live.items() if _warm(pod, at)}
         targets = Targets(at=at, inventory=Inventory(nodes=nodes, pods=set(live)), running=running)
         return targets._without(excluded_nodes(nodes, policy), policy)
 
     def given(self, history: SignalHistory, policy: Policy) -> "Targets":
-        """Return the targets without the nodes that are left out because they have no series in a history."""
+        """Return the targets without the nodes that the policy excludes for having no series in `history`."""
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
         return self if left_out == self.left_out or not self.expected else self._without(left_out, policy)
 
@@ -83,9 +86,10 @@ def _warm(pod: Pod, at: float) -> bool:
 class Probe:
     """The result of probing one query. Times are in seconds, None where unknown.
 
-    Its `series` map to `matched` objects of one `kind`; of the `expected` ones, `fresh` have a usable value. `age` is
-    that of the newest sample, `interval` the time between samples, `window` the shortest range in the query.
-    `trouble` is an error, which makes the signal unusable or wrong; `warnings` are gaps in a usable one.
+    `series` counts the returned series, and `matched` the objects that they refer to. `fresh` counts the `expected`
+    objects that have a usable value. `age` is the newest sample's age, `interval` is the time between samples, and
+    `window` is the shortest range in the query. `trouble` is an error that makes the signal unusable or wrong.
+    `warnings` describe gaps in a signal that is still usable.
     """
 
     name: str
@@ -125,12 +129,12 @@ class Report:
 
     @property
     def warnings(self) -> list[str]:
-        """The other findings."""
+        """The findings about gaps in signals that are still usable."""
         return _grouped((one.name, warning) for one in self.probes for warning in one.warnings)
 
 
 def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
-    """Return each message once, after the names of the queries that it is about."""
+    """Merge identical messages, prefixing each with the names of the queries that it applies to."""
     names: dict[str, list[str]] = {}
     for name, message in findings:
         names.setdefault(message, []).append(name)
@@ -147,7 +151,10 @@ def probe(policy: Policy, source: QuerySource, inventory: Inventory, *, at: floa
 
 
 def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> Report:
-    """Run the queries sequentially, so that only one large per-pod response is in memory at a time."""
+    """Check each of the policy's queries against Prometheus.
+
+    They run one at a time, so that only one large per-pod response is in memory.
+    """
     clock, written = SystemClock(), queries.all_queries(policy)
     if not written:
         return Report(policy=policy)
@@ -170,7 +177,7 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
 
 
 def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Report:
-    """Read the use of nodes and pods from metrics-server."""
+    """Check that metrics-server reports usage for the expected nodes and pods."""
     reader = MetricsServerReader(policy, api, lambda: targets.inventory)
     history, probes = reader.latest(targets.at), []
     if history.lost:
@@ -194,7 +201,7 @@ def _report(policy: Policy, targets: Targets, probes: Iterable[Probe], *, troubl
 
 
 class _Probing:
-    """One pass over the queries of a policy whose windows are settled."""
+    """One check of all of a policy's queries, run after their rate windows have been chosen."""
 
     def __init__(self, policy: Policy, source: QuerySource, targets: Targets, sampling: ScrapeIntervals) -> None:
         self._policy = policy
@@ -264,7 +271,7 @@ def _of_slo(name: str) -> bool:
 
 
 def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Policy) -> Probe:
-    """Add how many of the expected objects have a usable value, and name the others."""
+    """Add coverage to a probe: count the expected objects with a usable value, and report those without one."""
     by_state: dict[Freshness, list[str]] = {}
     for name in sorted(expected):
         by_state.setdefault(grid.state(name), []).append(name)

@@ -58,11 +58,11 @@ class QuerySource(Protocol):
         ...
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Evaluate at one moment."""
+        """Run an instant query at the given time."""
         ...
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Evaluate at every step."""
+        """Run a range query over the given span."""
         ...
 
     def close(self) -> None:
@@ -72,7 +72,7 @@ class QuerySource(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class QueryRound:
-    """One batch of queries, the table or the error of each by name, and the evaluation times."""
+    """The results of one batch of queries: a table or an error for each query name."""
 
     texts: dict[str, str]
     tables: dict[str, SampleTable]
@@ -81,7 +81,7 @@ class QueryRound:
 
 
 class PrometheusReader:
-    """Implements `SignalReader`, one batch of queries at a time per caller; by default a batch runs in parallel."""
+    """A `SignalReader` for Prometheus. By default, the queries of each read run in parallel."""
 
     def __init__(
         self,
@@ -129,7 +129,7 @@ class PrometheusReader:
         return self._grid(self._reported(self._read_pods(texts, at)), f"{resource}.pod")
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
-        """Return pods' past usage of a resource, and their nodes according to the query's raw series."""
+        """Return pods' past usage of a resource, and the nodes that they ran on according to the series' labels."""
         self._adapt_windows(at)
         query = self._policy.signals.queries(resource).get("pod")
         return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
@@ -149,7 +149,10 @@ class PrometheusReader:
         return None if nodes is None else Traces(times=found.times, use=use, nodes=nodes)
 
     def _pod_nodes(self, query: str, span: float, ask: RunQuery) -> Mapping[str, frozenset[str]] | None:
-        """Map each pod in a query's series to its nodes. Return {} if the query is invalid, None on other failures."""
+        """Map each pod in a query's series to the nodes that it ran on.
+
+        Returns {} if Prometheus rejects the query as invalid, and None if the query fails for another reason.
+        """
         namings, name = self._resolvers(), "traces.node"
         pods, nodes = namings.of("traces.pod"), namings.of(name)
         text = recent_labels_query(query, (*pods.labels, *nodes.labels), window=span + self._policy.signals.step)
@@ -165,7 +168,7 @@ class PrometheusReader:
         return {pod: frozenset(places) for pod, places in found.items()}
 
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
-        """Return the first node or pod that has series of several clusters, with the label that tells them apart."""
+        """Describe the first node or pod that has series from several clusters, or return None if there is none."""
         namings = self._resolvers()
         texts = {
             f"{name} {one}": duplicate_objects_query(one, namings.of(name).labels, by=CLUSTER_LABELS)
@@ -200,7 +203,7 @@ class PrometheusReader:
         self._source.close()
 
     def _resolvers(self) -> "NameResolvers":
-        """Return the resolvers for the present inventory. The nodes' addresses are indexed again when nodes change."""
+        """Return name resolvers for the current inventory, reindexing node addresses if the nodes have changed."""
         inventory, nodes = self._inventory(), self._node_names
         if nodes.nodes != inventory.nodes:
             nodes = self._node_names = NodeNameResolver(dict(inventory.nodes), self._policy.signals.node_label)
@@ -319,7 +322,10 @@ class NameResolvers:
 
 
 def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | None:
-    """Return a message if Prometheus' clock is too far ahead; it was `at` when the monotonic clock read `began`."""
+    """Return a message if Prometheus' clock is too far ahead of the API server's.
+
+    `at` is the API server's time at the moment when the local monotonic clock read `began`.
+    """
     ahead = 0.0 if dated is None else dated.date - (at + dated.received - began)
     if ahead <= _MAX_CLOCK_SKEW:
         return None

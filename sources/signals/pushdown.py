@@ -26,7 +26,7 @@ class _MixesObjectsError(Exception):
 
 
 def preserved_labels(query: str, labels: frozenset[str]) -> list[str]:
-    """Return those of `labels` that pass unchanged from every selector to the result; none if that is in doubt.
+    """Return the `labels` that pass unchanged from every selector to the query's result, or [] if unsure.
 
     The query is parsed as `with_matcher` rewrites it, which also shows that the matcher reaches every selector.
     """
@@ -39,7 +39,7 @@ def preserved_labels(query: str, labels: frozenset[str]) -> list[str]:
 
 
 def _kept_labels(expr: promql.Expr, labels: frozenset[str], *, kept: frozenset[str]) -> Iterator[frozenset[str]]:
-    """Yield for each selector and each `by` in an expression which of `labels` it passes on to the result."""
+    """Yield the subset of `labels` that reaches the result from each selector and each `by` clause."""
     if isinstance(expr, promql.VectorSelector):
         if expr.matchers.or_matchers or all(one.name != _PROBE for one in expr.matchers.matchers):
             raise _MixesObjectsError

@@ -103,12 +103,12 @@ def age_name(name: str, queries: Mapping[str, str]) -> str | None:
 
 
 def is_age(name: str) -> bool:
-    """Return whether a query by this name gives ages."""
+    """Return whether the named query measures sample ages."""
     return name.rpartition(".")[2] in _AGES
 
 
 def age_as_timestamp(name: str, query: str) -> str:
-    """Rewrite an age query to return sample timestamps; return other queries unchanged.
+    """Rewrite an age query to return sample timestamps. Other queries are returned unchanged.
 
     Some servers evaluate half a minute in the past, or repeat older points at the end of a range. That would understate
     an age but does not affect a timestamp.
@@ -145,13 +145,16 @@ def with_matcher(query: str, matcher: str) -> str:
 
 
 def recent_labels_query(query: str, labels: Iterable[str], *, window: float) -> str:
-    """Build a query for the recent value combinations of `labels` on a query's raw series, ended ones included."""
+    """Build a query for the combinations of `labels` seen on a query's raw series in the last `window` seconds."""
     by, seconds = ", ".join(dict.fromkeys(labels)), max(1, round(window))
     return " or ".join(f"count by ({by}) (count_over_time({one}[{seconds}s]))" for one in selectors(query))
 
 
 def duplicate_objects_query(selector: str, objects: Iterable[str], *, by: Iterable[str]) -> str:
-    """Build a query for objects, identified by the labels `objects`, whose series differ in the labels `by`."""
+    """Build a query that finds objects with several series that differ in the `by` labels.
+
+    `objects` lists the labels that identify an object.
+    """
     same, every = ", ".join(objects), ", ".join(dict.fromkeys((*objects, *by)))
     each = f"count by ({every}) ({selector})"
     return f"{each} and on ({same}) (count by ({same}) ({each}) > 1)"
@@ -226,7 +229,7 @@ class ThreadedQueryRunner:
         return {name: answers[text] for name, text in queries.items()}
 
     def close(self) -> None:
-        """Stop accepting queries; running ones are left to finish."""
+        """Stop accepting queries, and let running ones finish."""
         self._pool.shutdown(wait=False, cancel_futures=True)
 
     def _answer(self, future: "Future[Sequence[Series] | QueryFailure]") -> Sequence[Series] | QueryFailure:
@@ -261,11 +264,11 @@ class SampleSource(Protocol):
     """The part of `PrometheusSource` needed to measure scrape intervals."""
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
-        """Evaluate at one moment."""
+        """Run an instant query at the given time."""
         ...
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
-        """Evaluate at every step."""
+        """Run a range query over the given span."""
         ...
 
 
@@ -317,7 +320,10 @@ class ScrapeIntervals:
             _LOG.warning("cannot measure scrape intervals: %s", problems[0])
 
     def _remember(self, selector: str, found: Mapping[str, float | None]) -> bool:
-        """Store the jobs' intervals, and return whether none is in doubt. One that is unknown keeps its last value."""
+        """Store each job's scrape interval, and return whether all the measurements are reliable.
+
+        A job whose interval could not be measured keeps its previous value.
+        """
         last = self._by_job.get(selector, {})
         known = {job: interval for job in found if (interval := found[job] or last.get(job))}
         if not known:
@@ -326,7 +332,7 @@ class ScrapeIntervals:
         return all(found.values()) and last.keys() <= found.keys() and self._between[selector] <= _DOUBTFUL_INTERVAL
 
     def _of_jobs(self, selector: str, at: float) -> dict[str, float | None] | QueryError:
-        """Return the scrape interval of each job of a selector, None where the samples do not show it.
+        """Return the scrape interval of each job that a selector matches, or None for a job with too few samples.
 
         One series of each job is measured. If its samples are rare, its target may be losing scrapes, so others of the
         job are measured too.
@@ -360,7 +366,7 @@ def _is_rare(interval: float | None) -> bool:
 
 
 def _other_targets_query(selector: str, series: Iterable[Mapping[str, str]]) -> str:
-    """Return the query for a series from each of two other targets in the jobs of these series."""
+    """Build a query that picks a series from each of two other scrape targets in the same jobs as `series`."""
     matchers = (f"job={_quoted(one.get('job', ''))},instance!={_quoted(one['instance'])}" for one in series)
     return " or ".join(f"topk(2, topk by (instance) (1, {with_matcher(selector, one)}))" for one in matchers)
 
@@ -370,6 +376,6 @@ def _quoted(value: str) -> str:
 
 
 def _timestamps_query(series: Iterable[Mapping[str, str]]) -> str:
-    """Return the query for when these series were sampled."""
+    """Build a query for the sample timestamps of these series."""
     matchers = (",".join(f"{name}={_quoted(value)}" for name, value in one.items()) for one in series)
     return " or ".join(f"timestamp({{{one}}})" for one in matchers)

@@ -16,11 +16,11 @@ class SignalReader(Protocol):
     """Reads the policy's signals. Source errors are reported by `failures`, never raised."""
 
     def latest(self, at: float) -> SignalHistory:
-        """Return nodes, pressure and workloads at `at` only (one column); no pod series at all."""
+        """Return the node, pressure and workload signals at time `at`, without any per-pod series."""
         ...
 
     def history(self, at: float, *, span: float) -> SignalHistory:
-        """Return nodes, pressure and SLOs over `span` seconds, `step` apart, oldest first.
+        """Return the node, pressure and SLO signals over `span` seconds, one column per step, oldest first.
 
         The newest column is at `at`, or less than a step before it.
         """
@@ -38,11 +38,11 @@ class SignalReader(Protocol):
         ...
 
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
-        """Describe how series of other clusters mix with those of the inventory, or return None if none do."""
+        """Return a message if the series include data from other clusters, or None if they do not."""
         ...
 
     def workloads(self, resource: str, at: float) -> Grid:
-        """Return the use of one resource by workload at `at` (one column)."""
+        """Return each workload's usage of one resource at `at` (one column)."""
         ...
 
     def failures(self) -> Mapping[str, str]:
@@ -62,8 +62,8 @@ class OpenReader(SignalReader, Protocol):
 class HistoryScope:
     """The part of a history that the caller needs.
 
-    That is the newest evaluation of every node, the newest `slo_evaluations` of every SLO, and the whole span of the
-    objects that `undecided` names when it is given those.
+    The newest value of every node and the newest `slo_evaluations` values of every SLO are always read. `undecided`
+    receives those values and returns the objects whose full history is needed too.
     """
 
     slo_evaluations: int
@@ -72,7 +72,7 @@ class HistoryScope:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TraceScope:
-    """The traces that the caller needs: of pods whose series come from one of `nodes`, and of `pods`."""
+    """The pods whose past usage the caller needs: those that ran on `nodes`, and those named in `pods`."""
 
     nodes: Collection[str]
     pods: Collection[str]
@@ -80,7 +80,7 @@ class TraceScope:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Inventory:
-    """The nodes and live pods (`namespace/name`) to measure; series of other objects are dropped.
+    """The nodes and live pods (`namespace/name`) to measure. Series of other objects are dropped.
 
     `pods` is None if the caller does not list pods (the extender requests no pod series). With `history` or
     `traces`, a reader may leave out what lies outside that scope.
@@ -107,7 +107,10 @@ class QueryErrorLog:
         self.tell_all({name: words})
 
     def tell_all(self, found: Mapping[str, str | None], *, said: bool = False) -> None:
-        """Record several errors. Equal ones share a log line, at debug level if they were already `said`."""
+        """Record or clear the errors of several queries.
+
+        Identical errors share one log line. With `said`, they have been reported before and are logged at debug level.
+        """
         with self._lock:
             before = dict(self._words)
             kept = before | {name: words for name, words in found.items() if words is not None}

@@ -43,7 +43,9 @@ class SlackWorker(Protocol):
 
 
 class SlackPoller:
-    """Polls the worker once per policy step; `newest` never blocks. The default worker is a child process.
+    """Polls a worker for SLO slack once per policy step, so that `newest` never blocks.
+
+    By default, the worker is a child process.
 
     With `by_workload` the result also has the slack of workloads, including objectives that are `per: workload`.
     """
@@ -140,7 +142,7 @@ class SlackPoller:
 
 
 class _SlackProcess:
-    """The worker process, and the pod placements last sent to it."""
+    """A handle on the slack worker process that remembers which pod placements it has been sent."""
 
     def __init__(self, policy: Policy, *, timeout: float, by_workload: bool) -> None:
         self._timeout = timeout

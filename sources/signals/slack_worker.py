@@ -74,7 +74,10 @@ class SlackColumns:
         return iter(self._row)
 
     def place(self, pod: str, node: str, since: float | None, workload: str | None = None) -> None:
-        """Add a pod or update its node. Its samples count from `since`, or not at all if that is None."""
+        """Add a pod or update its node.
+
+        Only samples taken from `since` onwards count. If `since` is None, all of the pod's samples are ignored.
+        """
         row = self._row.get(pod)
         if row is None:
             row = self._row[pod] = self._free.pop() if self._free else self._grown()
@@ -93,7 +96,10 @@ class SlackColumns:
             self._free.append(row)
 
     def advance(self, at: float) -> None:
-        """Begin the column of a poll; polls that were missed leave empty columns, an early one replaces the last."""
+        """Start a new column for the poll at time `at`.
+
+        Missed polls leave empty columns. A poll that comes early overwrites the previous column.
+        """
         steps = round((at - float(self._times[-1])) / self._step) if math.isfinite(self._times[-1]) else 1
         shift = min(max(steps, 0), len(self._times))
         if shift:
@@ -104,7 +110,7 @@ class SlackColumns:
         self._times[-1] = at
 
     def fill(self, values: Mapping[str, float]) -> None:
-        """Put fresh values into the newest column; names that are not placed are ignored."""
+        """Store fresh values in the newest column, ignoring unknown pods."""
         known = [(self._row[pod], value) for pod, value in values.items() if pod in self._row]
         if known:
             rows, numbers = zip(*known, strict=True)
@@ -122,7 +128,10 @@ class SlackColumns:
         return evaluate_soft_limit(samples, self._limit).average
 
     def least(self, averages: Floats | None = None) -> dict[str, float]:
-        """Return the minimum known average slack by node; pass `averages` to avoid recomputing them."""
+        """Return the lowest average slack among each node's pods.
+
+        Pass `averages` to avoid recomputing them.
+        """
         averages = self.averages() if averages is None else averages
         found: dict[str, float] = {}
         for row in np.flatnonzero(np.isfinite(averages)):
@@ -132,7 +141,7 @@ class SlackColumns:
         return found
 
     def workloads(self, slo: Slo, averages: Floats) -> Iterator[WorkloadSlack]:
-        """Yield the averages grouped by workload, each one's pods lowest first."""
+        """Yield the slack of each workload, with its pods sorted by ascending slack."""
         members: dict[str, list[tuple[float, str]]] = {}
         for pod, workload in self._workload.items():
             members.setdefault(workload, []).append((averages.item(self._row[pod]), pod))
@@ -165,7 +174,7 @@ def pod_slos(policy: Policy) -> tuple[Slo, ...]:
 
 
 def polled_slos(policy: Policy, *, by_workload: bool) -> tuple[Slo, ...]:
-    """Return the objectives that a worker queries, in the order that messages number them."""
+    """Return the SLOs that the worker queries. Messages refer to them by their index in this tuple."""
     return policy.slos if by_workload else pod_slos(policy)
 
 
@@ -183,7 +192,7 @@ class SlackAggregator:
         self._columns = [SlackColumns(soft_limit(slo, consecutive=1), step=policy.signals.step) for slo in self._slos]
 
     def take(self, message: Mapping[str, Any]) -> None:
-        """Update which pods are on which nodes from a message."""
+        """Apply a message from the parent process that adds, moves or removes pods."""
         for slo, pod in message.get("gone", ()):
             self._columns[slo].remove(pod)
         for slo, pod, *place in message.get("pods", ()):
@@ -248,7 +257,10 @@ class SlackAggregator:
 
 
 def _lowest_workloads(workloads: list[WorkloadSlack]) -> list[WorkloadSlack]:
-    """Return the workloads with the least slack, unknown ones last, each cut to an equal share of `_MAX_PODS`."""
+    """Return the workloads with the least slack, with unmeasured ones last.
+
+    Each workload's list of pods is truncated to an equal share of `_MAX_PODS`.
+    """
     workloads.sort(key=lambda one: (math.inf if one["slack"] is None else one["slack"], one["name"]))
     lowest = workloads[:_MAX_WORKLOADS]
     return [{**one, "pods": dict(islice(one["pods"].items(), _MAX_PODS // len(lowest)))} for one in lowest]

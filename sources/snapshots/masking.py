@@ -123,7 +123,10 @@ def name_masker(salt: str) -> Callable[[str], str]:
 
 @cache
 def _scratch_space() -> tuple[MountMatch, ...]:
-    """Return the well-known scratch space, whose names and paths are kept so that a policy still matches them."""
+    """Return the emptyDir names and paths that the `recommended` preset treats as scratch space.
+
+    They are left unmasked so that a policy still matches them.
+    """
     text = (resources.files("policies") / "presets" / "recommended.yaml").read_text(encoding="utf-8")
     return load(text, file="recommended").policy.eviction.discard_empty_dirs.matching
 
@@ -144,7 +147,7 @@ class _Mask:
         self._known: dict[str, str] = {}
 
     def value(self, value: Any, *, member: str) -> Any:  # noqa: ANN401  # any part of a JSON document
-        """Mask a JSON value; `member` is the name of its field."""
+        """Mask a JSON value from the field named `member`."""
         if isinstance(value, str):
             return self._text_of(value, member)
         if isinstance(value, list):
@@ -168,7 +171,10 @@ class _Mask:
         return {} if member in _DROPPED else self._members(value, member)
 
     def _annotation(self, key: str, value: str) -> str:
-        """Keep values that the rails interpret. Free text is emptied, which protects the pod just as before."""
+        """Mask an annotation's value, keeping values that safety checks interpret.
+
+        Free text becomes an empty string, which protects the pod in the same way.
+        """
         if key == SAFE_VOLUMES:
             return ",".join(map(self.text, volume_names(value)))
         return value if value in {"true", "false"} or duration(value) else ""
@@ -212,7 +218,7 @@ class _Mask:
         return f"{self._token(numbered[1])}{numbered[2]}" if numbered else self._token(part)
 
     def _token(self, text: str) -> str:
-        """Return the token for a string: short, and valid as the name of any object."""
+        """Return a string's masked form, a short hash that is valid as a Kubernetes object name."""
         if text not in self._known:
             digest = hashlib.blake2b(text.encode(), key=self._salt[:64], digest_size=8).hexdigest()
             self._known[text] = f"m{digest}"

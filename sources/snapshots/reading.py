@@ -90,7 +90,7 @@ class SnapshotProblem:
 
 
 class SnapshotErrors(Exception):  # noqa: N818  # it is all errors of a file at once
-    """A file is not a valid snapshot; holds all errors in document order."""
+    """Raised when a file is not a valid snapshot. It holds all the errors, in document order."""
 
     def __init__(self, flaws: Sequence[SnapshotProblem]) -> None:
         self.flaws = tuple(flaws)
@@ -134,7 +134,7 @@ def _inner(kind: Any, part: str | int) -> Any:  # noqa: ANN401  # types as typin
 
 
 def _sole(kind: Any) -> Any:  # noqa: ANN401  # types as typing gives them
-    """Take `| None` off a type."""
+    """Return `T` for the optional type `T | None`, and any other type unchanged."""
     members = [member for member in get_args(kind) if member is not NoneType]
     return members[0] if NoneType in get_args(kind) else kind
 
@@ -148,7 +148,10 @@ def shown(value: object) -> str:
 
 
 class DictWithDuplicates(dict[str, Any]):
-    """A JSON object with duplicate keys, which are listed in `names`; the last value of each is kept."""
+    """A JSON object that had duplicate keys.
+
+    `names` lists those keys. The last value of each is kept.
+    """
 
     def __init__(self, pairs: list[tuple[str, Any]]) -> None:
         super().__init__(pairs)
@@ -226,7 +229,7 @@ def read_snapshot(path: Path) -> Snapshot:
 
 
 def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
-    """Return the snapshot in some bytes; `file` is the name that errors show.
+    """Parse a snapshot from JSON bytes. `file` is the name to show in errors.
 
     Raises:
         SnapshotErrors: the content is not a valid snapshot; lists all errors.
@@ -279,7 +282,10 @@ def _half(text: str) -> str:
 
 
 def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:
-    """Yield negative requests, which the API server rejects. Allocatable may be negative after reservations."""
+    """Yield an error for each negative pod request, which the API server would reject.
+
+    Allocatable is not checked, because reservations can make it negative.
+    """
     pods = given.get("pods")
     for at, pod in enumerate(pods if isinstance(pods, list) else ()):
         requests = pod.get("requests") if isinstance(pod, dict) else None
@@ -291,7 +297,7 @@ def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProble
 
 
 def _duplicate_objects(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:
-    """Yield objects that are listed twice under the same name, of which only one would be kept."""
+    """Yield an error for each object that is listed more than once."""
     for member, keys in _IDENTITY_FIELDS.items():
         listed = given.get(member)
         objects = [one for one in listed if isinstance(one, dict)] if isinstance(listed, list) else []

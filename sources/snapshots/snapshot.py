@@ -26,7 +26,10 @@ Use = Mapping[str, Mapping[str, float]]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Snapshot:
-    """A cluster, the whole ledger, node scores, and pod usage by resource and UID (cores or base units)."""
+    """A saved cluster state with its eviction records, node scores and pod usage.
+
+    `use` is keyed by resource, then by pod UID. Its values are in cores or base units.
+    """
 
     cluster: Cluster
     records: tuple[EvictionRecord, ...] = ()
@@ -36,7 +39,7 @@ class Snapshot:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SnapshotDocument:
-    """The JSON object, member by member. `now` is Unix seconds by the API server's clock."""
+    """The schema of a snapshot file. `now` is the API server's time in Unix seconds."""
 
     __pydantic_config__ = ConfigDict(extra="forbid", allow_inf_nan=False)  # passed on to everything inside
 
@@ -69,7 +72,7 @@ ADAPTER: Final = TypeAdapter(SnapshotDocument)
 
 
 def document(snapshot: Snapshot) -> SnapshotDocument:
-    """Return the document of a snapshot."""
+    """Convert a snapshot to the form in which it is saved."""
     cluster = snapshot.cluster
     return SnapshotDocument(
         kind="Snapshot",
@@ -99,7 +102,10 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
 
 
 def snapshot_of(saved: SnapshotDocument) -> Snapshot:
-    """Return the snapshot of a document; equal constraints become one object, as they are in a live cluster."""
+    """Convert a parsed document to a `Snapshot`.
+
+    Pods with equal constraints share one `Constraints` object, as they do when read from a live cluster.
+    """
     shared: dict[Constraints, Constraints] = {}
     pods = (replace(pod, constraints=shared.setdefault(pod.constraints, pod.constraints)) for pod in saved.pods)
     cluster = Cluster(
