@@ -133,7 +133,7 @@ def _read(path: Path) -> bytes:
     except OSError as cause:
         raise _unreadable(path, f"cannot be read: {cause.strerror or cause}") from cause
     if len(content) > LARGEST:
-        raise _unreadable(path, f"larger than the allowed {LARGEST} bytes")
+        raise _unreadable(path, f"the file exceeds the limit of {LARGEST} bytes")
     return content
 
 

@@ -430,4 +430,6 @@ class ClusterWatch:
         silent = reflector.stale_for()
         if silent <= self._settings.stale_after:
             return None
-        return f"not heard from for {silent:.0f} s" + (f": {reflector.problem}" if reflector.problem else "")
+        return f"no update from the API server for {silent:.0f} s" + (
+            f": {reflector.problem}" if reflector.problem else ""
+        )

@@ -175,7 +175,9 @@ def _wanted(raw: _Raw) -> int:
 def _stale(raw: _Raw) -> str | None:
     generation = raw["metadata"].get("generation", 0)
     seen = (raw.get("status") or {}).get("observedGeneration", 0)
-    return None if seen >= generation else f"its controller has seen generation {seen} of {generation}"
+    return (
+        None if seen >= generation else f"its controller has not yet observed generation {generation} (it is at {seen})"
+    )
 
 
 def _replacing(raw: _Raw) -> str | None:
@@ -322,7 +324,7 @@ def _made_of(ref: WorkloadRef, controllers: list[Workload]) -> Workload:
     rollouts = [one.rollout for one in controllers if one.rollout is not None]
     wanting = sum(count > 0 for count in wanted)
     if wanting > 1:
-        rollouts.insert(0, f"{wanting} of its ReplicaSets want pods")
+        rollouts.insert(0, f"{wanting} of its ReplicaSets are scaled above zero")
     return Workload(ref=ref, wanted=sum(wanted) if wanted else None, rollout=rollouts[0] if rollouts else None)
 
 

@@ -114,7 +114,7 @@ def test_kind_that_is_silent_too_long_is_unreadable(api: ApiServer, watching: Wa
 
     api.clock.advance(31)
 
-    assert watch.troubles()[cluster.PDBS] == "not heard from for 31 s"
+    assert watch.troubles()[cluster.PDBS] == "no update from the API server for 31 s"
     assert set(watch.snapshot().unreadable) == {kind.name for kind in DESCHEDULER_KINDS}
 
 
@@ -128,7 +128,7 @@ def test_silence_with_a_cause_names_it(api: ApiServer, watching: Watching) -> No
 
     api.clock.advance(31)
 
-    assert watch.troubles()[cluster.PODS] == "not heard from for 31 s: 503 ServiceUnavailable: down"
+    assert watch.troubles()[cluster.PODS] == "no update from the API server for 31 s: 503 ServiceUnavailable: down"
 
 
 def test_malformed_objects_are_listed_by_kind(api: ApiServer, watching: Watching) -> None:

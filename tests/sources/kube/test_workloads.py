@@ -34,8 +34,8 @@ def test_deployment_at_rest() -> None:
 @pytest.mark.parametrize(
     ("status", "text"),
     [
-        ({}, "its controller has seen generation 0 of 2"),
-        ({"observedGeneration": 1, "replicas": 3, "updatedReplicas": 3}, "seen generation 1 of 2"),
+        ({}, "its controller has not yet observed generation 2 (it is at 0)"),
+        ({"observedGeneration": 1, "replicas": 3, "updatedReplicas": 3}, "not yet observed generation 2 (it is at 1)"),
         ({"observedGeneration": 2, "replicas": 4, "updatedReplicas": 1}, "3 of 4 pods use an older template"),
         ({"observedGeneration": 2, "replicas": 2, "updatedReplicas": 2}, "being scaled: 2 of 3 pods exist"),
     ],
@@ -173,7 +173,7 @@ def test_workload_of_a_kind_that_is_not_read_is_made_of_its_controllers() -> Non
     cron = workloads_of(stores(jobs={"night-1": ("CronJob", "night")}))
 
     assert (one[ref("Rollout", "canary")].wanted, one[ref("Rollout", "canary")].rollout) == (3, None)
-    assert two[ref("Rollout", "canary")].rollout == "2 of its ReplicaSets want pods"
+    assert two[ref("Rollout", "canary")].rollout == "2 of its ReplicaSets are scaled above zero"
     assert cron[ref("CronJob", "night")].wanted is None
 
 
