@@ -1,4 +1,4 @@
-"""The parts of `PlanTracker`: the plan in force, the claims under it, and planned nodes kube-scheduler omitted.
+"""Helpers of `PlanTracker` that track the active plan, pods' claims, and planned nodes that were not offered.
 
 None of these classes is thread-safe. Times are monotonic seconds.
 """
@@ -29,7 +29,10 @@ _REPORT_OMISSION_FOR: Final = 3600.0
 
 
 class ActivePlan:
-    """The active plan (`obeyed`), and the versions of `dropped` plans by UID; no later revision revives those."""
+    """Tracks the plan that this replica enforces (`obeyed`) and the plans that it has dropped.
+
+    `dropped` maps a plan's UID to its version. A later revision does not revive a dropped plan.
+    """
 
     def __init__(self) -> None:
         self.obeyed: ObeyedPlan | None = None
@@ -44,7 +47,10 @@ class ActivePlan:
         return None if self.obeyed is None else self.obeyed.plan.version
 
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:
-        """Record the slot, or None if there is none. A late renewal does not revive a plan."""
+        """Record the PlanSlot object, which names the active plan, or None if it does not exist.
+
+        A renewal that comes too late does not revive a plan.
+        """
         self._drop_silent(now)
         if slot is None:
             self._heard = None
@@ -69,11 +75,11 @@ class ActivePlan:
         return obey(self.obeyed, self._heard, plan, dropped=self.dropped, now=now)
 
     def holds_everybody(self, now: float) -> bool:
-        """Return whether a blocking run currently holds every pod in scope."""
+        """Return whether a blocking plan currently keeps every pod in scope from being scheduled."""
         return self.obeyed is not None and self.obeyed.holds_everybody(now)
 
     def in_force(self, now: float) -> bool:
-        """Return whether the plan is still in force at this moment, even between reviews.
+        """Return whether the active plan still applies at `now`, without waiting for the next periodic review.
 
         A plan ends as soon as the slot stops naming it, even if the next one cannot be activated.
         """
@@ -82,7 +88,7 @@ class ActivePlan:
         return named and obeyed is not None and obeyed.plan.uid not in self.dropped and not self._silent(obeyed, now)
 
     def remarks(self) -> Iterator[str]:
-        """Yield a readiness remark if the slot still names a dropped plan."""
+        """Yield a warning for `/readyz` if the PlanSlot still names a plan that this replica has dropped."""
         heard = self._heard
         if heard is not None and heard.slot.plan is not None and heard.slot.plan_uid in self.dropped:
             yield f"plan {heard.slot.plan} was dropped: its slot was not renewed for over {SILENT_FOR:.0f} s"
@@ -98,7 +104,10 @@ class ActivePlan:
         return words | {DROPPED: [*self.dropped.values()][-1]} if self.dropped else words
 
     def record_lease_write(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
-        """Record the annotations sent to the Lease at `now`, and adopt a plan drop from before a restart."""
+        """Record the annotations that were sent to the Lease at `now`.
+
+        If the Lease names a plan that this replica dropped before a restart, that plan is marked as dropped again.
+        """
         if self.obeyed is not None and words.get(PLAN) == self.version:
             self.obeyed = self.obeyed.told(now)
         before = lease.get(DROPPED) or ""
@@ -123,7 +132,10 @@ class ActivePlan:
 
 
 class ClaimTracker:
-    """Maintains the active plan's claims, and sets `nudged` when a claim that kept pods waiting ends."""
+    """Tracks the room that pods have claimed under the active plan but are not yet bound to.
+
+    The `nudged` event is set when a claim that kept other pods waiting ends.
+    """
 
     def __init__(self, cache: PodAndNodeCache, waiting: PlanWaitList, *, nudged: threading.Event) -> None:
         self.claims = Claims()
@@ -171,7 +183,10 @@ class ClaimTracker:
             self._nudged.set()
 
     def _is_behind(self, claim: PlacementClaim) -> bool:
-        """Return whether the watch may still deliver earlier attempts, because it lags or one was just refused."""
+        """Return whether the watch may still report the pod's earlier scheduling attempts.
+
+        That happens if the watch lags, or if such an attempt was refused just now.
+        """
         last = self._waiting.of(claim.uid)
         return claim.differs(self._cache.waiter(claim.uid)) or (last is not None and not claim.differs(last.pod))
 
@@ -187,14 +202,17 @@ class Omission:
 
 
 class OmissionTracker:
-    """Counts omissions caused by kube-scheduler's node sampling (`calls`) and keeps the `last` one."""
+    """Counts the filter calls in which kube-scheduler's node sampling skipped a pod's planned node.
+
+    `calls` is their number and `last` is the most recent one.
+    """
 
     def __init__(self) -> None:
         self.calls = 0
         self.last: Omission | None = None
 
     def note(self, omission: Omission) -> None:
-        """Record an omission."""
+        """Record that kube-scheduler did not offer a pod its planned node."""
         self.calls += 1
         self.last = omission
 
@@ -203,7 +221,7 @@ class OmissionTracker:
         return {LEFT_OUT: self.last.node if self.last is not None and self.last.plan == plan else None}
 
     def remarks(self, now: float) -> Iterator[str]:
-        """Yield configuration advice after a recent omission."""
+        """Yield configuration advice if kube-scheduler recently failed to offer a pod its planned node."""
         last = self.last
         if last is not None and now - last.at < _REPORT_OMISSION_FOR:
             yield (

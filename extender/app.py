@@ -32,7 +32,7 @@ _PREFIX: Final = "/v1/"
 
 @dataclass(frozen=True, slots=True)
 class VerbCall:
-    """One call with its collaborators."""
+    """One webhook call: its body, the handler that answers it and the metrics that count it."""
 
     body: bytes
     handler: ExtenderHandler
@@ -41,7 +41,11 @@ class VerbCall:
 
 @dataclass(frozen=True, slots=True)
 class Verb:
-    """A verb's handlers: `answer` normally, `give_up` after an internal error, `refuse` for an unreadable body."""
+    """The functions that reply to one of kube-scheduler's webhook verbs.
+
+    `answer` gives the normal reply, `give_up` the reply after an internal error, and `refuse` the reply to an
+    unreadable body.
+    """
 
     name: str
     answer: Callable[[VerbCall], bytes]
@@ -96,7 +100,10 @@ def _score_alike(body: bytes) -> bytes:
 
 
 def _note_whole(call: VerbCall, verb: str, *, whole: bool) -> None:
-    """Count a call with full objects and warn once, as in-tree scores are then wrong (kubernetes#141781)."""
+    """Count a call that sent full objects instead of names, and log a warning the first time.
+
+    With full objects, the scores of kube-scheduler's own plugins are wrong (kubernetes#141781).
+    """
     if whole:
         call.metrics.whole_nodes.labels(verb).inc()
         if call.metrics.first("whole objects"):
@@ -116,7 +123,9 @@ VERBS: Final = {verb.name: verb for verb in (FILTER, PRIORITIZE, PREEMPT)}
 
 @dataclass(frozen=True, slots=True)
 class FastPathMiddleware:
-    """WSGI middleware that answers a POST of known length to a verb directly; other requests go to Flask.
+    """WSGI middleware that answers kube-scheduler's webhook calls without going through Flask.
+
+    It handles POST requests of known length and passes all others to Flask.
 
     kube-scheduler waits for two calls per pod. Flask's request and response objects took 0.2 ms of each, a tenth of the
     time between two pods on a busy machine. `verbs` maps paths to verbs; `serve` takes up to `longest` bytes.
@@ -165,7 +174,7 @@ def create_app(handler: ExtenderHandler, metrics: RequestMetrics, *, clock: Cloc
 
     @app.errorhandler(HTTPException)
     def refuse(problem: HTTPException) -> Response:
-        """Answer an invalid or oversized request with its HTTP status and a body of the verb's shape."""
+        """Answer an invalid or oversized request with an HTTP error, in the verb's usual JSON format."""
         cause = f"{problem.code} {problem.name}: {request.method} {request.path}"
         verb = VERBS.get(request.path.removeprefix(_PREFIX))
         if verb is None:

@@ -82,7 +82,10 @@ def read_nodes_request(body: bytes) -> NodesRequest:
 
 
 def _read_packed(body: bytes) -> NodesRequest | None:
-    """Read a request that ends with many plain names, as kube-scheduler writes it; None for any other."""
+    """Read a large request without decoding its node names, or return None if that is not possible.
+
+    The body must end with a long list of unescaped names, as kube-scheduler writes it.
+    """
     at = body.find(_NAMES_BEGIN)
     if at < 0 or len(body) - at < _PACKED_FROM or not body.endswith(_NAMES_END):
         return None
@@ -95,7 +98,10 @@ def _read_packed(body: bytes) -> NodesRequest | None:
 
 
 def read_preempt_request(body: bytes) -> PreemptRequest:
-    """Read a preempt request in either form; a node whose victims cannot be read is left out, which vetoes it."""
+    """Read a preempt request whose victims are given as UIDs or as full pods.
+
+    A node whose victims cannot be read is left out, which prevents preemption there.
+    """
     args = _object(body)
     pod = _pod(args.get("Pod"))
     meta, whole = args.get("NodeNameToMetaVictims"), args.get("NodeNameToVictims")
@@ -137,7 +143,10 @@ def filter_reply(
     failed: Mapping[str, str] | orjson.Fragment | None = None,
     error: str = "",
 ) -> bytes:
-    """Write an ExtenderFilterResult; refusals always go into the map that preemption does not look at."""
+    """Encode an ExtenderFilterResult.
+
+    Refused nodes always go into `FailedAndUnresolvableNodes`, so that kube-scheduler does not preempt on them.
+    """
     return orjson.dumps(
         {
             "Nodes": nodes,
@@ -169,7 +178,10 @@ def prioritize_reply(names: Collection[str], scores: Sequence[int]) -> bytes:
 
 
 def packed_reply(names: IndexedNames, scores: Scores) -> bytes:
-    """Write a HostPriorityList with a score of 0 for each name, then patch in the single-digit scores."""
+    """Encode a HostPriorityList from packed node names.
+
+    The list is written with scores of 0, which are then overwritten in place. Each score must be a single digit.
+    """
     ends, starts = b',"Score":0}', b',{"Host":'
     reply = bytearray(b'[{"Host":"%b"%b]' % (names.text.replace(b",", ends + starts), ends))
     first, grown = len(b'[{"Host":""') + ends.index(b"0"), len(ends + starts) - 1
@@ -194,7 +206,10 @@ def error_reply(cause: str) -> bytes:
 
 
 def preempt_reply(kept: Sequence[str], nodes: Mapping[str, Victims]) -> bytes:
-    """Write an ExtenderPreemptionResult with each kept node's own victims; there is no `null` in it."""
+    """Encode an ExtenderPreemptionResult that lists the `kept` nodes with their victims unchanged.
+
+    The reply never contains `null`.
+    """
     return orjson.dumps({"NodeNameToMetaVictims": {name: _victims(nodes[name]) for name in kept}})
 
 

@@ -57,7 +57,7 @@ class NodeScoreSource(Protocol):
 
     @property
     def table(self) -> NodeTable:
-        """Return the nodes and their scores for lookups of packed names."""
+        """Return the table in which the scores of packed node names are looked up."""
         ...
 
     def standing(self, node: str) -> NodeStanding | None:
@@ -71,10 +71,11 @@ class NodeScoreSource(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HandlerState:
-    """The state that requests are answered from. Setting `nudged` wakes sleeping pods.
+    """The state from which webhook calls are answered.
 
-    `refused_at` returns when a pod (by UID) was first seen unschedulable, for pods whose condition does not say.
-    `kept_room` returns the nodes where a pod would take kept room.
+    Setting `nudged` asks kube-scheduler to retry waiting pods. `refused_at` returns when a pod (by UID) was first seen
+    unschedulable, and is used if the pod's condition has no time. `kept_room` returns the nodes where a pod would use
+    room reserved by `plan.keepRoom`.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -95,7 +96,7 @@ class ExtenderHandler:
         self._state = state
 
     def filter(self, pod: Pod, names: Collection[str]) -> FilterDecision:
-        """Decide on a filter call."""
+        """Decide which of the nodes pass the filter for a pod, and record whether the pod has to wait."""
         with self.lock:
             view = self.view(pod)
             packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, self._state.nodes.table)
@@ -118,16 +119,16 @@ class ExtenderHandler:
         return decision
 
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
-        """Return `prioritize`'s result as an array; None if the names have to be read for it."""
+        """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
         nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
         return None if exempt else score_packed(names, nodes.table, nodes.ratings)
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
-        """Score the names of a prioritize call."""
+        """Return a pod's score for each node of a prioritize call."""
         return decide_prioritize(pod, names, self._view(pod))
 
     def lines(self, pod: Pod, names: Collection[str]) -> list[str] | None:
-        """Return `prioritize`'s result as cached JSON entries; None if any score has to be computed."""
+        """Return the prioritize scores as cached JSON entries, or None if any score has to be computed."""
         if self._state.compiled_policies.current.scope.exemption(pod) is not None:
             return None
         lines = self._state.nodes.lines
@@ -138,7 +139,7 @@ class ExtenderHandler:
             return None
 
     def preempt(self, pod: Pod, candidates: Mapping[str, Victims]) -> PreemptDecision:
-        """Decide on a preempt call."""
+        """Decide on which of the candidate nodes a pod may preempt."""
         options = [*starmap(self._state.nodes.option, candidates.items())]
         with self.lock:
             view = self.view(pod)
@@ -153,7 +154,7 @@ class ExtenderHandler:
         return decision
 
     def view(self, pod: Pod) -> PlacementView:
-        """Build the current view for a pod; it is valid only while `lock` is held."""
+        """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""
         state, section = self._state, self._state.compiled_policies.current.policy.plan
         plan_view = state.plans.plan_view(pod, most_held=section.max_held, now=state.clock.monotonic())
         return self._view(pod, plan=plan_view, kept_room=state.kept_room(pod) if section.keep_room else ())
@@ -166,7 +167,7 @@ class ExtenderHandler:
     turn = lock  # the released name
 
     def _view(self, pod: Pod, *, plan: PodPlanView | None = None, kept_room: Sequence[str] = ()) -> PlacementView:
-        """Build a view; scoring needs neither the plan nor kept room."""
+        """Build the state needed to decide on a pod. `plan` and `kept_room` may be omitted for scoring."""
         state, compiled = self._state, self._state.compiled_policies.current
         hold, records = state.holding.of(_key(pod)), state.ledger.of(owners(pod))
         return PlacementView(
@@ -183,7 +184,10 @@ class ExtenderHandler:
         )
 
     def _plan_first(self, pod: Pod) -> bool:
-        """Return whether the pod's preemption must wait for a possible plan, which it does for `beforePreemption`."""
+        """Return whether the pod must wait for a possible plan before it preempts.
+
+        It waits for at most `plan.beforePreemption`.
+        """
         policy, plans, now = (
             self._state.compiled_policies.current.policy,
             self._state.plans,
@@ -215,7 +219,10 @@ class ExtenderHandler:
         return hold_left(max_hold=longest, held_for=held_for, unschedulable_for=waits_for)
 
     def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool) -> None:
-        """Start or renew a pod's hold; it wakes when the hold or the first of its steerings ends."""
+        """Start or renew the hold of a pod that was refused every node.
+
+        The pod is retried when the hold ends, or earlier if it no longer has to avoid the source node of an eviction.
+        """
         compiled, now = self._state.compiled_policies.current, self._state.clock.monotonic()
         until = now + self._hold_left(pod, compiled)
         ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
@@ -223,7 +230,10 @@ class ExtenderHandler:
         self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes)
 
     def _recheck(self, decision: FilterDecision) -> None:
-        """Wake the pod if a node recovered between the refusal and the hold, when a wake-up would have been lost."""
+        """Trigger a retry of the pod if a node recovered just after refusing it.
+
+        The pod's hold was not yet recorded at that moment, so the recovery itself would not have triggered a retry.
+        """
         low = self._state.nodes.ratings.below
         if any(name not in low for name in decision.refused[Reason.BUOYANCY]):
             self._state.nudged.set()

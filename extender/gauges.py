@@ -81,7 +81,7 @@ class Gauges(Collector):
         nodes.add_metric(["unknown"], max(0, len(self._counted_nodes()) - len(ratings.scores) - len(ratings.capped)))
         yield nodes
         yield GaugeMetricFamily(
-            "bayplan_extender_left_out_nodes", "Nodes that are left out.", value=len(ratings.left_out)
+            "bayplan_extender_left_out_nodes", "Nodes left out of scoring.", value=len(ratings.left_out)
         )
         yield GaugeMetricFamily(
             "bayplan_extender_refusable_nodes", "Nodes with a buoyancy below the threshold.", value=len(ratings.below)
@@ -92,13 +92,18 @@ class Gauges(Collector):
         for resource, most in memory.board.largest_loads().items():
             assumed.add_metric([resource], most)
         yield assumed
-        yield GaugeMetricFamily("bayplan_extender_pods", "Pods known on nodes.", value=len(memory.cache))
+        yield GaugeMetricFamily("bayplan_extender_pods", "Bound pods in the cache.", value=len(memory.cache))
         yield GaugeMetricFamily(
-            "bayplan_extender_sleeping_pods", "Pods refused every node.", value=len(memory.holding.sleepers())
+            "bayplan_extender_sleeping_pods",
+            "Pods waiting because the filter refused every node.",
+            value=len(memory.holding.sleepers()),
         )
 
     def _standings(self) -> Iterator[Metric]:
-        """Yield per-node scores for the least buoyant nodes only, to avoid seven series for each of 5,000."""
+        """Yield per-node metrics for the nodes with the lowest buoyancy.
+
+        Exporting all nodes would take seven series for each of up to 5,000 nodes.
+        """
         standings = self._memory.board.least_buoyant(MOST_NODES)
         buoyancy = GaugeMetricFamily(
             "bayplan_extender_node_buoyancy", "Buoyancy of a node, as used by each verb.", labels=["node", "verb"]
@@ -106,7 +111,7 @@ class Gauges(Collector):
         headroom = GaugeMetricFamily("bayplan_extender_node_headroom", "Headroom of a node.", labels=["node"])
         score = GaugeMetricFamily("bayplan_extender_node_score", "Prioritize score of a node.", labels=["node"])
         contention = GaugeMetricFamily(
-            "bayplan_extender_node_contention", "Score of a node's resource.", labels=["node", "resource"]
+            "bayplan_extender_node_contention", "Contention score of a node's resource.", labels=["node", "resource"]
         )
         ratings = self._memory.board.ratings
         for one in standings:
@@ -158,7 +163,7 @@ class Gauges(Collector):
         room = self._memory.room.kept
         places = GaugeMetricFamily(
             "bayplan_extender_room_places",
-            "Places wanted and places kept for each entry of plan.keepRoom.",
+            "Number of pods for which room is wanted and kept, by entry of plan.keepRoom.",
             labels=["entry", "requests", "state"],
         )
         for index, (entry, count) in enumerate(zip(room.entries, room.counts, strict=True)):
@@ -196,6 +201,6 @@ class Gauges(Collector):
 
 
 def _add(family: GaugeMetricFamily, labels: list[str], value: float | None) -> None:
-    """Add a value if it is known: missing is never zero."""
+    """Add a sample to a gauge unless its value is unknown, which must not be exported as zero."""
     if value is not None:
         family.add_metric(labels, value)

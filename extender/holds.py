@@ -1,4 +1,4 @@
-"""Pods that are waiting: refused every node for buoyancy, refused by the active plan, or asking to preempt.
+"""Records of pods that are waiting because of node buoyancy, the active plan or a delayed preemption.
 
 Times are monotonic seconds. Only `BuoyancyHolds` is thread-safe; the others are used under `PlanTracker.lock`.
 """
@@ -26,10 +26,11 @@ _MOST_NODES: Final = 16
 
 @dataclass(frozen=True, slots=True)
 class Hold:
-    """One pod's hold: when it was first refused every node, when the hold ends, and whether it is still refused.
+    """The waiting state of a pod that was refused every node.
 
-    `wakes` is the next time its answer changes by time alone, when the hold or a steering ends. `congested` is False
-    for a pod that was refused so that it preempts.
+    `since` is the time of the first refusal and `until` the end of the hold. `asleep` says whether the pod is still
+    refused. `wakes` is when to retry it, because the hold or a steering ends. `congested` is False if the pod was
+    refused to make it preempt.
     """
 
     since: float
@@ -40,14 +41,14 @@ class Hold:
 
 
 class BuoyancyHolds:
-    """The holds by pod UID, shared by request and watch threads."""
+    """The holds of pods that were refused every node, by UID. Request and watch threads share them."""
 
     def __init__(self) -> None:
         self._holds: dict[str, Hold] = {}
         self._lock = threading.Lock()
 
     def of(self, uid: str) -> Hold | None:
-        """Return the hold of a pod."""
+        """Return a pod's hold, or None if it has none."""
         return self._holds.get(uid)
 
     def refuse(self, uid: str, *, now: float, until: float, asleep: bool, wakes: float, congested: bool = True) -> None:
@@ -58,7 +59,7 @@ class BuoyancyHolds:
             self._holds[uid] = Hold(since=since, until=until, asleep=asleep, wakes=wakes, congested=congested)
 
     def awaken(self, uid: str) -> None:
-        """Note that the filter left a pod at least one node."""
+        """Record that at least one node passed the filter for a pod, so it no longer waits."""
         if uid not in self._holds:
             return  # the common case needs no lock
         with self._lock:
@@ -73,7 +74,7 @@ class BuoyancyHolds:
                 self._holds.pop(uid, None)
 
     def sweep(self, now: float) -> None:
-        """Drop long-expired holds, and mark as awake the pods that should have been retried by now."""
+        """Drop holds that expired long ago, and stop treating pods as waiting once their retry is overdue."""
         with self._lock:
             for uid, hold in list(self._holds.items()):
                 if now > hold.until + _FORGOTTEN_AFTER:
@@ -82,16 +83,18 @@ class BuoyancyHolds:
                     self._holds[uid] = replace(hold, asleep=False)
 
     def sleepers(self) -> dict[str, Hold]:
-        """Return the pods that the filter refused every node when they last asked."""
+        """Return the holds of the pods that were refused every node in their last filter call."""
         with self._lock:
             return {uid: hold for uid, hold in self._holds.items() if hold.asleep}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanWait:
-    """A pod that the plan refused every node: when, whether it is held, and the nodes closed to it by claims.
+    """The record of a pod that the active plan refused every node.
 
-    `claimed` is None if there are too many to list. `pod` is from the request; `kind` is set if it is planned.
+    `at` is the time of the refusal, and `held` says whether the plan holds the pod back from all nodes. `claimed` lists
+    the nodes closed to it by other pods' claims, or is None if there are too many. `pod` is taken from the request.
+    `kind` is set if the plan has a place for the pod.
     """
 
     at: float
@@ -104,7 +107,7 @@ class PlanWait:
     def of(
         at: float, *, held: bool, claimed: Collection[str], pod: Pod | None = None, kind: PodKind | None = None
     ) -> "PlanWait":
-        """Return a wait that takes little memory, however many nodes are claimed."""
+        """Create the record, omitting the claimed nodes if there are too many, to bound its memory."""
         named = frozenset(claimed) if len(claimed) <= _MOST_NODES else None
         return PlanWait(at=at, pod=pod, held=held, claimed=named, kind=kind)
 
@@ -121,7 +124,7 @@ class PlanWaitList:
         return len(self._waits)
 
     def of(self, uid: str) -> PlanWait | None:
-        """Return a pod's wait."""
+        """Return the record of a waiting pod, or None if it is not waiting."""
         return self._waits.get(uid)
 
     def put(self, uid: str, wait: PlanWait) -> None:
@@ -141,7 +144,10 @@ class PlanWaitList:
             self._alike[wait.kind].discard(uid)
 
     def release(self) -> None:
-        """Clear all held and planned marks; the next plan sets them again as each pod is filtered."""
+        """Mark every waiting pod as neither held nor planned.
+
+        The next plan marks each pod again when it is filtered.
+        """
         self._waits = {uid: replace(wait, held=False, kind=None) for uid, wait in self._waits.items()}
         self._held.clear()
         self._alike.clear()
@@ -165,7 +171,7 @@ class PlanWaitList:
         return len(alike) - (beside in alike)
 
     def is_held(self, uid: str) -> bool:
-        """Return whether a pod is held."""
+        """Return whether the active plan holds a pod back from all nodes."""
         return uid in self._held
 
     def kept_by_claims(self, nodes: Iterable[str]) -> bool:

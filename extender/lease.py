@@ -42,20 +42,20 @@ class PlanAcknowledgement:
         return {**self.plans.lease_annotations(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
-        """Record the annotations sent and those the Lease now has."""
+        """Record the annotations that were sent (`words`) and those that the Lease now has (`lease`)."""
         self.plans.record_lease_write(words, lease, now=at)
 
 
 @dataclass(frozen=True, slots=True)
 class Replica:
-    """A replica of the extender by its pod's (or host's) name."""
+    """An extender replica, identified by the name of its pod or, outside a pod, of its host."""
 
     namespace: str
     name: str
 
     @property
     def lease(self) -> str:
-        """Return the name of its Lease."""
+        """Return the name of the replica's Lease."""
         return f"{REPLICA_PREFIX}{self.name}"
 
 
@@ -106,7 +106,10 @@ class ReplicaLease:
             self._try_to_renew()
 
     def _due(self) -> bool:
-        """Return whether the interval has passed or, unless the last write failed, the annotations have changed."""
+        """Return whether the Lease should be renewed now.
+
+        It is renewed at a fixed interval, and as soon as its annotations change unless the last write failed.
+        """
         if self._clock.monotonic() - self._tried >= RENEW_EVERY:
             return True
         return not self.trouble and self._word.words() != self._written

@@ -31,7 +31,10 @@ REPORTS: Final = "deschedulerreports"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReplicaState:
-    """The state of a replica. `nudged` is set when sleeping pods may be answered differently now."""
+    """The in-memory state of an extender replica.
+
+    The `nudged` event is set when waiting pods might now be schedulable and should be retried.
+    """
 
     compiled_policies: CompiledPolicyCache
     cache: PodAndNodeCache
@@ -59,7 +62,7 @@ class ReplicaState:
 
 
 def watched_kinds(namespace: str) -> tuple[WatchedKind[Any], ...]:
-    """Return what the extender watches: nodes, lean pods, and the ledger and the report in Bayplan's namespace."""
+    """Return the kinds of object that the extender watches: nodes, pods, and Bayplan's own in `namespace`."""
     reports = WatchedKind(name=REPORTS, path=reports_path(namespace), decode=decode_report, key=by_name)
     return *extender_kinds(namespace), reports
 

@@ -45,7 +45,7 @@ class RequestMetrics:
             "failed_open", "Filter and prioritize calls in which every node passed because of a fault.", "verb"
         )
         self.refused = self._counter("refused_nodes", "Nodes refused by the filter, by reason.", "reason")
-        self.emptied = self._counter("emptied_lists", "Filter calls in which buoyancy left no node.")
+        self.emptied = self._counter("emptied_lists", "Filter calls in which no node passed because of low buoyancy.")
         self.preemptions = self._counter("preemptions", "Preempt calls by outcome.", "outcome")
         self.whole_nodes = self._counter(
             "whole_object_requests", "Calls with whole objects: nodeCacheCapable is not true.", "verb"
@@ -76,7 +76,7 @@ class RequestMetrics:
         return True
 
     def filtered(self, decision: FilterDecision) -> None:
-        """Count what a filter call refused."""
+        """Count the nodes that a filter call refused, by reason, and whether buoyancy ruled out all of them."""
         for reason, names in decision.refused.items():
             self.refused.labels(reason).inc(len(names))
         if decision.emptied:

@@ -41,7 +41,7 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Readings:
-    """The result of one poll: one column of signals, and the lowest `s_bar` among each node's pods."""
+    """The result of one poll: the newest signal values, and the lowest average slack among each node's pods."""
 
     history: SignalHistory
     slacks: NodeSlacks = NO_SLACKS
@@ -49,7 +49,7 @@ class Readings:
 
 @dataclass(frozen=True, slots=True)
 class ResourceSample:
-    """The newest value of one resource on one node as it was queried, and its age in seconds at the poll."""
+    """The newest raw value of one resource on one node, and its age in seconds when it was polled."""
 
     value: float | None = None
     age: float | None = None
@@ -60,7 +60,7 @@ NOTHING_READ = Readings(history=SignalHistory(times=np.zeros(1), step=1.0))
 
 @dataclass(frozen=True, slots=True)
 class _Computed:
-    """The result of a full computation; `by_name` caches the nodes updated or looked up since."""
+    """The result of scoring all nodes. `by_name` caches the nodes that were updated or looked up afterwards."""
 
     standings: Standings
     expected: LoadEstimator
@@ -90,7 +90,7 @@ class NodeScoreCache:
         self._lock = threading.Lock()  # guards the scores, which pod events also update
 
     def take(self, readings: Readings, *, now: float) -> None:
-        """Apply a poll's readings; values it could not fetch are kept until they are stale."""
+        """Apply a poll's readings. Where a value could not be fetched, the previous one is kept until it is stale."""
         with self._renewing:
             stale_after = self._policy(self.readings.history).signals.stale_after
             history = with_last_known(readings.history, self.readings.history, stale_after=stale_after)

@@ -1,4 +1,6 @@
-"""Filter and prioritize for packed names: `policies.placement` decides the special nodes, numpy the rest.
+"""Fast filter and prioritize calls for node names that are still packed as bytes.
+
+`policies.placement` decides on the few nodes that need individual checks, and NumPy handles the rest.
 
 The results are the same as for plain string names, which `test_packed_calls.py` checks.
 """
@@ -24,7 +26,11 @@ from policies.values.pods import Pod
 def filter_packed(
     pod: Pod, names: IndexedNames, view: PlacementView, table: NodeTable
 ) -> tuple[FilterDecision, FilterDecision] | None:
-    """Return the full decision and the one for the special nodes; None if each name must be checked separately."""
+    """Filter packed node names, or return None if each name must be checked separately.
+
+    The result is a pair: the decision for all nodes, and the decision for only the nodes that were checked
+    individually.
+    """
     special = special_nodes(pod, view)
     if special is None or not table.usable or view.scope.exemption(pod) is not None:
         return None

@@ -34,7 +34,7 @@ _FACTORS: Final = np.frombuffer(random.Random(0).randbytes(_LONGEST + _WORD), np
 
 
 class PackedNames(Sequence[str]):
-    """At least one node name, as the inside of a JSON array without its outer quotes: `a","b","c`."""
+    """A non-empty list of node names, stored as JSON text without the brackets and outer quotes: `a","b","c`."""
 
     def __init__(self, text: bytes, count: int) -> None:
         self.text = text
@@ -59,7 +59,7 @@ class PackedNames(Sequence[str]):
 
 
 class IndexedNames(PackedNames):
-    """Packed names with the offset, the length and the hash of each; `read` makes them."""
+    """Packed node names with the offset, length and hash of each name. Use `read` to create an instance."""
 
     def __init__(self, text: bytes, data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> None:
         super().__init__(text, len(starts))
@@ -69,7 +69,10 @@ class IndexedNames(PackedNames):
 
     @staticmethod
     def read(text: bytes) -> "IndexedNames | None":
-        """Return the names if all are ASCII without escapes or commas, and none occurs twice; else None."""
+        """Index packed node names, or return None if they are unsuitable.
+
+        The names must be unique, ASCII, and free of escapes and commas.
+        """
         if (
             b"\\" in text or np.frombuffer(text, np.int8).min(initial=_SPACE) < _SPACE
         ):  # as signed bytes, non-ASCII is negative
@@ -90,19 +93,22 @@ class IndexedNames(PackedNames):
         return [self.text[start : start + length].decode() for start, length in spans]
 
     def where(self, chosen: Flags) -> Sequence[str]:
-        """Return the names at the positions that are True."""
+        """Return the names selected by the boolean mask `chosen`."""
         kept = self._data[: -len(_PADDING)][chosen.repeat(self.lengths + len(BETWEEN))]
         return PackedNames(kept[: -len(BETWEEN)].tobytes(), int(np.count_nonzero(chosen))) if len(kept) else []
 
 
 def _quoted(data: NDArray[np.uint8], commas: Indexes) -> bool:
-    """Return whether there is a quote on both sides of each comma, and no other."""
+    """Return whether every comma has a quote on both sides and there are no other quotes."""
     quotes = data == _QUOTE
     return bool(np.count_nonzero(quotes) == 2 * len(commas) and (quotes[commas - 1] & quotes[commas + 1]).all())
 
 
 def _hashes(data: NDArray[np.uint8], starts: Indexes, lengths: Indexes) -> Hashes:
-    """Hash each name by its 8-byte words. Zero words add nothing, so the longest name does not affect the others."""
+    """Hash each name in 8-byte words.
+
+    Padding adds nothing to a hash, so a name's hash does not depend on the length of the other names.
+    """
     count = int(lengths.max()) // _WORD + 1
     windows = np.ndarray(len(data) - len(_PADDING), f"V{count * _WORD}", data, strides=1)
     words = windows[starts].view(np.uint64).reshape(-1, count)
@@ -130,7 +136,7 @@ class NodeTable:
 
     @property
     def usable(self) -> bool:
-        """Whether it holds any node."""
+        """Whether the table contains at least one node."""
         return bool(self._row)
 
     def rate_all(self, ratings: Ratings) -> None:
@@ -148,7 +154,10 @@ class NodeTable:
         return self._scores.take(self._rows(names))
 
     def classify(self, names: IndexedNames, special: Iterable[str]) -> tuple[Flags, Flags]:
-        """Return which of the names are special or unknown, and which of the others are congested."""
+        """Return two masks over the names: the nodes that need an individual check, and the other congested nodes.
+
+        A node needs an individual check if it is in `special` or unknown.
+        """
         rows, unknown = self._rows(names), len(self._row)
         marked = np.zeros(unknown + 1, np.bool_)
         marked[[unknown, *map(self._row.get, special, repeat(unknown))]] = True
@@ -156,7 +165,10 @@ class NodeTable:
         return listed, self._congested.take(rows) & ~listed
 
     def _rows(self, names: IndexedNames) -> Indexes:
-        """Return each name's row: try its bucket's first row, then a binary search, then the row for unknown nodes."""
+        """Return the table row of each name.
+
+        The first row of the name's hash bucket is tried before a binary search. Unknown nodes share one extra row.
+        """
         rows = self._first.take((names.hashes >> _TO_BUCKET).view(np.int64))
         others = np.flatnonzero(self._hashes.take(rows, mode="clip") != names.hashes)
         hashes = names.hashes[others]

@@ -53,9 +53,10 @@ class _Refusal(NamedTuple):
 
 
 class PlanTracker:
-    """Tracks the active plan. `nudged` is set when waiting pods may get another answer, `released` when a plan ends.
+    """Tracks the active plan and the pods that it keeps waiting.
 
-    At a plan's end, pods unknown to this replica may be waiting: the replica that refused them may be gone.
+    `nudged` is set when waiting pods should be retried. `released` is set when a plan ends, because pods unknown to
+    this replica may then be waiting: the replica that refused them may be gone.
     """
 
     def __init__(self, cache: PodAndNodeCache | None = None, *, nudged: threading.Event | None = None) -> None:
@@ -77,7 +78,7 @@ class PlanTracker:
     # ------------------------------------------------------------------ watch events
 
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:
-        """Record the slot."""
+        """Record the PlanSlot object, which names the active plan, or None if it does not exist."""
         with self._lock:
             self.active_plan.slot(slot, now=now)
         self.review(now)
@@ -106,9 +107,10 @@ class PlanTracker:
                 self._eased()
 
     def leader(self, lease: tuple[str, str] | None, *, now: float) -> None:
-        """Record the leader's Lease (holder and version); any change with a holder counts as a heartbeat.
+        """Record the holder and version of the descheduler leader's Lease.
 
-        So does the first observation, since a new leader has not renewed yet.
+        Any change counts as a heartbeat if the Lease has a holder. So does the first observation, since a new leader
+        has not renewed it yet.
         """
         self._leader_at = now if lease is not None and lease[0] else -math.inf
 
@@ -138,7 +140,7 @@ class PlanTracker:
         return plan_view if held or kind is None else replace(plan_view, rivals=self.waiting.alike(kind, beside=uid))
 
     def preempting_for(self, pod: Pod, *, now: float) -> float:
-        """Return for how long the pod has asked for a preemption; the clock starts with its first call."""
+        """Return the seconds since the pod's first preempt call, recording this call if it is the first."""
         with self._lock:
             return now - self.preempting.since(pod.uid, now=now)
 
@@ -162,7 +164,7 @@ class PlanTracker:
             self.waiting.forget(pod.uid)
 
     def passes(self, plan_view: PodPlanView | None, pod: Pod, candidates: Container[str], *, now: float) -> bool:
-        """Return whether the pod was refused every node for a transient reason: a plan, a hold or other pods' claims.
+        """Return whether the pod was refused every node only temporarily, by a plan, a hold or other pods' claims.
 
         A plan being installed counts, since many fail validation. This applies only right after the filter's refusal,
         in the same scheduling attempt (kube-scheduler handles one pod at a time): a pod the filter did not refuse
@@ -181,7 +183,10 @@ class PlanTracker:
         return any(name not in candidates for name in plan_view.kept_by_claims(claimed))
 
     def preempts(self, plan_view: PodPlanView | None, pod: Pod, kept: Collection[str], *, now: float) -> None:
-        """Record where a pod may preempt; it claims that capacity until its nomination is seen."""
+        """Record the nodes on which a pod may preempt.
+
+        The pod claims capacity there until the watch shows its nominated node.
+        """
         self._refused = None
         if plan_view is not None and kept:
             self._claiming.put(pod.uid, plan_view.claim(kept, now=now))
@@ -258,7 +263,7 @@ class PlanTracker:
             }
 
     def record_lease_write(self, words: Mapping[str, str | None], lease: Mapping[str, str], *, now: float) -> None:
-        """Record the annotations sent to the Lease at `now`, and those it has."""
+        """Record the annotations sent to the Lease at `now` (`words`) and those that it now has (`lease`)."""
         with self._reviewing, self._lock:
             self.active_plan.record_lease_write(words, lease, now=now)
 
@@ -271,7 +276,10 @@ class PlanTracker:
         self._claiming.see(pod, gone=gone, reserve=promised.get(pod.nominated_node or ""))
 
     def _retry_if_omitted(self, plan_view: PodPlanView, pod: Pod, *, offered: int, now: float) -> None:
-        """Wake a planned pod whose node was not offered; kube-scheduler's next sample starts where this one ended."""
+        """Trigger a retry of a pod if kube-scheduler did not offer its planned node.
+
+        A retry helps because kube-scheduler's next sample of nodes starts where this one ended.
+        """
         node = plan_view.left_out(offered)
         if node is not None:
             self.sampling.note(Omission(pod=str(pod), node=node, plan=plan_view.plan.name, at=now))

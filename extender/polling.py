@@ -36,7 +36,7 @@ class NodeSignals(Protocol):
     """The newest readings of nodes and workloads."""
 
     def latest(self, at: float) -> SignalHistory:
-        """Return one column of readings."""
+        """Return the newest value of each signal at the time `at`."""
         ...
 
 
@@ -44,7 +44,7 @@ class Slacks(Protocol):
     """The lowest slack among each node's pods, aggregated elsewhere from one series per pod."""
 
     def newest(self) -> NodeSlacks:
-        """Return what is known now, without waiting."""
+        """Return the most recent slack values without waiting for a query."""
         ...
 
     def failures(self) -> Mapping[str, str]:
@@ -54,7 +54,10 @@ class Slacks(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Sources:
-    """A policy's open signal sources; `slacks` is None if it has no objective, and `close` releases them."""
+    """The open signal sources of a policy.
+
+    `slacks` is None if no SLO is polled. `close` releases the sources.
+    """
 
     signals: NodeSignals
     slacks: Slacks | None = None
@@ -112,7 +115,10 @@ class Poller:
         self._due = began + self._memory.compiled_policies.current.policy.signals.step
 
     def pause(self) -> float:
-        """Return how long to wait, at most a second; while pods sleep, the next poll is brought forward."""
+        """Return the seconds to wait before the next step, at most one.
+
+        While pods are waiting for a node to recover, the next poll is brought forward.
+        """
         self._bring_forward()
         return max(_SHORTEST, min(EAGER, self._due - self._clock.monotonic()))
 
@@ -140,7 +146,10 @@ class SignalExpirer:
             self._board.age(now=now)
 
     def pause(self) -> float:
-        """Return the time until a sample can become stale, capped at a second as a poll may bring older values."""
+        """Return the seconds until the next sample becomes stale.
+
+        The result is at most one second, because a poll may bring in older samples.
+        """
         return max(_SHORTEST, min(EAGER, self._board.expires() - self._clock.now()))
 
 
@@ -149,14 +158,19 @@ Addresses: TypeAlias = Mapping[str, tuple[str, ...]]
 
 @dataclass(frozen=True, slots=True)
 class SignalReadRequest:
-    """A request to the child for the readings at a time; node addresses are sent only when they have changed."""
+    """A request to the reader process for the signal values at a given time.
+
+    Node addresses are included only when they have changed.
+    """
 
     at: float
     addresses: Addresses | None = None
 
 
 class SubprocessSignalReader:
-    """`NodeSignals` read in a child process, which is replaced at the next reading if it dies or times out.
+    """Reads node signals in a child process.
+
+    If the child dies or times out, it is replaced at the next read.
 
     Decoding 30,000 series occupies the interpreter for a third of a second. In this process that raised the p99 of
     calls to 24 ms with 5,000 nodes, against a target of 10 ms. The child returns arrays instead.
@@ -173,13 +187,13 @@ class SubprocessSignalReader:
         self._lock = threading.Lock()
 
     def latest(self, at: float) -> SignalHistory:
-        """Return one column of readings, or only the error if the child did not answer.
+        """Return the newest signal values, or a result with only an error if the child process did not answer.
 
         Errors are logged here, because the child has no access to this process's log.
         """
         with self._lock:
             if self._closed:
-                return self._nothing(at, "the readings were closed")
+                return self._nothing(at, "the signal reader is closed")
             history = self._ask(at)
             if not self._closed:
                 self._troubles.replace(history.failures)
@@ -224,7 +238,7 @@ class SubprocessSignalReader:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SignalSourceConfig:
-    """What opening signal sources needs: the policy, and the nodes and pods to measure."""
+    """The inputs for opening signal sources: the policy, and the nodes and pods to measure."""
 
     policy: Policy
     inventory: InventoryProvider
@@ -235,7 +249,10 @@ class SignalSourceConfig:
 
 
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
-    """Return a function that opens a policy's sources. `api` is for metrics-server, which has no objectives."""
+    """Return a function that opens a policy's signal sources.
+
+    `api` is used to read from metrics-server, which does not support SLOs.
+    """
 
     def open_sources(opening: SignalSourceConfig) -> Sources:
         policy = opening.policy
@@ -248,7 +265,7 @@ def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources
 
 
 def _from_prometheus(opening: SignalSourceConfig) -> Sources:
-    """Read nodes and workloads in one child process, and aggregate any objectives in another.
+    """Open the Prometheus sources: one child process reads nodes and workloads, and another aggregates SLOs.
 
     If the policy measures no resource, as when it only makes plans, no reader process is started.
     """

@@ -1,4 +1,4 @@
-"""A replica's view of the room that `plan.keepRoom` keeps, updated off the request path."""
+"""Tracks the capacity reserved by `plan.keepRoom`, outside the request path."""
 
 from collections import deque
 from collections.abc import Callable, Mapping
@@ -11,7 +11,10 @@ _NO_ROOM: Final = KeptRoom()
 
 
 class RoomTracker:
-    """Watches queue the names of what changed, `step` applies them, and requests read `kept` without a lock."""
+    """Tracks the capacity that `plan.keepRoom` reserves on each node.
+
+    Watches queue the changed pods and nodes, and `step` applies the changes. Requests read `kept` without a lock.
+    """
 
     def __init__(
         self,
@@ -41,7 +44,7 @@ class RoomTracker:
             self._nodes.append(name)
 
     def step(self, *, synced: bool) -> None:
-        """Bring `kept` up to date. Nothing is kept while pods or nodes are unknown."""
+        """Update the reserved capacity in `kept`. Nothing is reserved until the pod and node caches are synced."""
         policy, cache = self._compiled_policies.current.policy, self._cache
         entries, placeholder_room = policy.plan.keep_room, policy.eviction.placeholder_room
         self._tracking = synced and bool(entries)  # set before the cache is read, so that no event is missed

@@ -57,7 +57,10 @@ _REPLY_HEAD: Final = b"HTTP/1.1 200 OK\r\nDate: %b\r\nContent-Type: application/
 
 @runtime_checkable
 class DirectWebhooks(Protocol):
-    """What the server needs of an application's `wsgi_app` to call it without WSGI; see `FastPathMiddleware`."""
+    """The interface through which the server calls the webhooks directly, bypassing WSGI.
+
+    `FastPathMiddleware` implements it.
+    """
 
     verbs: Mapping[str, str]
     serve: Callable[[str, bytes], bytes]
@@ -161,7 +164,10 @@ class _Log(Logger):
 
 
 class _Worker(ThreadWorker):
-    """A worker that drains before exiting and disconnects slow clients, a few of which could block all threads."""
+    """A gunicorn worker that drains before it exits and disconnects slow clients.
+
+    A few slow clients could otherwise block all of its threads.
+    """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # gunicorn's worker arguments
         super().__init__(*args, **kwargs)
@@ -169,7 +175,10 @@ class _Worker(ThreadWorker):
         self._lingering = threading.Semaphore(self.cfg.threads // 2)  # the other threads stay free for other clients
 
     def enqueue_req(self, conn: TConn) -> None:
-        """Assign a thread only once a connection has data; gunicorn would block one for five seconds."""
+        """Assign a thread to a connection only once it has data to read.
+
+        By default, gunicorn would block a thread for five seconds while it waits.
+        """
         if conn.initialized or conn.wait_for_data(0):
             super().enqueue_req(conn)
             return

@@ -208,7 +208,10 @@ class ExtenderService:
         supervise(name, lambda: task(stop), stop=stop, health=self.health, clock=self._around.clock)
 
     def _poll(self, stop: threading.Event) -> None:
-        """Start polling once nodes are synced: an earlier poll would match no series and waste a whole step."""
+        """Poll the signal sources, starting once the nodes are synced.
+
+        An earlier poll would match no series and waste a whole polling interval.
+        """
         self._await_sync(stop)
         if not stop.is_set():
             self._poller.poll()
@@ -216,7 +219,10 @@ class ExtenderService:
             self._poller.run(stop)
 
     def _keep_lease(self, stop: threading.Event) -> None:
-        """Renew the Lease, after waiting briefly for the caches so that a quick restart does not abort a plan."""
+        """Keep renewing the replica's Lease.
+
+        The first renewal waits briefly for the caches to sync, so that a quick restart does not abort a plan.
+        """
         ends = self._around.clock.monotonic() + _KNOWS_WITHIN
         while not self._watch.synced and self._around.clock.monotonic() < ends and not stop.wait(_LOOKS_EVERY):
             pass

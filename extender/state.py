@@ -21,7 +21,10 @@ from sources.kube.decode_fields import unix_seconds_or_none
 
 
 class PodAndNodeCache:
-    """Nodes, bound and pending pods by UID, and the pod arrivals and ends of the last `memory` seconds."""
+    """A cache of nodes and of bound and pending pods.
+
+    It also remembers which pods arrived or ended on each node during the last `memory` seconds.
+    """
 
     def __init__(self, *, memory: float = 900.0) -> None:
         self.nodes: dict[str, Node] = {}
@@ -34,7 +37,7 @@ class PodAndNodeCache:
         self._lock = threading.Lock()
 
     def pod(self, uid: str) -> Pod | None:
-        """Return a bound pod."""
+        """Return the bound pod with this UID, or None."""
         resident = self._residents.get(uid)
         return None if resident is None else resident.pod
 
@@ -43,7 +46,7 @@ class PodAndNodeCache:
         return uid in self._pending
 
     def waiter(self, uid: str) -> Pod | None:
-        """Return a pod that is known to wait for a node."""
+        """Return the pending pod with this UID, or None."""
         return self._pending.get(uid)
 
     def refused_at(self, uid: str) -> float | None:
@@ -68,7 +71,7 @@ class PodAndNodeCache:
         return len(self._residents)
 
     def put(self, pod: Pod, *, now: float) -> str | None:
-        """Record a new or changed pod; return its node if it came or ended there just now."""
+        """Record a new or changed pod. If it has just arrived on a node or ended there, return that node."""
         with self._lock:
             if pod.node is None and not pod.ended:
                 self._pending[pod.uid] = pod
@@ -201,7 +204,10 @@ def _owners(record: EvictionRecord) -> set[WorkloadRef]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReportStatus:
-    """A DeschedulerReport's totals, its state, its `lastRun` as written, and why pending pods have no plan."""
+    """The status of a DeschedulerReport.
+
+    It holds the totals, the state, the raw `lastRun` and the reason why pending pods have no plan.
+    """
 
     totals: Mapping[str, int] = field(default_factory=dict)
     last_run: Mapping[str, Any] = field(default_factory=dict)
@@ -212,12 +218,15 @@ class ReportStatus:
     stale_at: float | None = None
 
     def state_at(self, now: float) -> str | None:
-        """Return the state, `stale` once the report is overdue, or None if it has none."""
+        """Return the descheduler's reported state, or None if there is none. An overdue report gives `stale`."""
         return STALE if self.stale_at is not None and now > self.stale_at else self.state
 
 
 class ReportTotals:
-    """The newest report and its totals by name (`refusals/pdb`); `listeners` are called with each report."""
+    """The newest DeschedulerReport and its totals, which have names such as `refusals/pdb`.
+
+    Each function in `listeners` is called with every new report.
+    """
 
     def __init__(self) -> None:
         self.totals: Mapping[str, int] = {}

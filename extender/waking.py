@@ -1,4 +1,6 @@
-"""Wake pods that the filter refused every node, by annotating the extender's own pod at most once a second.
+"""Make kube-scheduler retry pods that were refused every node, by annotating the extender's own pod.
+
+The annotation is written at most once a second.
 
 kube-scheduler does not retry them when metrics or Bayplan's objects change, but does on any update of an assigned pod.
 """
@@ -28,12 +30,15 @@ class OwnPod:
 
     @property
     def path(self) -> str:
-        """Return its path in the API."""
+        """Return the pod's API path."""
         return f"/api/v1/namespaces/{self.namespace}/pods/{self.name}"
 
 
 class Waker:
-    """Annotates the extender's own pod when `nudged` is set while pods sleep, or when a sleeping pod's wait ends."""
+    """Makes kube-scheduler retry waiting pods by annotating the extender's own pod.
+
+    It does so when `nudged` is set while pods are waiting, and when a pod's hold ends.
+    """
 
     def __init__(self, api: KubeApi, pod: OwnPod, memory: ReplicaState, *, clock: Clock) -> None:
         self._api = api
@@ -51,7 +56,10 @@ class Waker:
             self.step()
 
     def wake_untracked_pods(self) -> None:
-        """Request one wake-up even without known sleepers: a killed replica may have left some behind."""
+        """Request one retry of pending pods even if this replica knows of none that are waiting.
+
+        A replica that was killed may have left some waiting.
+        """
         self._strangers = True
         self._memory.nudged.set()
 
@@ -89,7 +97,7 @@ class Waker:
         try:
             self._api.request("PATCH", self._pod.path, body=body, content_type=_MERGE, timeout=2.0)
         except ApiError as problem:
-            words = f"sleeping pods cannot be woken, patching {self._pod.name} failed: {problem}"
+            words = f"cannot trigger a retry of waiting pods: patching {self._pod.name} failed: {problem}"
             if words != self.trouble:
                 _LOG.warning("%s", words)
             self.trouble = words

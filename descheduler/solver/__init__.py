@@ -1,4 +1,4 @@
-"""The placement problem as integers, its solvers and its independent checker.
+"""The pod placement problem in integer form, its solvers, and an independent checker for their plans.
 
 The package works without Kubernetes objects or cluster access; docs/design/optimiser.md explains its methods.
 """

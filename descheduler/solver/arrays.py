@@ -21,7 +21,10 @@ _MAX_EXACT_AMOUNT: Final = 2**46  # 70 TB: sums over 100,000 pods fit into 64 bi
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProblemArrays:
-    """Pods are rows of `requests`, nodes rows of `room`; `masks[mask_of[pod]]` are a pod's eligible nodes.
+    """A placement problem as NumPy arrays.
+
+    `requests` has a row for each pod and `room` a row for each node. `masks[mask_of[pod]]` marks a pod's eligible
+    nodes.
 
     `running` pods are on a node and may stay there; `leaving` pods are relief victims that must move. `origin` is a
     running pod's node. `left` is a victim's node, where it remains until it is placed. Both are `NOWHERE` for other
@@ -85,7 +88,10 @@ def tabulate(problem: Problem) -> ProblemArrays:
 
 
 def covers(have: Ints, asked: Ints) -> Bools:
-    """Return whether each row covers the request. Loops over columns, as rows are short and many."""
+    """Return a mask of the rows of `have` that are at least `asked` in every resource.
+
+    The loop is over the columns, because there are far fewer of them than rows.
+    """
     enough = np.ones(len(have), dtype=np.bool_)
     for resource, amount in enumerate(asked.T):
         enough &= have[:, resource] >= amount
@@ -173,7 +179,10 @@ class PodClasses:
 
 
 def classify(problem: Problem, tables: ProblemArrays) -> PodClasses:
-    """Group pods by requests, tier, eligible nodes, weight, node to leave and constraints that can bind."""
+    """Group the pods into classes of interchangeable pods.
+
+    Pods in a class have the same requests, tier, eligible nodes, weight, node to leave and binding constraints.
+    """
     keys = np.column_stack(
         [tables.requests, tables.tier, tables.mask_of, tables.weight, tables.left, _bound_by(problem, tables)]
     )
@@ -190,7 +199,7 @@ def classify(problem: Problem, tables: ProblemArrays) -> PodClasses:
 
 
 def _bound_by(problem: Problem, tables: ProblemArrays) -> Ints:
-    """Return an ID for each pod; pods share an ID if they have the same roles in the same binding constraints."""
+    """Return an ID for each pod, shared by pods that have the same roles in the same binding constraints."""
     sets: list[list[int]] = [[] for _ in problem.items]
     for number, members in enumerate(binding_member_sets(problem, tables)):
         for member in members:
@@ -200,7 +209,10 @@ def _bound_by(problem: Problem, tables: ProblemArrays) -> Ints:
 
 
 def binding_member_sets(problem: Problem, tables: ProblemArrays) -> Iterator[Sequence[int]]:
-    """Yield the members of each role in each constraint that can bind."""
+    """Yield the sets of pods named by constraints that could restrict a plan.
+
+    A constraint with two roles, such as declaring a term and matching it, yields one set for each role.
+    """
     disruptable: Bools = tables.running | tables.leaving
     for budget in problem.budgets:
         if budget.allowed < sum(bool(disruptable[member]) for member in budget.members):
@@ -229,7 +241,7 @@ def hopeless(tables: ProblemArrays) -> Bools:
 
 
 def least_unplaced(tables: ProblemArrays, lost: Bools) -> tuple[int, ...]:
-    """Return for each tier a lower bound on the unplaced pods of that tier and all higher ones together.
+    """Return a lower bound on the number of unplaced pods for each tier, counting all higher tiers too.
 
     The bound follows from resource totals alone. `lost` is the result of `hopeless`.
     """
@@ -269,7 +281,10 @@ def assign_within_classes(tables: ProblemArrays, classes: PodClasses, where: Int
 
 
 def _assign_class(tables: ProblemArrays, members: Ints, places: Ints) -> Ints:
-    """Assign a class's slots: first to pods already on the node, then to other running pods, then to pending pods."""
+    """Distribute the places planned for a class among its pods.
+
+    Pods that already run on a planned node come first, then the other running pods, then the pending ones.
+    """
     # The sort is stable, so ties follow the problem's order and runs are reproducible.
     ranked = np.lexsort((-tables.keep_first[members], ~tables.running[members]))
     left: dict[int, int] = {}
@@ -307,7 +322,7 @@ class PlanScore:
 
 
 def score(tables: ProblemArrays, where: Ints) -> PlanScore:
-    """Score a plan; the faster, array-based equivalent of `solution.tally`."""
+    """Score a plan given as an array. This is a faster equivalent of `solution.tally`."""
     disturbed = tables.running & (where != tables.origin)
     unplaced = where < 0
     return PlanScore(

@@ -1,4 +1,4 @@
-"""An external program as a solver: JSON in, JSON out, killed at the time limit.
+"""A solver that runs an external program, exchanges JSON with it and kills it at the time limit.
 
 The program may write successively better answers; the last complete one is used, and is untrusted until checked. The
 format is described in docs/reference/solver.md.

@@ -1,4 +1,4 @@
-"""Searches on the full CP-SAT model: the target ladder, which places more pods, and the optimality proof.
+"""Searches on the full CP-SAT model, which place more pods or prove a plan optimal.
 
 Both constrain the model relative to the incumbent. See docs/design/optimiser.md, section 5.
 """
@@ -22,7 +22,7 @@ _UNPLACED_PENALTY: Final = 8  # disruptions charged for each pod left unplaced i
 
 
 def placement_limits(model: Model, held: PlanScore) -> list[Limit]:
-    """Return limits that allow no tier more evicted or unplaced pods than in `held`."""
+    """Return limits that keep each tier's evicted and unplaced pods at or below their counts in `held`."""
     return [
         *zip(model.evicted, held.evicted, strict=True),
         *zip(model.unplaced, held.unplaced, strict=True),
@@ -30,9 +30,9 @@ def placement_limits(model: Model, held: PlanScore) -> list[Limit]:
 
 
 def price_limits(search: IncumbentSearch, model: Model, gained: Sum, now: int) -> list[Limit]:
-    """Return the limit that charges at most the price for each unit by which `gained` falls below `now`.
+    """Return a limit that allows at most `price` extra disruptions for each extra pod placed.
 
-    `weights + price * gained <= weights now + price * now`. Empty if there is no price.
+    The limit is `weights + price * gained <= weights now + price * now`. The list is empty if no price is set.
     """
     each = search.options.price
     if each is None:
@@ -41,7 +41,10 @@ def price_limits(search: IncumbentSearch, model: Model, gained: Sum, now: int) -
 
 
 def frozen_tier_limits(search: IncumbentSearch, model: Model, tier: int) -> list[Limit]:
-    """Return, under `frozen`, limits that keep the disruptions of higher tiers at or below the incumbent's."""
+    """Return limits that keep higher tiers from being disrupted more than in the best plan so far.
+
+    The list is empty unless the order is `frozen`.
+    """
     if search.options.order != "frozen":
         return []
     return list(zip(model.weights[:tier], search.score.weights[:tier], strict=True))
@@ -179,7 +182,7 @@ class Prover:
         return search.attempt(self._model, limits, self._losses(number.tier), most=most)
 
     def _losses(self, tier: int) -> Sum:
-        """Return the cost of improving a tier: disruptions, plus a penalty for each pod that loses its node to it."""
+        """Return the cost of improving a tier: the disruptions, plus a penalty for each pod that is displaced."""
         weights = total(self._model.weights)
         for lost in (*self._model.evicted[tier:], *self._model.unplaced[tier + 1 :]):
             weights = weights.plus(lost, _UNPLACED_PENALTY)
@@ -200,7 +203,10 @@ class Prover:
         )
 
     def _claimed(self, at: int) -> bool:
-        """Whether a component is proven. Under a price, the proof lapses if the incumbent's cost has risen since."""
+        """Whether a component of the objective has been proven minimal.
+
+        If a price is set, the proof lapses when the best plan's cost rises.
+        """
         if at not in self._claims:
             return False
         return self._search.options.price is None or self._search.score.weight <= self._claims[at]

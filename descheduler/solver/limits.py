@@ -13,7 +13,10 @@ _MULTIPLIERS: Final = (0, 10, 15, 20, 24, 30, 40, 60, 80, 120, 180, 240, 360, 48
 
 
 class DisruptionLimits:
-    """The budgets that can bind: `of[pod]` indexes `allowed`, padded with 0, a budget that is never exhausted.
+    """The disruption budgets that a plan could exceed, as arrays.
+
+    `of[pod]` lists a pod's budgets as indices into `allowed`. It is padded with index 0, a budget that is never
+    exhausted.
 
     `movable` are the running pods that no exhausted budget pins. No plan disrupts more than `total` pods, or more than
     `by_node` on a node. `binding` says whether `total` is less than all pods that have a node.
@@ -36,7 +39,7 @@ class DisruptionLimits:
 
 
 def _budgets(problem: Problem, tables: ProblemArrays) -> tuple[Ints, Ints]:
-    """Return what each binding budget allows and each pod's budgets, the tightest first."""
+    """Return the disruptions that each binding budget allows, and each pod's budgets with the tightest first."""
     budgets = [
         (max(0, budget.allowed), {pod for pod in budget.members if tables.home[pod] >= 0}) for budget in problem.budgets
     ]
@@ -58,7 +61,9 @@ def rank_within(group: Ints, key: Ints) -> Ints:
 
 
 def least_within_limits(tables: ProblemArrays, limits: DisruptionLimits, lost: Bools) -> tuple[int, ...]:
-    """Return bounds like those of `least_unplaced`, derived from the limits. They also hold with evictions.
+    """Return lower bounds on the unplaced pods that follow from the disruption limits.
+
+    They are cumulative by tier, like those of `least_unplaced`, and also hold for plans with evictions.
 
     A node that loses k pods gains at most the room of its k largest, and takes at most the smallest pending pods that
     fit then. The plan's limit is shared out among the nodes by Lagrangian relaxation.

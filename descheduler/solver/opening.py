@@ -45,7 +45,7 @@ _PROVEN: Final = frozenset([Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER])
 
 
 def solve_with_gangs(solver: Solver, problem: Problem, options: Options, stop: Stop) -> Solution:
-    """Solve with a solver that ignores gangs, so that each gang gets either its minimum of pods or none.
+    """Run a solver that ignores gangs, ensuring that each gang gets at least its minimum of pods or none.
 
     The solver is rerun without gangs that it left incomplete, so no pod is moved for a gang that cannot start. Only
     half of them are dropped in a round: of two gangs competing for the same room, the more complete one is retried.
@@ -212,7 +212,7 @@ def _recomputed(problem: Problem, options: Options, solution: Solution) -> Solut
 
 
 def _saveable(node: object) -> int | str | None:
-    """Return a node index in serialisable form; anything but an integer or None becomes its `repr`."""
+    """Return a node index in a form that JSON can hold. Any value but an integer or None becomes its `repr`."""
     return node if node is None or type(node) is int else repr(node)
 
 
@@ -272,7 +272,7 @@ def in_process(name: str) -> Solver:
 
 
 def replay(saved: Rejected, solver: GuardedSolver, stop: Stop) -> Iterator[str]:
-    """Yield report lines for a saved problem: its original violations, a fresh check and a fresh solve."""
+    """Check and solve a saved problem again, and yield the lines of a report that starts with its original errors."""
     problem = saved.problem
     yield f"solver {saved.solver}, {len(problem.items)} pods on {len(problem.sites)} nodes; original errors:"
     yield from _indented(saved.violations)

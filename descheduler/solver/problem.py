@@ -51,7 +51,10 @@ class Item:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Budget:
-    """At most `allowed` disruptions among `members`: a PDB, or a limit per workload, node or namespace."""
+    """A disruption budget: at most `allowed` of the pods in `members` may be moved or evicted.
+
+    It stands for a PDB, or for a limit per workload, node or namespace.
+    """
 
     name: str
     members: tuple[int, ...]
@@ -60,7 +63,10 @@ class Budget:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HostPortConflict:
-    """A host port: at most one of `members` per node. Nodes where a fixed pod uses it are already ineligible."""
+    """A host port that the pods in `members` use, so at most one of them may run on each node.
+
+    Nodes where a fixed pod uses the port are already ineligible.
+    """
 
     name: str
     members: tuple[int, ...]
@@ -98,7 +104,9 @@ class PodAffinity:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Spread:
-    """A DoNotSchedule spread: a domain that receives a carrier may hold at most the minimum plus `max_skew` pods.
+    """A topology spread constraint with `whenUnsatisfiable: DoNotSchedule`.
+
+    A domain that receives one of the pods in `carriers` may exceed the global minimum by at most `max_skew` pods.
 
     `counted` lists the items that the selector matches, and `fixed` the number of matching fixed pods by domain. The
     minimum is taken over the domains in `least_over`, and is 0 if there are fewer than `min_domains` of them.
@@ -116,7 +124,10 @@ class Spread:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Gang:
-    """Pods that start together: either at least `least` of the pending `members` are placed, or none is."""
+    """A group of pending pods that start together.
+
+    A plan must place either none of the `members` or at least the number given by `least`.
+    """
 
     name: str
     members: tuple[int, ...]

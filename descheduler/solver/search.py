@@ -56,7 +56,7 @@ class SolveClock:
         return self.left() > 2 * _MIN_SOLVE_SECONDS
 
     def charge(self, effort: float) -> None:
-        """Charge deterministic time. A minimum applies, so that every search terminates."""
+        """Add `effort` to the deterministic time used, with a small minimum so that every search terminates."""
         self._spent += max(effort, 0.002)
 
 
@@ -255,7 +255,7 @@ class IncumbentSearch:
         return outcome
 
     def solve_alone(self, builder: ModelBuilder, *, most: float) -> CpSatResult:
-        """Solve a model whose solutions are not plans yet, with one worker."""
+        """Solve a model with one worker, without offering its solutions as plans."""
         limit = max(0.0, min(most, self.clock.left()))
         settings = CpSatSettings(limit=limit, workers=1, seed=self.options.seed, deterministic=self.clock.deterministic)
         outcome = self._engine.solve(builder.model, settings)

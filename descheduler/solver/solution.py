@@ -60,7 +60,9 @@ class ProgressPoint:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Solution:
-    """The best plan found, with its objective `vector` (`V[0]`, `U[0]`, …, `D`) and the empty plan's as `baseline`.
+    """The best plan that a solver found.
+
+    `vector` is its objective vector (`V[0]`, `U[0]`, …, `D`), and `baseline` is the vector of the empty plan.
 
     `bounds` are proven lower bounds on the unplaced pods by tier. `disruptions_bound` is a lower bound on the
     disruptions of plans that place as many pods, or None. `path` lists each improvement, `timings` the seconds by
@@ -156,7 +158,9 @@ def disruptions(problem: Problem, assignment: Assignment) -> int:
 
 
 def vector(problem: Problem, assignment: Assignment, *, order: Order, evict_for_count: bool) -> dict[str, int]:
-    """Return a plan's objective vector, most important component first; lexicographically smaller is better.
+    """Return a plan's objective vector, with the most important component first.
+
+    The lexicographically smaller of two vectors is the better one.
 
     `V[t]` and `U[t]` are the evicted and unplaced pods of tier t. The last component, `D`, is the weight of all
     disrupted pods. Under `frozen`, each tier is instead followed by `D[t]`, the disrupted weight of that tier alone.
@@ -175,7 +179,7 @@ def vector(problem: Problem, assignment: Assignment, *, order: Order, evict_for_
 
 
 def vector_of(problem: Problem, assignment: Assignment, options: Options) -> dict[str, int]:
-    """Return the vector under these options."""
+    """Return a plan's objective vector, with the components that `options` selects."""
     return vector(problem, assignment, order=options.order, evict_for_count=options.evict_for_count)
 
 

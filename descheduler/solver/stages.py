@@ -143,7 +143,7 @@ def _assignment(where: Ints) -> Assignment:
 
 
 def _by_tier(least: tuple[int, ...]) -> tuple[int, ...]:
-    """Return each tier's own bound, assuming that all higher tiers reach theirs."""
+    """Convert cumulative lower bounds into one bound per tier, assuming that all higher tiers reach theirs."""
     return tuple(here - before for before, here in zip((0, *least), least, strict=False))
 
 

@@ -44,7 +44,7 @@ def faults(problem: Problem) -> tuple[str, ...]:
 
 
 def option_faults(options: Options) -> tuple[str, ...]:
-    """Return every error in the options, in the format of `faults`."""
+    """Return every error in the options, each with its path, the expected value and the actual one."""
     return tuple(f"options.{path}: expected {allowed}, got {seen}" for path, seen, allowed in _options(options))
 
 

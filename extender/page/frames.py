@@ -26,7 +26,10 @@ _REST: Final = 0.0007
 
 
 class _NodeRow(NamedTuple):
-    """A node, sent as an array because keys would triple a frame; `decodeNode` in nodes.js has the same order."""
+    """A node's data for the page, sent as an array because keys would triple the size of a frame.
+
+    `decodeNode` in nodes.js expects the fields in this order.
+    """
 
     name: str
     unusable: str | None
@@ -42,7 +45,10 @@ class _NodeRow(NamedTuple):
 
 
 class FrameReader:
-    """Reads frames and pods from a replica's state. If `paced`, it keeps releasing the GIL to webhook threads."""
+    """Reads the page's frames and pod lists from a replica's state.
+
+    If `paced` is set, it pauses regularly to release the GIL to the webhook threads.
+    """
 
     def __init__(self, memory: ReplicaState, *, paced: bool = False) -> None:
         self.memory = memory

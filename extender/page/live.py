@@ -51,7 +51,10 @@ def error_response(status: int, message: str) -> Response:
 
 
 class LivePage:
-    """Serves the document, frames and pods. One request computes at a time, so more viewers add no GIL contention."""
+    """Serves the live page's HTML, frames and pod lists.
+
+    Only one request is computed at a time, so more viewers do not add contention for the GIL.
+    """
 
     def __init__(self, reader: FrameReader, *, title: str, clock: Clock, warnings: Callable[[], Iterable[str]]) -> None:
         self._reader = reader

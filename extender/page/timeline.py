@@ -1,4 +1,4 @@
-"""The descheduler's part of a frame: evictions and budgets from its records, refusals from its report, and plans."""
+"""The page's data about the descheduler: evictions, budgets, refusals and plans."""
 
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, TypeAlias
@@ -30,7 +30,7 @@ class RefusalLog:
         self._last_at: float | None = None
 
     def add(self, report: ReportStatus) -> None:
-        """Add the report's last cycle, unless it has been added."""
+        """Add the refusals of the report's last cycle, unless that cycle was already added."""
         at = report.last_run_at
         if at is None or at == self._last_at:
             return
@@ -130,9 +130,10 @@ def describe_plan(plan: Plan) -> Json:
 
 
 def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
-    """Yield what is left of each rolling limit, for the workload, namespace or node that has used most of it.
+    """Yield the remaining evictions under each rolling limit.
 
-    Records count as for the rail `limits`: observed ones only while observing.
+    Each entry is for the workload, namespace or node that has used most of the limit. As in the `limits` rail,
+    evictions that were only observed count only in observe mode.
     """
     sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
     if policy.plan.active:

@@ -345,7 +345,7 @@ def test_once_closed_the_child_is_gone_and_nothing_is_read(scene: Scene) -> None
 
     assert child._process.poll() is not None
     assert time.monotonic() - began < 3
-    assert scene.reading.latest(NOW).failures == {"reading": "the readings were closed"}
+    assert scene.reading.latest(NOW).failures == {"reading": "the signal reader is closed"}
 
 
 def test_closing_waits_for_no_answer_that_is_late(scene: Scene, caplog: pytest.LogCaptureFixture) -> None:

@@ -195,7 +195,7 @@ def test_a_wake_that_failed_is_tried_again_and_told_meanwhile(
     memory.nudged.set()
 
     assert not waker.step()
-    assert waker.trouble == "sleeping pods cannot be woken, patching extender-0 failed: 403 Forbidden: no"
+    assert waker.trouble == "cannot trigger a retry of waiting pods: patching extender-0 failed: 403 Forbidden: no"
     assert not waker.step()
     clock.advance(1.0)
     assert not waker.step()

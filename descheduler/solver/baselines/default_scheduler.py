@@ -36,7 +36,10 @@ class SearchSpace:
 
 
 def build_search_space(problem: Problem, *, ties: bool) -> SearchSpace:
-    """Return the search space. With `ties`, pods in inter-pod constraints may only stay on their own node."""
+    """Return the nodes and capacity that a baseline solver may use.
+
+    With `ties`, a pod that takes part in an inter-pod constraint cannot be placed on a new node.
+    """
     homes = tuple(None if item.must_leave else item.node for item in problem.items)
     rooms = [list(site.room) for site in problem.sites]
     for item in problem.items:
@@ -141,7 +144,7 @@ class _Queue:
         return next((node for node in ordered if self._ties_hold(index, node, without=())), None)
 
     def _score(self, index: int, node: int) -> Fraction:
-        """Return the free share after placing, summed over CPU and memory: kube-scheduler's LeastAllocated."""
+        """Return kube-scheduler's LeastAllocated score: the shares of CPU and memory left free, added up."""
         site, requests = self._problem.sites[node], self._problem.items[index].requests
         return sum(
             (
@@ -153,7 +156,10 @@ class _Queue:
         )
 
     def _preempt(self, index: int) -> tuple[int | None, tuple[int, ...]]:
-        """Return the best node and its victims: lowest priority first, then fewest victims."""
+        """Return the best node to preempt on, and the victims there.
+
+        The node whose victims have the lowest priority wins. Ties go to the node with the fewest victims.
+        """
         found = [(node, victims) for node in self._ground.reach[index] if (victims := self._victims(index, node))]
         items = self._problem.items
         return min(
@@ -163,7 +169,10 @@ class _Queue:
         )
 
     def _victims(self, index: int, node: int) -> tuple[int, ...]:
-        """Return the victims on a node, or none if preemption cannot help. Higher priorities are reprieved first."""
+        """Return the pods to preempt on a node, or an empty tuple if preemption cannot help.
+
+        Higher-priority pods are spared first.
+        """
         items = self._problem.items
         lower = sorted(
             (at for at in self._pods[node] if items[at].tier > items[index].tier and not items[at].must_leave),

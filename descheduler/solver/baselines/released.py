@@ -1,4 +1,6 @@
-"""Algorithm 8 of the paper as its authors released it (B2), and the phase runner shared with the repaired version.
+"""Baseline B2: the paper's Algorithm 8, as its authors released it.
+
+The module also holds the code that runs one phase, which the repaired version shares.
 
 Its errors are kept on purpose: the second phase prefers an eviction to a move, a timeout in any tier discards the whole
 plan, at least one pending pod must be placed, and hints name placed pods only.
@@ -60,7 +62,10 @@ def total_solve_time(options: Options) -> float:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PhaseResult:
-    """The result of one CP-SAT call and the time it `used`; `solver` holds the values if it is `solved`."""
+    """The result of one CP-SAT call and the time it took.
+
+    If `solved` is true, the solution's values can be read from `solver`.
+    """
 
     status: cp_model.CpSolverStatus
     solver: cp_model.CpSolver
@@ -115,14 +120,17 @@ def _solve(solver: cp_model.CpSolver, model: cp_model.CpModel, stop: Stop) -> cp
 
 
 def _watch(solver: cp_model.CpSolver, stop: Stop, done: threading.Event) -> None:
-    """Stop the search on cancellation. The call is repeated, as one made before the search starts is lost."""
+    """Stop the search when the solve is cancelled.
+
+    `stop_search` is called repeatedly, because CP-SAT ignores a call made before the search starts.
+    """
     while not done.wait(_POLL_SECONDS):
         if stop.is_set():
             solver.stop_search()
 
 
 class ReleasedSolver:
-    """Algorithm 8 as released."""
+    """A baseline solver that runs the paper's Algorithm 8 as its authors released it."""
 
     name = "released"
 
@@ -176,7 +184,7 @@ class _Model:
 
 
 class _Run:
-    """One run through the tiers."""
+    """One run of the released algorithm over all priority tiers."""
 
     def __init__(self, problem: Problem, options: Options, stop: Stop) -> None:
         self.began = time.monotonic()

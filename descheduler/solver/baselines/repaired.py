@@ -46,9 +46,9 @@ class Metric:
 
 
 class PodModel:
-    """One boolean per pod and node, and one per pod for being unplaced.
+    """A CP-SAT model with a boolean for each pod and candidate node, and one for leaving each pod unplaced.
 
-    Constraints are either permanent or last only while one tier is being optimised (a *turn*).
+    A constraint is either permanent or lasts for one *turn*, which is the optimisation of one tier.
     """
 
     def __init__(self, problem: Problem, ground: SearchSpace) -> None:
@@ -104,7 +104,10 @@ class PodModel:
         return Metric(tuple((out, -1) for out in outs), len(outs))
 
     def kept(self, tier: int) -> Metric:
-        """Return a metric over this tier and all higher ones: 2 for each pod that stays, 1 for each that moves."""
+        """Return a metric that scores 2 for each running pod that stays and 1 for each that moves.
+
+        It covers this tier and all higher ones.
+        """
         terms = []
         running = [index for index, item in enumerate(self._problem.items) if item.tier <= tier and self.running(index)]
         for index in running:
@@ -134,13 +137,13 @@ class PodModel:
         return Metric(tuple((out, -1) for out in outs), len(outs))
 
     def seat(self, indices: Iterable[int]) -> None:
-        """Forbid evicting these running pods until the turn ends."""
+        """Forbid evicting these running pods while the current tier is being optimised."""
         for index in indices:
             self._bound_out(index, 0)
             self._seated.append(index)
 
     def cap(self, metric: Metric, most: int) -> None:
-        """Require `metric <= most` until the turn ends."""
+        """Require `metric <= most` while the current tier is being optimised."""
         turn = self.cp.new_int_var(1, 1, "")
         self.cp.add_linear_constraint(metric.expression(), _LEAST, most).only_enforce_if(turn)
         self._turns.append(turn)
@@ -150,7 +153,7 @@ class PodModel:
         self.cp.add_linear_constraint(metric.expression(), least, _MOST)
 
     def end_turn(self) -> None:
-        """Drop the constraints of this turn."""
+        """Drop the constraints that applied only while the current tier was being optimised."""
         for index in self._seated:
             self._bound_out(index, 1)
         self._seated.clear()
@@ -163,7 +166,7 @@ class PodModel:
         self.cp.proto.variables[self._out[index].index].domain[1] = most
 
     def hint(self, plan: Assignment) -> None:
-        """Hint every variable."""
+        """Give CP-SAT a plan as its starting solution, with a hint for every variable."""
         self.cp.clear_hints()  # type: ignore[no-untyped-call]  # OR-Tools left this one untyped
         for x, value in self._values(plan):
             self.cp.add_hint(x, value)
@@ -185,12 +188,12 @@ class PodModel:
 
 
 class RepairedSolver:
-    """Algorithm 8 repaired."""
+    """A baseline solver that runs the paper's Algorithm 8 with its errors fixed."""
 
     name = "repaired"
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Return the better plan of the two passes."""
+        """Solve without preemption, then with it if that could help, and return the better plan."""
         invalid = invalid_solution(problem, options, solver=self.name)
         if invalid is not None:
             return invalid
@@ -243,7 +246,10 @@ class _Run:
         return any(item.tier > short for item, home in homes if home is not None)
 
     def _pass(self, plan: Assignment, *, preempting: bool) -> tuple[Assignment, bool]:
-        """Optimise tier by tier, starting from `plan`; also return whether every phase found a solution."""
+        """Optimise tier by tier, starting from `plan`.
+
+        Return the resulting plan and whether every phase found a solution.
+        """
         began = time.monotonic()
         model = PodModel(self.problem, self.ground)
         self.build += time.monotonic() - began

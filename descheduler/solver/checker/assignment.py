@@ -67,7 +67,10 @@ class ResolvedAssignment:
 def resolve_assignment(
     problem: Problem, assignment: Assignment, options: Options, steps: tuple[int, ...] | None
 ) -> ResolvedAssignment:
-    """Resolve final nodes and arrivals. The assignment must have passed `check_assignment`."""
+    """Work out each pod's final node and which pods arrive on a new node.
+
+    The assignment must have passed `check_assignment`.
+    """
     places = tuple(solution.effective_node(item, node) for item, node in zip(problem.items, assignment, strict=True))
     return ResolvedAssignment(
         problem=problem,
@@ -82,7 +85,7 @@ def resolve_assignment(
 
 
 def check_assignment(problem: Problem, assignment: Assignment) -> Iterator[Violation]:
-    """Yield a violation for a wrong length, or for each invalid node index."""
+    """Yield a violation if the assignment has the wrong length, or else one for each invalid node index."""
     if len(assignment) != len(problem.items):
         yield Violation(
             rule=ViolationKind.FATE,

@@ -14,7 +14,7 @@ Loads = list[list[int]]
 
 
 def check_capacity(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each resource requested beyond a node's room, and each pod arriving on an overcommitted node."""
+    """Report nodes that the plan overfills, and pods that it sends to a node that is already overcommitted."""
     problem = judged.problem
     today = _loads(judged, [(index, item.node) for index, item in enumerate(problem.items)])
     planned = _loads(judged, _taken(judged))
@@ -66,7 +66,10 @@ def _overfull_arrivals(judged: ResolvedAssignment, overfull: set[int]) -> Iterat
 
 
 def check_eligibility(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each pod arriving on an ineligible or closed node, and each relief victim assigned its own node."""
+    """Report pods sent to a node that is ineligible or accepts no pods.
+
+    A pod that must leave its node is also reported if it is assigned to that same node.
+    """
     problem = judged.problem
     eligible = [frozenset(nodes) for nodes in problem.eligibility]
     for index in sorted(judged.comers):
@@ -142,7 +145,7 @@ def _conflicts(
 
 
 def check_affinity(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each arriving pod whose required affinity is still unmet after all other possible binds.
+    """Report arriving pods whose required pod affinity is still unmet once every bindable pod is bound.
 
     Binding order matters: two pods that only match each other never start, even if planned into the same domain.
     """
@@ -174,7 +177,10 @@ def _affinity_terms(judged: ResolvedAssignment) -> dict[int, list[PodAffinity]]:
 def _bindable(
     judged: ResolvedAssignment, drawn: dict[int, list[PodAffinity]], waiting: list[int], bound: set[int]
 ) -> frozenset[int]:
-    """Return the pods whose terms are met now or, if there are none, one pod exempt as the first of its group."""
+    """Return the waiting pods that can be bound next because their affinity terms are met.
+
+    If there are none, return one pod that is exempt as the first of a group that matches itself, if any.
+    """
     matched = frozenset(comer for comer in waiting if all(_met(judged, term, comer, bound) for term in drawn[comer]))
     if matched:
         return matched
@@ -215,7 +221,7 @@ def _site(judged: ResolvedAssignment, comer: int) -> str:
 
 
 def check_spreads(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each domain where an arriving pod exceeds `maxSkew`, and each arrival on a node without the key."""
+    """Report arriving pods that exceed a spread's `maxSkew` or land on a node without its topology key."""
     for spread in judged.problem.spreads:
         taking = _receiving_domains(judged, spread)
         if not taking:
@@ -247,7 +253,7 @@ def _least(spread: Spread, counts: Counter[int]) -> int:
 
 
 def _receiving_domains(judged: ResolvedAssignment, spread: Spread) -> dict[int, int]:
-    """Return each domain in which a carrier arrives, with the first such carrier."""
+    """Map each domain to the first pod that arrives there and declares this spread constraint."""
     taking: dict[int, int] = {}
     for carrier in sorted(judged.comers.intersection(spread.carriers)):
         place = judged.places[carrier]
@@ -261,7 +267,10 @@ def _breach(spread: Spread, where: str, seen: str, allowed: str) -> Violation:
 
 
 def check_gangs(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each gang with some pods placed but fewer than its minimum, which could never start."""
+    """Report gangs that could never start because fewer than their minimum number of pods are placed.
+
+    A gang with no placed pods is valid.
+    """
     for gang in judged.problem.gangs:
         placed = sum(judged.assignment[at] is not None for at in gang.members)
         if 0 < placed < gang.least:

@@ -26,7 +26,7 @@ from descheduler.solver.solution import Assignment, Options, doing_nothing
 
 
 def check_budgets(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each budget with more disruptions than it allows; a negative allowance allows none."""
+    """Report the disruption budgets that the plan exceeds. A negative budget counts as zero."""
     items = judged.problem.items
     disturbed = {index for index, node in enumerate(judged.assignment) if solution.disturbed(items[index], node)}
     for budget in judged.problem.budgets:
@@ -45,7 +45,10 @@ def _overdrawn(where: str, seen: int, allowed: int) -> Iterator[Violation]:
 
 
 def check_evictions(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each tier with evictions although no higher tier gains a pod, unless `evict_for_count` is set."""
+    """Report tiers whose pods are evicted although no higher tier gets an extra pod placed.
+
+    The check is skipped if `evict_for_count` is set.
+    """
     if judged.options.evict_for_count:
         return
     planned = solution.tally(judged.problem, judged.assignment)
@@ -63,7 +66,11 @@ def check_evictions(judged: ResolvedAssignment) -> Iterator[Violation]:
 
 
 def check_gains(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield a violation if the vector is worse than the empty plan's, or usage falls without a higher tier gaining."""
+    """Report a plan that is worse than doing nothing.
+
+    It is worse if its objective vector is larger, or if it lowers cluster usage without placing more pods of a higher
+    tier.
+    """
     problem, nothing = judged.problem, doing_nothing(judged.problem)
     planned = solution.vector_of(problem, judged.assignment, judged.options)
     today = solution.vector_of(problem, nothing, judged.options)
@@ -94,7 +101,7 @@ def _text(named: dict[str, int]) -> str:
 
 
 def check_ordering(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Yield each step that is unplanned, repeated or over a budget, and each disruption without a step.
+    """Report steps that are unplanned, repeated or over a budget, and disruptions that have no step.
 
     Capacity needs no check here: an eviction only frees room, and a moved pod waits until later steps have made room on
     its new node.

@@ -49,7 +49,10 @@ _ROUNDING_MARGIN: Final = 1e-5  # allowance for floating-point error in sums
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UnplacedAllowance:
-    """Each kind's `tier` and number of `pending` pods, and the number of pods each tier may leave `unplaced`."""
+    """The number of pods that each tier may leave `unplaced`.
+
+    `tier` and `pending` give the tier and the number of pending pods of each pod class.
+    """
 
     tier: Ints
     pending: Ints
@@ -58,7 +61,11 @@ class UnplacedAllowance:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MasterSolution:
-    """An optimum of the master LP: cost, duals of kinds (`prices`) and `nodes`, and artificial values (`missing`)."""
+    """An optimal solution of the master LP.
+
+    `prices` are the dual values of the pod classes and `nodes` those of the nodes. `missing` holds the values of the
+    artificial variables.
+    """
 
     cost: float
     prices: Floats
@@ -129,7 +136,7 @@ class MasterProblem:
         return best
 
     def _variable(self, cost: float, covers: Mapping[int, float]) -> pywraplp.Variable:
-        """Add a variable with coefficients in the covering rows of some kinds."""
+        """Add an LP variable with this cost. `covers` maps pod classes to its coefficients in their rows."""
         variable = self._solver.NumVar(0.0, self._solver.infinity(), "")
         self._objective.SetCoefficient(variable, float(cost))
         for kind, count in covers.items():
@@ -137,7 +144,7 @@ class MasterProblem:
         return variable
 
     def _leave_out(self, allowance: UnplacedAllowance) -> None:
-        """Allow each tier its number of unplaced pending pods."""
+        """Let the LP leave as many pending pods unplaced in each tier as the allowance permits."""
         for tier, unplaced in enumerate(allowance.unplaced):
             row = self._solver.Constraint(-self._solver.infinity(), unplaced)
             for kind in np.flatnonzero((allowance.tier == tier) & (allowance.pending > 0)).tolist():
@@ -148,9 +155,10 @@ class MasterProblem:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class LagrangianBound:
-    """A lower bound on the `cost` of any plan within the allowance, with its `prices` and multipliers (`worth`).
+    """A lower bound on the cost of any plan that leaves no more pods unplaced than allowed.
 
-    `tops` is an upper bound on the value of any column, by node.
+    `prices` and `worth` are the pod prices and resource multipliers that gave the bound. `tops` is an upper bound on
+    the value of any column, by node.
     """
 
     cost: float
@@ -171,7 +179,10 @@ class ColumnGenerator:
         self.best: LagrangianBound | None = None
 
     def run(self, *, enough: Callable[[], bool], over: Callable[[], bool]) -> None:
-        """Raise the bound until it converges, or `enough` or `over` returns true before a round."""
+        """Generate columns until the lower bound converges.
+
+        `enough` and `over` are called before each round, and either can stop the loop by returning True.
+        """
         while not enough() and not over():
             mix = self.master.solve()
             if mix is None:
@@ -277,7 +288,10 @@ class ColumnSelection:
 
 
 def _without_surplus(counts: Ints, own: Ints, size: int) -> Ints:
-    """Trim counts by node to the class size, removing arrivals before pods that stay."""
+    """Reduce a class's pod counts by node until they add up to at most `size`.
+
+    Arriving pods are removed before pods that stay on their node.
+    """
     left = _fewer(counts, np.maximum(counts - own, 0), int(counts.sum()) - size)
     return _fewer(left, left, int(left.sum()) - size)
 
@@ -322,7 +336,7 @@ class GapCloser:
         self._generator.run(enough=self._enough, over=self._over)
 
     def choose(self, until: float) -> None:
-        """Search for a plan that costs the bound, then the bound plus one, and so on.
+        """Search for a plan whose cost equals the lower bound, raising the bound by one whenever none exists.
 
         The reduced costs of a plan's columns sum to at most its gap to the bound, so each step needs few columns.
         """
@@ -334,7 +348,7 @@ class GapCloser:
             self._least = cost + 1
 
     def _none_for(self, cost: int, best: LagrangianBound) -> bool:
-        """Search for a plan within `cost`; return whether it is proven that none exists."""
+        """Search for a plan that costs at most `cost`, and return True if it is proven that none exists."""
         loads = self._loads
         floor = best.tops - (cost - best.cost + _ROUNDING_MARGIN)
         asked = PricingProblem(values=loads.values(best.prices), worth=best.worth, floor=floor)

@@ -94,7 +94,10 @@ def build_knapsacks(frame: Subproblem) -> Knapsacks:
 
 
 def multipliers(loads: Knapsacks, values: Floats, start: Floats) -> Floats:
-    """Return Lagrange multipliers by node and resource. Any give a valid bound; these nearly minimise it."""
+    """Return Lagrange multipliers, by node and resource, that nearly minimise the knapsack bound.
+
+    The bound is valid for any multipliers, so they need not be optimal.
+    """
     found = start.copy()
     for _ in range(_MULTIPLIER_ROUNDS):
         for resource in range(found.shape[1]):
@@ -103,7 +106,10 @@ def multipliers(loads: Knapsacks, values: Floats, start: Floats) -> Floats:
 
 
 def _best_multiplier(loads: Knapsacks, values: Floats, found: Floats, resource: int) -> Floats:
-    """Return one resource's best multiplier with the others fixed: the value density of the critical item."""
+    """Return the best multiplier for one resource while the other multipliers stay fixed.
+
+    This is the value per unit of the first item that no longer fits, when items are taken in order of that value.
+    """
     others = found.copy()
     others[:, resource] = 0.0
     worth = values - others @ loads.share.T
@@ -122,7 +128,9 @@ def _best_multiplier(loads: Knapsacks, values: Floats, found: Floats, resource: 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UndecidedItems:
-    """The items left to branch on, by node and step, most decisive kinds first; `forced` items are always taken.
+    """The knapsack items that are left to branch on, by node and step.
+
+    The most decisive pod classes come first. `forced` items are always taken.
 
     `first` marks a kind's first undecided item: to break symmetry, a later copy is only taken after the previous one.
     `rest` is the total share of the items from a step on, by node, step and resource.
@@ -142,7 +150,10 @@ class UndecidedItems:
 
 
 def undecided_items(loads: Knapsacks, reduced: Floats, gap: Floats) -> UndecidedItems:
-    """Return the items whose reduced value is within the gap; all others are fixed in or out."""
+    """Return the knapsack items to branch on: those whose reduced value is within `gap` of zero.
+
+    Every other item is either always taken or never taken.
+    """
     free = np.abs(reduced) <= gap[:, None]
     decisive = np.zeros_like(loads.most, dtype=np.float64)
     at, items = np.nonzero(free)
@@ -170,7 +181,10 @@ def undecided_items(loads: Knapsacks, reduced: Floats, gap: Floats) -> Undecided
 
 @dataclass(frozen=True, slots=True)
 class PricingEffort:
-    """The beam width per node (`each`) and the largest loss against the bound that is explored (`narrow`)."""
+    """Limits on the search for columns.
+
+    `each` is the beam width per node. Columns that fall more than `narrow` below the upper bound are not explored.
+    """
 
     each: int
     narrow: float = np.inf
@@ -178,9 +192,10 @@ class PricingEffort:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PricedColumns:
-    """Columns, each with its `node`, `value` and `counts` by kind.
+    """The columns found by pricing, each with its `node`, its `value` and its pod `counts` by class.
 
-    By node, `bound` caps the value of any column, and `complete` says whether all that reach the floor are included.
+    For each node, `bound` is an upper bound on the value of any column, and `complete` says whether every column of the
+    requested minimum value was found.
     """
 
     node: Ints
@@ -202,9 +217,9 @@ class PricedColumns:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PricingProblem:
-    """A request for each node's columns worth at least its `floor`, given `values` by node and item.
+    """The input of pricing, which looks for the columns of each node that are worth at least its `floor`.
 
-    `worth` holds the multipliers for the bound, by node and resource.
+    `values` is indexed by node and item. `worth` holds the multipliers for the bound, by node and resource.
     """
 
     values: Floats
@@ -215,7 +230,10 @@ class PricingProblem:
 def price_columns(
     loads: Knapsacks, asked: PricingProblem, effort: PricingEffort, *, over: Callable[[], bool]
 ) -> PricedColumns:
-    """Return the best columns of every node. If `over` interrupts, return none and a weaker bound."""
+    """Return the most valuable columns of every node.
+
+    If `over` interrupts the search, the result has no columns and a weaker bound.
+    """
     values, worth, floor = asked.values, asked.worth, asked.floor
     reduced = np.where(loads.allowed, values - worth @ loads.share.T, -np.inf)
     bound = (worth * loads.left).sum(axis=1) + np.where(reduced > 0, reduced, 0.0).sum(axis=1)
@@ -287,7 +305,7 @@ class _PartialColumns:
         self._waste(step + 1)
 
     def _waste(self, step: int) -> None:
-        """Prune columns that lose too much through room that the remaining items cannot fill."""
+        """Prune partial columns that are bound to leave too much capacity unused, whatever items are added."""
         rest = self._items.rest[:, step]
         if (rest >= self._loads.left).all():
             return

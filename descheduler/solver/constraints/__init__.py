@@ -1,4 +1,6 @@
-"""The constraints, one kind per file: as CP-SAT rows and, except for capacity, as trackers for the heuristic.
+"""The placement constraints, with one module for each kind.
+
+Each is implemented as CP-SAT constraints and, except for capacity, as a tracker for the heuristic.
 
 Like kube-scheduler they restrict only pods that arrive on a node, and they share no code with the checker.
 """

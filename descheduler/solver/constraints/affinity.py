@@ -1,4 +1,6 @@
-"""Required pod affinity: a carrier may only arrive in a domain where a matching pod is bound before it.
+"""Required pod affinity: a pod may only arrive in a topology domain where a matching pod is bound first.
+
+A *carrier* is a pod that declares the affinity term.
 
 Pods that stay, fixed pods and independent matches (see `affinity_order`) count as bound before. While nothing matches
 anywhere, the first pod of a self-matching group may open one domain. Other arriving matches are *late*: they may be
@@ -23,9 +25,9 @@ from descheduler.solver.problem import PodAffinity
 
 
 class AffinityTracker:
-    """Tracks one affinity term by domain: matches bound first, late matches and arriving carriers.
+    """Tracks one pod affinity term by counting, in each domain, the pods that match it and that declare it.
 
-    `settled` are the independent matches, which satisfy the term even when they arrive themselves.
+    `settled` are the matching pods that can be bound first, so they satisfy the term even if the plan places them too.
     """
 
     __slots__ = (
@@ -58,7 +60,7 @@ class AffinityTracker:
         )
 
     def change(self, pod: int, old: int, new: int) -> None:
-        """Record a member's move."""
+        """Record that a pod involved in this affinity term moved from node `old` to node `new`."""
         carries, matches = pod in self._carriers, pod in self._matching
         for place, step in ((old, -1), (new, 1)):
             if place < 0:
@@ -70,7 +72,11 @@ class AffinityTracker:
                 self._comers.add(domain, step)
 
     def blocked(self, pod: int) -> Nodes | None:
-        """Return the nodes forbidden to a carrier: domains without a match, unless it is the exempt first pod."""
+        """Return the nodes that the term forbids to a pod, or None if the pod does not declare it.
+
+        These are the nodes in domains without a matching pod. The first pod of a group that matches itself only needs a
+        node with the topology key.
+        """
         if pod not in self._carriers:
             return None
         if pod in self._matching and not self._own and self._may_open():
@@ -80,7 +86,10 @@ class AffinityTracker:
         return blocked
 
     def holds(self) -> bool:
-        """Whether every arriving carrier has a match bound before it, or is in the exempt first pod's domain."""
+        """Whether the affinity term is satisfied for every arriving pod that declares it.
+
+        Such a pod needs a matching pod bound before it, unless it joins the first pod of a group that matches itself.
+        """
         if NO_DOMAIN in self._comers:
             return False
         alone = [domain for domain in self._comers if not self._found(domain)]
@@ -105,12 +114,12 @@ class AffinityTracker:
         return domain in self._bound or domain in self._fixed
 
     def _may_open(self) -> bool:
-        """Whether no pod matches anywhere yet, so that the first carrier is exempt."""
+        """Whether the first pod of a self-matching group may go to any domain, because no pod matches yet."""
         return self._first_exempt and not self._bound and not self._fixed
 
 
 def add_affinity(builder: ModelBuilder, layout: ModelVariables) -> None:
-    """Add the rows of every affinity term."""
+    """Add the constraints for required pod affinity to the CP-SAT model."""
     frame = layout.frame
     for affinity, settled in frame.concerned(frame.prepared.concerns.attractions):
         _add(builder, layout, affinity, settled)
@@ -160,7 +169,10 @@ def _opens(
     carriers: dict[int, DomainSums],
     bound: dict[int, Sum],
 ) -> dict[int, Sum]:
-    """Return each domain's literal for "the exempt first pod goes here"; empty if a fixed pod matches."""
+    """Return a boolean for each domain that is true if the first pod of a self-matching group goes there.
+
+    The result is empty if that exemption cannot apply, for example because a fixed pod already matches.
+    """
     if not affinity.first_exempt or affinity.fixed or any(total.constant for total in bound.values()):
         return {}
     own = domain_sums(layout, set(affinity.carriers).intersection(affinity.matching), affinity.domains)
@@ -180,7 +192,7 @@ def _opens(
 
 
 def _gather(builder: ModelBuilder, opens: dict[int, Sum], late: dict[int, DomainSums], *, most: int) -> None:
-    """Allow late matches to arrive only in the opened domain."""
+    """Require matching pods that may be bound late to join the domain of the group's first pod."""
     for domain, opened in opens.items():
         strays = Sum().plus(opened, most)
         for other, region in late.items():

@@ -10,9 +10,10 @@ from descheduler.solver.problem import PodAffinity
 
 
 def independent_matches(attractions: Sequence[PodAffinity]) -> list[frozenset[int]]:
-    """Return for each term the matching pods whose own terms are all resolved before it.
+    """Return, for each affinity term, the matching pods that can be bound before the pods that declare it.
 
-    Carriers of terms in or behind a cycle count as matches only if they stay, which excludes some feasible plans.
+    A pod whose own term is part of a dependency cycle, or depends on one, counts as a match only if it stays on its
+    node. This excludes some feasible plans.
     """
     before: list[frozenset[int]] = [frozenset()] * len(attractions)
     order = _Order(attractions)
@@ -31,7 +32,9 @@ def has_affinity_cycle(attractions: Sequence[PodAffinity]) -> bool:
 
 
 class _Order:
-    """A topological sort of terms: a term is blocked while one of its matches carries another unresolved term.
+    """A topological sort of affinity terms.
+
+    A term is blocked while a pod that matches it declares another term that is still unresolved.
 
     `carried` counts each pod's unresolved terms, and `_held` the matches that block each term.
     """

@@ -41,7 +41,7 @@ class AntiAffinityTracker:
         self._conflicts = 0
 
     def change(self, pod: int, old: int, new: int) -> None:
-        """Record a member's move."""
+        """Record that a pod involved in this anti-affinity term moved from node `old` to node `new`."""
         for place, step in ((old, -1), (new, 1)):
             if place >= 0 and (domain := self._regions.of[place]) >= 0:
                 self._step(domain, self._role[pod], step, new=place != self._home[pod])
@@ -83,7 +83,7 @@ def _has_conflict(counts: list[int]) -> bool:
 
 
 def add_anti_affinity(builder: ModelBuilder, layout: ModelVariables) -> None:
-    """Add a row for every domain where the two sides could meet."""
+    """Add a CP-SAT constraint for every domain where pods with conflicting anti-affinity could meet."""
     frame = layout.frame
     for anti_affinity in frame.concerned(frame.prepared.concerns.separations):
         _add(builder, layout, anti_affinity)
@@ -135,7 +135,7 @@ def _met_today(layout: ModelVariables, anti_affinity: PodAntiAffinity, domain: i
 
 
 def add_host_ports(builder: ModelBuilder, layout: ModelVariables) -> None:
-    """Add a row for every node where two pods could need the same port."""
+    """Add a CP-SAT constraint for every node where two pods could need the same host port."""
     frame = layout.frame
     tables = frame.prepared.tables
     home = np.maximum(tables.origin, tables.left)

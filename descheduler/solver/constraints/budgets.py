@@ -10,9 +10,10 @@ from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum
 
 
 class BudgetTracker:
-    """Counts members that are off their node, placed relief victims included. A negative budget allows none.
+    """Tracks a disruption budget by counting the pods it covers that have left their node.
 
-    Like every tracker it starts with all members unplaced, so they count as disrupted until put on their nodes.
+    A relief victim counts once it is placed elsewhere, and a negative budget counts as zero. Like every tracker, this
+    one starts with all pods unplaced, so they count as disrupted until they are put on their nodes.
     """
 
     __slots__ = ("_home", "_left", "_tables")
@@ -39,7 +40,7 @@ class BudgetTracker:
 
 
 def add_budgets(builder: ModelBuilder, layout: ModelVariables) -> None:
-    """Add a row for every budget that can bind."""
+    """Add a CP-SAT constraint for every disruption budget that a plan could exceed."""
     frame = layout.frame
     prepared = frame.prepared
     movable = prepared.tables.running | prepared.tables.leaving

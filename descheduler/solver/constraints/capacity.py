@@ -13,7 +13,9 @@ _FINE: Final = 1_000_000
 
 
 def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) -> bool:
-    """Add a row for each node and resource that can bind; return whether any amount was rounded.
+    """Add a CP-SAT constraint for each node and resource that a plan could overfill.
+
+    Return whether any amount was rounded.
 
     Memory in bytes gives coefficients of 10^11, so each row is divided by its GCD. If that is not enough and `exact` is
     false, the unit becomes a millionth of the largest node, with requests rounded up and room down, provided that the
@@ -72,9 +74,10 @@ def _uses(layout: ModelVariables, cells: Ints) -> tuple[Ints, Ints]:
 def add_usage(
     builder: ModelBuilder, layout: ModelVariables, *, unplaced: Sequence[Sum], evicted: Sequence[Sum]
 ) -> None:
-    """Require that usage does not fall, unless a tier above all tiers with evictions gains a pod.
+    """Add the constraint that a plan must not lower cluster usage.
 
-    Only needed with `evict_for_count`; otherwise every eviction already requires such a gain.
+    A plan is exempt if it places more pods of a tier that is higher than every tier it evicts from. The constraint is
+    only needed with `evict_for_count`, because otherwise every eviction already requires such a gain.
     """
     ways = [_way(builder, asked, least) for asked, least in _needs(layout)]
     tables = layout.frame.prepared.tables

@@ -1,4 +1,4 @@
-"""What the constraints share: the tracker protocol, and nodes, pod counts and model sums by topology domain."""
+"""Code shared by the constraints: the tracker protocol, and helpers that count by topology domain."""
 
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
@@ -32,7 +32,7 @@ class ConstraintTracker(Protocol):
     """
 
     def change(self, pod: int, old: int, new: int) -> None:
-        """Record a member's move; either node may be `NOWHERE`."""
+        """Record that one of the constraint's pods moved from node `old` to `new`. Either may be `NOWHERE`."""
         ...
 
     def blocked(self, pod: int) -> Nodes | None:
@@ -127,7 +127,10 @@ class DomainSums:
 
 
 def domain_sums(layout: ModelVariables, members: Iterable[int], domains: Sequence[int]) -> dict[int, DomainSums]:
-    """Return the sums for each domain that members may be in; -1 collects the nodes without the topology key."""
+    """Return the model's sums over these pods for each topology domain that they may end up in.
+
+    The key -1 stands for the nodes without the topology key.
+    """
     frame = layout.frame
     index = np.array(sorted(set(members)), dtype=np.int64)
     if not len(index):

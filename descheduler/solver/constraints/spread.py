@@ -1,4 +1,4 @@
-"""Topology spread: a domain that receives a carrier holds at most the global minimum plus `max_skew` pods."""
+"""Topology spread: a domain that receives a pod may exceed the global minimum by at most `max_skew` pods."""
 
 from typing import NamedTuple
 
@@ -49,7 +49,7 @@ class SpreadTracker:
                 self._count.add(domain, pods)
 
     def change(self, pod: int, old: int, new: int) -> None:
-        """Record a member's move."""
+        """Record that a pod involved in this spread constraint moved from node `old` to node `new`."""
         for place, step in ((old, -1), (new, 1)):
             if place < 0:
                 continue
@@ -60,7 +60,7 @@ class SpreadTracker:
                 self._comers.add(domain, step)
 
     def blocked(self, pod: int) -> Nodes | None:
-        """Return the nodes forbidden to a carrier: those in domains where it would exceed the skew."""
+        """Return the nodes where a pod would violate this spread constraint, or None if it does not declare it."""
         if pod not in self._carriers:
             return None
         # A domain that would overflow is not the emptiest, so placing the pod there leaves the minimum unchanged.
@@ -69,7 +69,7 @@ class SpreadTracker:
         return self._regions.nodes((NO_DOMAIN, *full))
 
     def holds(self) -> bool:
-        """Whether every domain that receives a carrier is within the skew."""
+        """Whether `max_skew` is respected in every domain that receives a pod with this spread constraint."""
         if NO_DOMAIN in self._comers:
             return False
         limit = self._limit() if self._comers else 0
@@ -85,7 +85,7 @@ class SpreadTracker:
 
 
 def add_spreads(builder: ModelBuilder, layout: ModelVariables) -> None:
-    """Add the rows of every spread."""
+    """Add the topology spread constraints to the CP-SAT model."""
     frame = layout.frame
     for spread in frame.concerned(frame.prepared.concerns.spreads):
         _add(builder, layout, spread)

@@ -44,7 +44,10 @@ class ByMember(Generic[Constraint]):
 
 
 class ConstraintIndex:
-    """All constraints by member, except unshared host ports. Affinities come with their independent matches."""
+    """A problem's constraints, indexed by the pods that they involve.
+
+    Host ports used by only one pod are omitted. Each affinity term is paired with its result of `independent_matches`.
+    """
 
     def __init__(self, problem: Problem) -> None:
         shared = (port for port in problem.exclusives if len(set(port.members)) > 1)
@@ -103,7 +106,10 @@ class ModelBuilder:
         self.size = 0
 
     def variable(self, most: int, *, least: int = 0, derive: Derive | None = None) -> int:
-        """Add a variable and return its number; `derive` computes its value from those of the variables before it."""
+        """Add an integer variable and return its index.
+
+        `derive` computes the variable's value for a hint from the values of earlier variables.
+        """
         self._variables.add().domain.extend([least, most])
         if derive is not None:
             self.derived.append((self.size, derive))
@@ -163,7 +169,7 @@ class ModelBuilder:
         objective.scaling_factor = 1.0
 
     def hint(self, values: Values) -> None:
-        """Hint every variable; CP-SAT cannot use a partial hint as a starting solution."""
+        """Give CP-SAT a starting solution. It needs a value for every variable, as a partial hint cannot be used."""
         self._proto.clear_solution_hint()
         hint = self._proto.solution_hint
         hint.vars.extend(range(len(values)))
@@ -219,7 +225,7 @@ class Subproblem:
         return self.sites[self.site]
 
     def concerned(self, constraints: ByMember[Constraint]) -> list[Constraint]:
-        """Return the constraints with a free pod as a member; the subproblem cannot affect the others."""
+        """Return the constraints that involve a pod of this subproblem, which cannot affect any others."""
         return constraints.of(self.pods.tolist())
 
     def variables(self) -> int:
@@ -275,7 +281,10 @@ def build_subproblem(prepared: PreparedProblem, where: Ints, *, pods: Bools, sit
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ModelVariables:
-    """Variable indices: pods placed (`put`) and staying (`stay`) by cell, unplaced (`out`) and evicted by kind.
+    """The indices of a subproblem's CP-SAT variables.
+
+    `put` and `stay` count the placed and the staying pods in each cell (a pod class on a node). `out` and `evict` count
+    the unplaced and the evicted pods of each class.
 
     `stay` equals `put` if no pod can arrive in the cell, and is -1 if none runs there. `evict` equals `out` if all pods
     of the kind run, and is -1 if none does.
@@ -289,7 +298,7 @@ class ModelVariables:
     spare: list[int]
 
     def arrival(self, cell: int) -> Sum:
-        """Return the number of pods that arrive in a cell."""
+        """Return the number of pods that arrive in a cell (a pod class on a node), as a sum of variables."""
         put, stay = self.put[cell], self.stay[cell]
         if stay == put:
             return Sum()
@@ -330,7 +339,7 @@ class ModelVariables:
         return where
 
     def counts(self, where: Ints) -> Ints:
-        """Return a plan's pod count for each cell."""
+        """Return the number of pods that a plan puts in each cell (a pod class on a node)."""
         frame = self.frame
         classes, tables = frame.prepared.classes, frame.prepared.tables
         placed = frame.pods[where[frame.pods] >= 0]

@@ -29,9 +29,10 @@ Floats = npt.NDArray[np.float64]
 
 @dataclass(frozen=True, slots=True)
 class _Steps:
-    """Candidate steps: `leaver` moves to `node` and is replaced by `comer`, unless that is `NOWHERE`.
+    """Candidate steps for draining a node, as parallel arrays.
 
-    `freed` is the room that the drained node gains, with a row for each resource.
+    In each step the pod `leaver` moves to `node`, and the pod `comer` takes its place unless it is `NOWHERE`. `freed`
+    is the room that the drained node gains, with a row for each resource.
     """
 
     leaver: Ints
@@ -107,7 +108,10 @@ def _empty(state: WorkingPlan, pod: int, node: int, candidates: Movers, *, most:
 
 
 def _cached_best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[DrainStep]:
-    """Return `_best`, cached in small problems: each round of rising cost repeats the steps of the one before."""
+    """Return the best drain steps, using a cache if the problem is small.
+
+    Caching pays off because each round with a higher cost limit repeats the steps of the previous round.
+    """
     if len(state.where) > _CACHED_PODS:
         return _best(state, pod, node, candidates)
     key = state.tables.requests[pod].tobytes(), node, state.where.tobytes(), candidates.allowed.tobytes()
@@ -117,7 +121,7 @@ def _cached_best(state: WorkingPlan, pod: int, node: int, candidates: Movers) ->
 
 
 def _best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[DrainStep]:
-    """Return the step that frees the most room for its cost, followed by the best of each cheaper cost."""
+    """Return the drain step that frees the most room for its cost, followed by ever cheaper alternatives."""
     lacking = (state.tables.requests[pod] - state.free[node])[:, None]
     steps = _possible(state, node, candidates, lacking > 0)
     if steps is None:
@@ -179,7 +183,7 @@ def _partners(state: WorkingPlan, node: int) -> Bools:
 
 
 def _cost(state: WorkingPlan, steps: _Steps, node: int) -> Ints:
-    """Return each step's change in disrupted weight; a pod that returns to its original node is a refund."""
+    """Return each step's change in disrupted weight. Returning a pod to its original node lowers the weight."""
     tables = state.tables
 
     def outward(pods: Ints) -> Ints:

@@ -1,4 +1,4 @@
-"""Makes room for a pod by ejecting one pod, two pods of a node, or a chain of two, to other nodes.
+"""Makes room for a pod by moving one or two other pods to other nodes.
 
 Candidates are computed for all nodes at once; only the most promising few are tried.
 """
@@ -29,7 +29,10 @@ class Movers:
 
 
 def movers(state: WorkingPlan, pod: int, *, frozen: bool) -> Movers:
-    """Return the pods that may make room: all placed ones, except undisrupted higher tiers under `frozen`."""
+    """Return the pods that may be moved to make room for `pod`.
+
+    Any placed pod may be moved. With `frozen`, a pod of a higher tier may only be moved if it is already disrupted.
+    """
     tables = state.tables
     cost = np.where(state.where == tables.origin, tables.weight, 0)
     allowed = state.where >= 0
@@ -146,7 +149,10 @@ def _roomiest(state: WorkingPlan, pod: int) -> Ints:
 
 
 def _pairs(state: WorkingPlan, pod: int, index: Ints, candidates: Movers) -> list[tuple[int, int]]:
-    """Return pairs of pods on one node whose removal frees enough room, cheapest first; `index` is sorted by node."""
+    """Return the pairs of pods on one node whose removal makes room for `pod`, cheapest first.
+
+    `index` lists the candidate pods and must be sorted by node.
+    """
     tables = state.tables
     nodes = state.where[index]
     missing = tables.requests[pod] - state.free[nodes]

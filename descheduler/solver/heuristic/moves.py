@@ -69,10 +69,10 @@ class FittingNodes:
 
 @dataclass(frozen=True, slots=True)
 class Insertions:
-    """One insertion per row, cheapest first: the pod goes to `node`, and the pods `who` from `before` to `after`.
+    """Ways to place one pod, one per row, cheapest first.
 
-    Rows are padded with `NOWHERE`. `asked` is the net room needed on each `touched` node, and `cost` the disrupted
-    weight.
+    The pod goes to `node`, and the pods in `who` move from `before` to `after`. Rows are padded with `NOWHERE`. `asked`
+    is the net room needed on each `touched` node, and `cost` is the disrupted weight.
     """
 
     who: Ints
@@ -94,7 +94,10 @@ class Insertions:
         return rows[enough.reshape(len(rows), math.prod(enough.shape[1:])).all(axis=1)]
 
     def draw(self, state: WorkingPlan, most: int, random: np.random.Generator) -> int | None:
-        """Return a random cheapest applicable row from a sample of those costing at most `most`, or None."""
+        """Pick an insertion that is still applicable and costs at most `most`, or return None.
+
+        The result is a row number, chosen at random among the cheapest rows of a sample.
+        """
         end = int(np.searchsorted(self.cost, most, side="right"))
         if not end:
             return None
@@ -223,7 +226,9 @@ class InsertionQuery:
 def find_insertions(
     state: WorkingPlan, ends: FittingNodes, search: InsertionQuery, random: np.random.Generator
 ) -> Insertions:
-    """Return insertions for an unplaced pod that move no pod, one, a chain of two, or two from one node.
+    """Return ways to place an unplaced pod by moving at most two other pods.
+
+    Two moved pods either come from the same node or form a chain, in which one displaces the other.
 
     Large sets are sampled. Trackers are consulted only for the pod itself; moved pods are checked on application.
     """
@@ -296,7 +301,10 @@ class _Finder:
         )
 
     def _some(self, alone: Ints) -> Ints:
-        """Limit the heads, so that all pairs can be examined: the smallest ones and a random sample."""
+        """Limit the pods that may start a chain of moves to the smallest ones and a random sample.
+
+        The limit makes it affordable to examine every pair.
+        """
         if len(alone) <= _LINKS:
             return alone
         half = _LINKS // 2
@@ -304,13 +312,16 @@ class _Finder:
         return np.concatenate([alone[:half], self._random.choice(alone[half:], half, replace=False)])
 
     def _replaceable(self, head: Ints, spare: Ints) -> Ints:
-        """Return the positions of possible tails: pods that fit elsewhere or in the most room any head leaves."""
+        """Return the positions of the pods that could be displaced as the second move of a chain.
+
+        Such a pod must fit on another node, or in the room left on the node of the chain's first pod.
+        """
         requests = self._tables.requests
         goes = self._movable | (requests[self._pods] <= spare.max(axis=0, initial=0)).all(axis=1)
         return np.flatnonzero(goes & (self._room >= requests[head].min(axis=0, initial=_ALL)).all(axis=1))
 
     def _links(self, head: Ints, at: Ints) -> Bools:
-        """Return which head (row) could displace which tail (column)."""
+        """Return a matrix of which pod in `head` (row) could displace which pod at the positions `at` (column)."""
         tables, where, tail = self._tables, self._state.where, self._pods[at]
         links = fit_matrix(tables.requests[head], self._room[at])
         links &= tables.masks[tables.mask_of[head]][:, where[tail]]
@@ -319,20 +330,23 @@ class _Finder:
         return links
 
     def _comes_in_stead(self, head: Ints, spare: Ints, tail: Ints) -> Bools:
-        """Return which tail (column) fits on which head's node (row) next to the inserted pod."""
+        """Return a matrix of which `tail` pod (column) could take the place of which `head` pod (row).
+
+        The tail pod must fit next to the pod being inserted.
+        """
         tables = self._tables
         fits = fit_matrix(tables.requests[tail], spare)
         fits &= tables.masks[tables.mask_of[tail]][:, self._state.where[head]]
         return fits.T
 
     def _exchanges(self, head: Ints, tail: Ints, links: Bools) -> Ints:
-        """Return chains in which the head and the tail swap nodes."""
+        """Return the insertions in which a pod of `head` and a pod of `tail` swap nodes."""
         one, other = self._drawn(links)
         head, tail, where = head[one], tail[other], self._state.where
         return self._rows(where[head], head, where[tail], tail, where[head])
 
     def _shifts(self, head: Ints, tail: Ints, links: Bools) -> Ints:
-        """Return chains in which the head replaces the tail, and the tail moves to a third node."""
+        """Return the insertions in which a pod of `head` displaces a pod of `tail` to a third node."""
         one, other = self._drawn(links)
         head, tail, where = head[one], tail[other], self._state.where
         ends = self._ends.draw(tail, (where[tail], where[head]), self._random)

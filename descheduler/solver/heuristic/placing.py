@@ -23,7 +23,10 @@ _NEWCOMERS = 12  # arrivals on a node tried for a swap, smallest first
 
 
 def evict_few(state: WorkingPlan, pod: int, most: int) -> bool:
-    """Place a pod by preempting few pods of lower tiers, at most `most`. Victims are placed elsewhere if they fit."""
+    """Place a pod by preempting at most `most` pods of lower tiers, preferring fewer victims.
+
+    Victims are placed on other nodes if they fit.
+    """
     choices = sorted(filter(None, (_victims(state, pod, int(node), most) for node in _nodes(state, pod))))
     return any(_take(state, pod, victims) for _, victims in choices)
 
@@ -222,7 +225,7 @@ def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> No
 
 
 def _linked_steps(origin: Ints, targets: Mapping[int, int]) -> list[list[int]]:
-    """Group the pods whose sources and targets are connected by moves."""
+    """Group the pods whose moves are linked by a shared source or target node."""
     groups: list[tuple[set[int], list[int]]] = []
     for pod, target in targets.items():
         nodes, pods = {int(origin[pod]), target} - {NOWHERE}, [pod]
@@ -291,7 +294,10 @@ def _in_the_way(state: WorkingPlan, pod: int, home: int) -> list[int]:
 
 
 def _swap(state: WorkingPlan, pod: int, other: int) -> bool:
-    """Return `pod` to its node by moving the arrival `other` back or elsewhere, which adds no disruption."""
+    """Return `pod` to its original node by moving away `other`, a pod that the plan put there.
+
+    This adds no disruption.
+    """
     mark = state.mark()
     home = int(state.tables.origin[pod])
     state.move(pod, NOWHERE)

@@ -41,7 +41,9 @@ _IDLE: Final = 3_000  # consecutive trials without a gain before stopping
 
 
 class PodTrials:
-    """Trials for small clusters: remove a few arrivals, return the moved pods that then fit, and reinsert the rest.
+    """Ruin-and-recreate trials for small clusters.
+
+    A trial removes a few placed or moved pods, undoes the moves that are no longer needed, and places the pods again.
 
     In a small cluster a few moves connect all nodes, and finding a pod's insertions takes under a millisecond.
     """
@@ -104,7 +106,10 @@ class PodTrials:
         return False
 
     def _near(self, pod: int) -> Bools:
-        """Sample nodes with a small shortfall or much free room, as a mask whose last entry is for `NOWHERE`."""
+        """Return a mask of randomly chosen nodes where the pod almost fits or that have much free room.
+
+        The mask's last entry stands for `NOWHERE`.
+        """
         free, tables = self._state.free, self._state.tables
         near = np.zeros(len(free) + 1, dtype=np.bool_)
         missing = (np.maximum(tables.requests[pod] - free, 0) * tables.scale).sum(axis=1)
@@ -125,7 +130,9 @@ class _Component:
 
 
 class ComponentTrials:
-    """Trials for large clusters: undo whole connected components and reinsert their pods from a cache by class.
+    """Ruin-and-recreate trials for large clusters.
+
+    A trial undoes groups of connected moves and places their pods again, using insertions cached by pod class.
 
     Moves connect nodes, and a large plan splits into many small components. Undoing one restores its original
     placement, so an insertion can be reused, which is hundreds of times faster than finding it.
@@ -244,7 +251,10 @@ class ComponentTrials:
         return True
 
     def _near(self, piece: _Component) -> Bools:
-        """Return a component's nodes and a sample weighted by free room; the last entry is for `NOWHERE`."""
+        """Return a mask of a component's nodes and some random others, favouring those with free room.
+
+        The mask's last entry stands for `NOWHERE`.
+        """
         tables = self._state.tables
         chance = (self._state.free * tables.scale).sum(axis=1).clip(min=0.0) + 1e-3
         count = min(_NEAR, len(chance))
@@ -274,7 +284,10 @@ class ComponentTrials:
 def rework(
     state: WorkingPlan, rules: HeuristicContext, *, over: Callable[[], bool], better: Callable[[], object]
 ) -> None:
-    """Improve a plan until `over`, checked before each trial, returns True. Call `better` after each improvement."""
+    """Improve a plan by ruin-and-recreate trials, calling `better` after each improvement.
+
+    `over` is called before each trial and stops the search by returning True.
+    """
     reworker = _Reworker(state, rules)
     idle = 0
     while idle < _IDLE and reworker.useful() and not over():

@@ -10,7 +10,10 @@ from descheduler.solver.constraints.common import ConstraintTracker
 
 
 class DrainStep(NamedTuple):
-    """`leaver` moves to `node` in exchange for `comer`, which may be `NOWHERE`; this adds `cost` in disruptions."""
+    """One step in draining a node: the pod `leaver` moves to `node`, and the pod `comer` takes its place.
+
+    `comer` may be `NOWHERE`. `cost` is the disrupted weight that the step adds.
+    """
 
     leaver: int
     comer: int
@@ -19,7 +22,10 @@ class DrainStep(NamedTuple):
 
 
 class WorkingPlan:
-    """Each pod's node and each node's free room. A relief victim's capacity is never freed, even if it moves."""
+    """A mutable plan that tracks each pod's node and each node's free room.
+
+    A relief victim's capacity is never freed, even if it moves.
+    """
 
     def __init__(
         self,
@@ -82,7 +88,7 @@ class WorkingPlan:
         self._put(pod, place)
 
     def holds(self, mark: int) -> bool:
-        """Whether the disruption limit and the constraints of all pods changed since the mark hold."""
+        """Whether the plan respects its disruption limit and the constraints of the pods moved since `mark`."""
         if self._limit is not None and self._disruptions > self._limit:
             return False
         changed = {pod for pod, _ in self._undo_log[mark:] if pod in self._ties}
@@ -122,7 +128,7 @@ class WorkingPlan:
         return blocked
 
     def best(self, pod: int, but: int = NOWHERE) -> int:
-        """Return the fullest node except `but` on which an unplaced pod fits, or `NOWHERE`."""
+        """Return the fullest node on which an unplaced pod fits, or `NOWHERE`. The node `but` is excluded."""
         fits = self.open_to(pod)
         if but >= 0:
             fits[but] = False
@@ -133,7 +139,10 @@ class WorkingPlan:
         return int(found[left.argmin()])
 
     def settle(self, pod: int, but: int = NOWHERE) -> bool:
-        """Place an unplaced pod on its best-fit node except `but`; change nothing on failure."""
+        """Place an unplaced pod on the fullest node where it fits, and return whether that succeeded.
+
+        The node `but` is excluded. On failure the plan is unchanged.
+        """
         if (place := self.best(pod, but)) < 0:
             return False
         mark = self.mark()
@@ -144,7 +153,9 @@ class WorkingPlan:
         return False
 
     def settle_alike(self, pods: Sequence[int]) -> int:
-        """Place pods of one class in bulk, in order, where `settle` would put them; return how many were placed.
+        """Place pods of one class in bulk and return how many were placed.
+
+        They are taken in order and go to the nodes that `settle` would choose.
 
         Pods that have a node or a tracker need individual checks, so nothing is placed if any such pod is included.
         """

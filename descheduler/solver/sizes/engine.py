@@ -30,7 +30,10 @@ _TOLERANCE: Final = 1e-4
 
 
 class SizeSearch:
-    """Improves the incumbent tier by tier. `state` is scratch space."""
+    """Improves the best plan so far with the size-based model, one tier at a time.
+
+    `state` is a working plan that the search may overwrite.
+    """
 
     def __init__(
         self, search: IncumbentSearch, limits: DisruptionLimits, state: WorkingPlan, rules: HeuristicContext
@@ -92,7 +95,10 @@ class SizeSearch:
         return np.bincount(self._tables.tier[pods], minlength=tier + 1)
 
     def _generate(self, program: PatternProgram, pricer: PatternPricer, until: float) -> bool:
-        """Add patterns until none improves the LP, then some that nearly do; return whether the LP is solved."""
+        """Add patterns to the LP until none improves it, and return whether it was solved.
+
+        Some patterns that almost improve it are added at the end.
+        """
         clock = self._clock
         enough = clock.used() + (until - clock.used()) * _GENERATING
         while (prices := program.relax(clock, until)) is not None:
@@ -105,7 +111,10 @@ class SizeSearch:
         return False
 
     def _offer(self, tier: int) -> bool:
-        """Offer the scratch plan if it is within the price, after adding any pods that cost at most one move."""
+        """Offer the working plan as the new best plan, unless its extra disruptions exceed the price.
+
+        Pods that cost at most one move are placed first.
+        """
         search, state, rules = self._search, self._state, self._rules
         undo_unneeded_moves(state, over=self._clock.over)
         found, held, price = score(self._tables, state.where), search.score, search.options.price
@@ -143,7 +152,10 @@ def apply_patterns(state: WorkingPlan, cluster: SizedCluster, patterns: Sequence
 
 
 def _on_nodes(cluster: SizedCluster, patterns: Sequence[Pattern]) -> tuple[list[int], Ints]:
-    """Give each pattern a node of its group; return the pods that leave, and the slots by size and node."""
+    """Assign each pattern to a node of its group.
+
+    Return the pods that leave their nodes, and the number of slots by pod size and node.
+    """
     nodes = [iter(group) for group in cluster.groups]
     leaving: list[int] = []
     slots = np.zeros(cluster.eligible.shape, dtype=np.int64)

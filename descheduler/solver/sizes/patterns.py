@@ -31,7 +31,10 @@ _SECONDS_PER_ROW: Final = 3e-8  # deterministic time charged for an array operat
 
 
 class Pattern(NamedTuple):
-    """A change to a node of `group`: one pod of each class in `leaving` departs, freeing `slots` (size, count)."""
+    """A change to one node of `group`, in which some pods leave to make room for others.
+
+    One pod of each class in `leaving` departs. `slots` lists the resulting room as (pod size, count) pairs.
+    """
 
     group: int
     leaving: tuple[int, ...]
@@ -48,7 +51,10 @@ class SlotPrices:
 
 
 def distinct_rows(rows: Ints) -> tuple[Ints, Ints]:
-    """Return an index of each distinct row, and each row's group number; several times faster than `np.unique`."""
+    """Return the index of one copy of each distinct row, and the group number of every row.
+
+    This is several times faster than `np.unique`.
+    """
     order = np.lexsort(rows.T)
     first = np.ones(len(rows), dtype=np.bool_)
     first[1:] = (rows[order[1:]] != rows[order[:-1]]).any(axis=1)
@@ -126,7 +132,10 @@ class SizedCluster:
 
 
 class _DepartureSets(NamedTuple):
-    """Equally large sets of departing pods, one per row: the node's group, the pods' positions, the free room."""
+    """Sets of pods that could leave a node together, one set per row and all of the same length.
+
+    Each row has the node's `group`, the positions of the `members` and the room that is `free` afterwards.
+    """
 
     group: Ints
     members: Ints
@@ -137,7 +146,9 @@ class _DepartureSets(NamedTuple):
 
 
 class PatternPricer:
-    """Enumerates departure sets once, then greedily fills the room that each one frees at every round's prices.
+    """Finds patterns that improve the LP at its current prices.
+
+    The sets of pods that could leave a node are enumerated once. In each round, the room they free is filled greedily.
 
     Many sets leave the same room, which is filled only once. Neither step is exhaustive, so the LP proves no bound.
     """
@@ -163,7 +174,10 @@ class PatternPricer:
         clock.charge(len(free) * 40 * _SECONDS_PER_ROW)
 
     def _extended(self, sets: _DepartureSets) -> _DepartureSets:
-        """Add one later resident to each set. Pods of a class leave in order, so no set is listed twice."""
+        """Return the sets formed by adding one more pod of the same node to a set of departing pods.
+
+        Pods are added in a fixed order, so no set is listed twice.
+        """
         first = sets.members[:, -1] + 1 if sets.members.shape[1] else self._start[sets.group]
         count = self._start[sets.group + 1] - first
         count[count.cumsum() > _EXTENSIONS] = 0
@@ -193,7 +207,10 @@ class PatternPricer:
         return sets.take(np.argsort(rank_within(sets.group, key), kind="stable")[:_SETS])
 
     def patterns(self, prices: SlotPrices, *, slack: float = 0.0) -> Iterator[Pattern]:
-        """Yield at most one improving pattern per group; with `slack`, a random one that loses less than `slack`."""
+        """Yield at most one pattern per node group that improves the LP.
+
+        With `slack`, the patterns are chosen at random and may be worse than break-even by less than `slack`.
+        """
         worth, slots = self._fill(prices.slot)
         cost = np.concatenate([prices.departure[leaving].sum(axis=1) for leaving in self._leaving])
         gain = worth[self._room_of] - cost - prices.node[self._group] + slack

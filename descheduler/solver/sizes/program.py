@@ -36,7 +36,9 @@ class _ProgramColumn(NamedTuple):
 
 
 class PatternProgram:
-    """The restricted master problem. `worth` is a placed pod's value and `wanted` the most to place, by tier.
+    """The restricted master problem, which chooses among the patterns found so far.
+
+    For each tier, `worth` is the value of a placed pod and `wanted` is the maximum number of pods to place.
 
     After `relax`, `value` is the LP's optimum and `placed` its number of pods of the last tier.
     """
@@ -67,7 +69,7 @@ class PatternProgram:
             self._add(_ProgramColumn(None, worth[tier], pods, Counter([("tier", tier), *self._rows_of(pod)])))
 
     def _rows_of(self, pod: int) -> list[_RowKey]:
-        """Return the rows that a pod uses when it goes to another node."""
+        """Return the keys of the LP constraints that a pod counts towards when it goes to a new node."""
         rows: list[_RowKey] = [("size", int(self._cluster.size_of[pod]))]
         if self._cluster.tables.home[pod] >= 0:
             rows.append(("plan", 0))
