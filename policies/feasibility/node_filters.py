@@ -98,7 +98,7 @@ def filter_taints(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 
 
 def tolerated(taints: tuple[Taint, ...], tolerations: tuple[Toleration, ...]) -> bool:
-    """Return whether every hard taint is covered by one of the tolerations."""
+    """Return whether the tolerations cover every NoSchedule and NoExecute taint."""
     hard = (taint for taint in taints if taint.effect in _HARD_EFFECTS)
     return all(any(_tolerates(toleration, taint) for toleration in tolerations) for taint in hard)
 
@@ -148,10 +148,10 @@ RESOURCES = Predicate("resources", filter_resources)
 
 
 def ignored_resources(cluster: Cluster, scheduler: Scheduler) -> frozenset[str]:
-    """Return the requested resources that the fit check leaves out.
+    """Return the requested resources that the fit check ignores.
 
-    Whatever NodeResourcesFit ignores, a kubelet enforces what its node advertises, and the DynamicResources plugin
-    what a DeviceClass serves: those still count.
+    A resource still counts if a node advertises it or a DeviceClass serves it. The kubelet and the DynamicResources
+    plugin enforce those even if NodeResourcesFit ignores them.
     """
     if not scheduler.ignored_resources and not scheduler.ignored_resource_groups:
         return frozenset()

@@ -51,7 +51,7 @@ class NodeRows:
         return mask
 
     def codes(self, key: str) -> Codes:
-        """Return each node's domain under a topology key as a number, -1 where it has none."""
+        """Return a number identifying each node's domain for a topology key, or -1 if the node lacks the label."""
         if key not in self._codes:
             numbers: dict[str, int] = {}
             values = (node.labels.get(key) for node in self.nodes)
@@ -60,7 +60,7 @@ class NodeRows:
         return self._codes[key]
 
     def sharing_domain(self, key: str, rows: Iterable[int]) -> Mask:
-        """Return the mask of all nodes in the same domains as some rows."""
+        """Return a mask of the nodes that share a topology domain with any of the given nodes."""
         codes = self.codes(key)
         # The extra last element absorbs the code -1 (no domain) and is cleared afterwards.
         hit = np.zeros(len(self.nodes) + 1, np.bool_)
@@ -152,11 +152,11 @@ class PodIndex:
         return self._matches[term]
 
     def spoken_of(self, term: PodTerm) -> tuple[Pod, ...]:
-        """Return `matching(term)`."""
+        """Return the pods that a term matches. This is an alias of `matching`."""
         return self.matching(term)
 
     def feared_by(self, term: PodTerm) -> tuple[Pod, ...]:
-        """Return `matching(term, assume_unknown=True)`."""
+        """Return the pods that an anti-affinity term matches, or may match if namespace labels are unknown."""
         return self.matching(term, assume_unknown=True)
 
     def opposing(self, pod: Pod) -> Iterator[AntiAffinityGroup]:
@@ -230,7 +230,7 @@ def attachments(pod: Pod, cluster: Cluster) -> frozenset[Attachment]:
 
 
 def replica_attachments(pod: Pod, cluster: Cluster, *, of: str) -> tuple[Attachment, ...]:
-    """Return attachments for another replica of a pod: as many volumes of the same drivers, none shared."""
+    """Return the attachments that another replica would need: separate volumes, with the same count and drivers."""
     return tuple(Attachment(each.driver, f"{each.volume} of {of}") for each in attachments(pod, cluster))
 
 
@@ -310,7 +310,7 @@ class AttachedVolumes:
         self._attach(row, attachments(pod, self._cluster))
 
     def add_alike(self, row: int, pod: Pod) -> None:
-        """Attach volumes for another replica of a pod: as many of the same drivers, none shared."""
+        """Attach the volumes of another replica of a pod: separate volumes, with the same count and drivers."""
         self._attach(row, replica_attachments(pod, self._cluster, of=pod.uid))
 
     def add_lingering(self, row: int, volume: Attachment) -> None:
@@ -329,7 +329,10 @@ class AttachedVolumes:
         return self._limits[driver] - self.used(driver)
 
     def full(self, driver: str, volumes: Collection[Attachment]) -> Mask:
-        """Return the nodes that these volumes would put over the driver's limit; those already there are free."""
+        """Return a mask of the nodes where these volumes would exceed the driver's attach limit.
+
+        Volumes that are already attached to a node do not count again.
+        """
         new = np.full(len(self._nodes.nodes), len(volumes), np.int64)
         for volume in volumes:
             new[list(self._rows.get(volume, ()))] -= 1
@@ -379,7 +382,10 @@ class Occupancy:
             self.attached.add_alike(self.rows.row[node], coming)
 
     def vacated_by(self, pods: Iterable[Pod]) -> "Occupancy":
-        """Return a copy for reading, in which the requests of some bound pods are free. Their other effects stay."""
+        """Return a read-only copy in which the resources requested by these bound pods are free.
+
+        The pods still count for everything else, such as affinity and host ports.
+        """
         used = {resource: [*amounts] for resource, amounts in self._used.items()}
         for pod in pods:
             for resource, amount in pod.requests.amounts.items() if pod.node in self.rows.row else ():
@@ -389,7 +395,7 @@ class Occupancy:
         return vacated
 
     def leave(self, pod: Pod) -> None:
-        """Mark a pod as leaving: it keeps its resources, but other pods can no longer rely on it."""
+        """Mark a pod as leaving. It keeps its resources, but no longer counts for pod affinity or spread."""
         self._leaving.add(pod.uid)
 
     def stays(self, pod: Pod) -> bool:
@@ -425,7 +431,7 @@ class Occupancy:
         return attached
 
     def free(self, resource: str) -> Amounts:
-        """Return what each node has left of a resource by requests, negative where it is over its capacity."""
+        """Return each node's unrequested amount of a resource, which is negative if the node is overcommitted."""
         if resource not in self._free:
             room = np.array([node.allocatable[resource] for node in self.rows.nodes], np.int64)
             self._free[resource] = room - np.array(self._used.get(resource, 0), np.int64) - self.planned(resource)

@@ -29,7 +29,7 @@ from policies.values.volumes import Claim, StorageClass
 
 
 def filter_volumes(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
-    """Reject nodes where a volume is unusable by its node affinity, its class's topologies or its access mode.
+    """Reject nodes that cannot use a volume because of its node affinity, allowed topologies or access mode.
 
     A claim fits nowhere if it is unknown, being deleted, or unbound and not waiting for its first consumer. The same
     holds if it waits for a static volume or for a driver that tracks capacity, because neither available volumes nor
@@ -89,7 +89,10 @@ def _outside_volume_topology(
 
 
 def _in_use(pod: Pod, claim: Claim, occupancy: Occupancy, everywhere: Mask) -> Iterator[RejectedNodes]:
-    """Reject all other nodes if another pod uses a single-node volume, and every node if it is ReadWriteOncePod."""
+    """Reject the nodes that cannot mount a volume because another pod is using it.
+
+    A single-node volume rules out all nodes except the other pod's. A ReadWriteOncePod volume rules out every node.
+    """
     if claim.shared:
         return
     for user in occupancy.view.users_of.get(f"{claim.namespace}/{claim.name}", ()):
@@ -174,7 +177,7 @@ ANTI_AFFINITY = Predicate("anti-affinity", filter_anti_affinity)
 
 
 def filter_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
-    """Reject nodes whose domain has no pod that matches all required affinity terms and is staying.
+    """Reject nodes that do not satisfy the pod's required affinity, ignoring pods that are leaving.
 
     As in kube-scheduler, the first pod of a group that matches its own terms may go to any node with the topology keys.
     A leaving pod does not satisfy a term, since it may be gone at any moment. But kube-scheduler counts it until then,
@@ -193,9 +196,10 @@ def filter_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 
 
 def held_by_terminating(pod: Pod, occupancy: Occupancy, *, waiting: Container[str] = ()) -> Iterator[RejectedNodes]:
-    """If all matching pods are leaving, reject the nodes outside the domain of each.
+    """Reject the nodes that a pod's affinity rules out while all the pods it matches are still terminating.
 
-    `waiting` holds the UIDs of planned pods with the same terms, which do not count as matches.
+    A node passes only if it shares a topology domain with every one of those pods. `waiting` holds the UIDs of planned
+    pods with the same terms, which do not count as matches.
     """
     matches = [other for other in _affinity_matches(pod, occupancy) if other.uid not in waiting]
     if any(other.uid != pod.uid and occupancy.stays(other) for other in matches):
@@ -210,7 +214,7 @@ def held_by_terminating(pod: Pod, occupancy: Occupancy, *, waiting: Container[st
 
 
 def _affinity_matches(pod: Pod, occupancy: Occupancy) -> Iterator[Pod]:
-    """Yield the pods that match every term, on nodes with at least one of the topologies."""
+    """Yield the pods that match all of a pod's affinity terms and whose node has one of the topology keys."""
     terms = pod.constraints.affinity
     for other in occupancy.crowd.matching(terms[0]) if terms else ():
         labels = occupancy.rows.nodes[occupancy.row_of(other)].labels

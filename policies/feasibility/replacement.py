@@ -40,9 +40,10 @@ _CACHE_SIZE: Final = 4096  # templates; pods of one template follow each other, 
 
 
 def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
-    """Return a running pod as it will be created again; the same object if nothing differs or the template is unknown.
+    """Predict the pod that a controller will create to replace a running pod.
 
-    Name, UID and node stay the pod's, so that the filters do not count the pod against its own replacement.
+    The same object is returned if nothing differs or the template is unknown. Name, UID and node stay the pod's, so
+    that the filters do not count the pod against its own replacement.
     """
     if template is None:
         return pod
@@ -68,7 +69,7 @@ def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
 
 
 def beside_original(replacement: Pod) -> Pod:
-    """Return a replacement that the filters count its original against, as kube-scheduler does during a surge.
+    """Return a copy of a replacement pod that the filters treat as running alongside the original, as in a surge.
 
     A spread constraint or anti-affinity term on the template hash is left out: the detached original has none.
     """
@@ -86,14 +87,20 @@ def beside_original(replacement: Pod) -> Pod:
 
 
 def replacement_scheduler(pod: Pod, template: PodTemplate) -> str:
-    """Return the replacement's scheduler. Where an unedited template names none, admission chose the pod's."""
+    """Return the name of the scheduler that will place a pod's replacement.
+
+    If an unedited template names no scheduler, the pod's scheduler was set at admission and will be set again.
+    """
     unnamed = template.scheduler_name == DEFAULT_SCHEDULER and not template.edited
     return pod.scheduler_name if unnamed else template.scheduler_name
 
 
 @lru_cache(_CACHE_SIZE)
 def _requests(held: Resources, running: RequestParts, template: RequestParts) -> Resources:
-    """Take the larger of each container, so that an injected sidecar adds to a container that was shrunk in place."""
+    """Return a replacement's requests, taking the larger of the running and template values for each container.
+
+    Comparing by container keeps an injected sidecar from hiding that another container was shrunk in place.
+    """
     containers = {one.name: one for one in running.containers}
     for one in template.containers:
         known = containers.get(one.name, one)
@@ -109,7 +116,11 @@ def _requests(held: Resources, running: RequestParts, template: RequestParts) ->
 
 @lru_cache(_CACHE_SIZE)
 def _constraints(running: Constraints, template: Constraints, requests: Resources, *, admitted: bool) -> Constraints:
-    """Merge the pod's and the template's constraints. Unless `admitted`, extra tolerations may be manual additions."""
+    """Merge the scheduling constraints of a running pod and its template.
+
+    `admitted` means that any differences come from admission. Otherwise, extra tolerations may have been added by hand,
+    and only the standard ones are kept.
+    """
     kept = (
         one for one in running.tolerations if admitted or one in template.tolerations or _is_standard(one, requests)
     )
@@ -153,7 +164,10 @@ def _both(
 
 @lru_cache(_CACHE_SIZE)
 def _under_profile(own: Constraints, profile: SchedulerProfile, selector: LabelSelector | None) -> Constraints:
-    """Add a profile's rules; its default constraints only if there is a `selector` for them."""
+    """Add a scheduler profile's rules to a pod's constraints.
+
+    The default spread constraints are added only if a `selector` is given.
+    """
     spread = () if selector is None else tuple(one.compiled(selector) for one in profile.hard_constraints)
     return replace(own, spread=own.spread + spread, added_node_terms=profile.node_terms)
 
@@ -181,7 +195,7 @@ class Replacements:
         return replace(pod, constraints=_under_profile(pod.constraints, profile, selector))
 
     def size_is_certain(self, pod: Pod) -> bool:
-        """Return whether nothing suggests that a bound pod's replacement may request less than `of` says."""
+        """Return whether the predicted requests of a pod's replacement are exact rather than an upper bound."""
         template = self._template(pod)
         if template is None:
             return True
@@ -197,7 +211,7 @@ class Replacements:
         return None if pod.as_created else self._inferred_template(pod, pod.owner)
 
     def _default_selector(self, pod: Pod) -> LabelSelector | None:
-        """Return which pods a default constraint counts.
+        """Return the selector that kube-scheduler's default spread constraints use for a pod.
 
         kube-scheduler joins the selectors of the pod's controller and Services. Services are not read: without a
         controller's selector, one is assumed that selects the labels which the pod shares with its siblings.
@@ -222,7 +236,7 @@ class Replacements:
 
 
 def _template_from_pods(owner: Owner, pods: Sequence[Pod]) -> PodTemplate:
-    """Return a template with the largest requests of some pods, and the labels and tolerations that all have."""
+    """Infer a template from sibling pods, using their largest requests and their common labels and tolerations."""
     first = pods[0]
     largest = reduce(Resources.largest_with, {pod.requests for pod in pods})
     labels = {key: value for key, value in first.labels.items() if all(pod.labels.get(key) == value for pod in pods)}

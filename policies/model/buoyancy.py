@@ -14,7 +14,7 @@ def _above_threshold(data: dict[str, Any]) -> float:
 
 
 class Buoyancy(Section):
-    """When a node is refused or oversubscribed, and how it is scored. Thresholds are headroom values, up to 1."""
+    """Thresholds for refusing a node and for treating it as oversubscribed. They are headroom values, up to 1."""
 
     filter_below: Number = Field(
         default=0.1,
@@ -57,7 +57,7 @@ class Buoyancy(Section):
     )
 
     def conflicts(self) -> Iterator[Remark]:
-        """Reject thresholds in an order that would move pods in circles."""
+        """Reject thresholds whose order would make pods move back and forth."""
         if self.filter_below < self.deschedule_below:
             yield Remark(
                 at=("filterBelow",),

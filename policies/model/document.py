@@ -67,7 +67,7 @@ def use_core_schema(kind: Any) -> None:  # noqa: ANN401  # PyYAML's loaders and 
 
 
 class _Loader(yaml.SafeLoader):
-    """Composes nodes with their positions; constructs only plain scalars."""
+    """A YAML loader that keeps line numbers and rejects aliases, tags and deep nesting."""
 
     depth = 0
 
@@ -94,7 +94,7 @@ use_core_schema(_Loader)
 
 @dataclass(slots=True)
 class YamlDocument:
-    """The data of one YAML document, the line of each location in it, and what is wrong with the text itself."""
+    """A parsed YAML document, with the line number of each value and any syntax errors."""
 
     file: str
     data: Any = None
@@ -108,7 +108,7 @@ class YamlDocument:
         return self.lines.get(at, 1)
 
     def problem(self, at: Location, message: str) -> PolicyProblem:
-        """Return a problem at a location."""
+        """Build an error or warning with the file, line and YAML path of a location."""
         return PolicyProblem(file=self.file, line=self.line(at), path=path_text(at), message=message)
 
 

@@ -28,7 +28,10 @@ from policies.values.resources import whole
 
 
 class Limit(Section):
-    """At most `max` evictions per `window` for each member of the scope; 0 means none, not unlimited."""
+    """At most `max` evictions per `window` for each workload, namespace or node, or for the cluster.
+
+    A `max` of 0 blocks all evictions.
+    """
 
     scope: Literal["workload", "namespace", "node", "cluster"] = Field(
         description="Whether evictions are counted per workload, namespace, node or cluster.",
@@ -64,7 +67,7 @@ def limit_warnings(limits: Sequence[Limit]) -> Iterator[Remark]:
 
 
 class CoolDown(Section):
-    """How long a workload is not evicted from the same node again."""
+    """The time that must pass before a workload is evicted from the same node again."""
 
     initial: Seconds = Field(
         default=600.0,
@@ -99,7 +102,7 @@ DEFAULT_LIMITS: Final = (
 
 
 class EmptyDirs(Section):
-    """The emptyDir volumes whose content may be lost; one matching setting is enough."""
+    """The emptyDir volumes whose content may be discarded. A volume needs to match only one of these settings."""
 
     all: Flag = Field(
         default=False,
@@ -108,18 +111,18 @@ class EmptyDirs(Section):
     )
     memory: Flag = Field(
         default=False,
-        description="Those with `medium: Memory`, which sidecars use for sockets and certificates. Default false: "
+        description="Volumes with `medium: Memory`, which sidecars use for sockets and certificates. Default false: "
         "they may hold a slow-to-fill cache.",
     )
     max_size_limit: SizeOrOff = Field(
         default="off",
-        description="Those with a `sizeLimit` of at most this, such as `500Mi`. Default off: small data may matter "
+        description="Volumes with a `sizeLimit` of at most this, such as `500Mi`. Default off: small data may matter "
         "too.",
     )
     matching: tuple[MountMatch, ...] = Field(
         default=(),
-        description="Those of which every mount, in every container and init container, matches an entry. Default "
-        "none; the preset `recommended` has a list.",
+        description="Volumes whose mounts all match an entry, in every container and init container. Default none; "
+        "the preset `recommended` has a list.",
     )
 
     def cover(self, volume: NodeVolume, *, owner_kind: str = "") -> bool:
@@ -142,31 +145,33 @@ class EmptyDirs(Section):
 
 
 class MoveCost(Section):
-    """What a move costs, where a pod without state costs 1. The highest value that applies counts."""
+    """The cost of moving a pod, relative to a stateless pod, which costs 1. The highest applicable value is used."""
 
     stateful_set: int = Field(
         default=1,
         ge=1,
         le=100,
         strict=True,
-        description="A StatefulSet's pod, which must end before its replacement starts. Default 1, like any pod.",
+        description="The cost of moving a StatefulSet's pod, which must terminate before its replacement starts. "
+        "Default 1, like any pod.",
     )
     claims: int = Field(
         default=1,
         ge=1,
         le=100,
         strict=True,
-        description="A pod with a PersistentVolumeClaim or disk to attach again. Default 1, like any pod.",
+        description="The cost of moving a pod whose PersistentVolumeClaim or disk must be reattached. Default 1, like "
+        "any pod.",
     )
 
 
 class Surging(Section):
-    """Starting a Deployment's replacement pod first, and evicting the old one once it is Ready."""
+    """Settings for surges, which evict a Deployment's pod only after its replacement is Ready."""
 
     enabled: Flag = Field(
         default=False,
-        description="Whether pods move this way wherever they can, single replicas included. Needs the right to patch "
-        "pods. Default: false, since a program may assume that it runs alone.",
+        description="Whether to surge wherever possible, even for single replicas. Needs permission to patch pods. "
+        "Default: false, since a program may assume that it runs alone.",
     )
     without_probe: Flag = Field(
         default=False,
@@ -178,12 +183,17 @@ class Surging(Section):
 class ScalableOwner(Section):
     """A namespaced kind that controls pods directly and has a `scale` subresource."""
 
-    api_version: ApiVersion = Field(description="Its API group and version.", examples=["apps.kruise.io/v1alpha1"])
+    api_version: ApiVersion = Field(
+        description="The kind's API group and version.", examples=["apps.kruise.io/v1alpha1"]
+    )
     kind: KindName = Field(description="The kind, as in the pods' owner references.", examples=["CloneSet"])
-    resource: Name = Field(description="Its plural name, as in `kubectl api-resources`.", examples=["clonesets"])
+    resource: Name = Field(description="The kind's plural name, as in `kubectl api-resources`.", examples=["clonesets"])
 
     def conflicts(self) -> Iterator[Remark]:
-        """Reject the names of built-in kinds in any group: workloads are identified by kind and name alone."""
+        """Reject a kind that has the name of a built-in kind.
+
+        The API group makes no difference, because workloads are identified by kind and name alone.
+        """
         if self.kind in BUILT_IN:
             yield Remark(
                 at=("kind",),
@@ -214,7 +224,8 @@ class Eviction(Section):
         default=1,
         ge=1,
         strict=True,
-        description="Victims per node and cycle. Default 1, so that the next is chosen on fresh samples.",
+        description="How many pods may be evicted from a node in one cycle. Default 1, so that the next pod is chosen "
+        "on fresh samples.",
     )
     min_ready_replicas: Count = Field(
         default=2,
@@ -223,8 +234,8 @@ class Eviction(Section):
     )
     min_pod_age: Seconds = Field(
         default=300.0,
-        description="How long a pod must be Ready before it is evicted, and a node before it is a destination. "
-        "Default 5m: early samples are not representative.",
+        description="How long a pod must be Ready before it is evicted, and how long a node must be Ready to be a "
+        "destination. Default 5m: early samples are not representative.",
     )
     ready_for: Seconds = Field(
         default=30.0,
@@ -235,8 +246,8 @@ class Eviction(Section):
         default=3,
         ge=1,
         strict=True,
-        description="Consecutive evaluations, `signals.step` apart, that must breach an SLO. Default 3, so that one "
-        "outlier evicts nothing.",
+        description="How many evaluations in a row, `signals.step` apart, must breach an SLO before a pod is evicted. "
+        "Default 3, so that one outlier evicts nothing.",
     )
     cool_down: CoolDown = Field(
         default_factory=CoolDown,
@@ -259,8 +270,8 @@ class Eviction(Section):
     )
     destination: Literal["required", "off"] = Field(
         default="required",
-        description="Whether a node must be able to take the replacement. `off` is the paper's rule. Default "
-        "`required`; otherwise the pod may stay Pending or come back.",
+        description="Whether an eviction requires a node that can take the replacement. `off` is the paper's rule. "
+        "Default `required`; otherwise the pod may stay Pending or come back.",
     )
     net_gain: Literal["required", "off"] = Field(
         default="required",
@@ -299,13 +310,14 @@ class Eviction(Section):
     )
     move_cost: MoveCost = Field(
         default=MoveCost(),
-        description="Of the pods that would each relieve a node, the cheapest goes. Plans minimise the total cost, "
-        "which also counts against `plan.price`. Default: all pods cost the same.",
+        description="If several pods could each relieve a node, the cheapest to move is evicted. Plans minimise the "
+        "total cost, which also counts against `plan.price`. Default: all pods cost the same.",
     )
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(
         default="always",
-        description="Whether StatefulSets' pods move for load or an SLO always, or only if annotated "
-        '`bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and volumes.',
+        description="Whether StatefulSets' pods may always be moved for load or an SLO, or only if annotated "
+        '`bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and '
+        "volumes.",
     )
     surge: Surging = Field(
         default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."
@@ -366,15 +378,16 @@ class Eviction(Section):
 
 
 class Steering(Section):
-    """Keeping a replacement off the node that its predecessor was evicted from."""
+    """Settings that keep a replacement pod off the node that its predecessor was evicted from."""
 
     avoid_source: Seconds = Field(
         default=600.0,
-        description="How long the extender keeps a workload's pods off that node, if another is available; 0s "
-        "disables it. Default 10m: longer than binding takes, shorter than a node's load lasts.",
+        description="How long the extender keeps a workload's pods off the node they were evicted from, if another is "
+        "available; 0s disables it. Default 10m: longer than binding takes, shorter than a node's load "
+        "lasts.",
     )
     require_extender: Flag = Field(
         default=True,
-        description="Whether evictions for load need a live extender replica serving the pod's scheduler; plans "
-        "always need a live one. Default true: kube-scheduler alone ignores load.",
+        description="Whether evictions for load require a running extender replica that serves the pod's scheduler. "
+        "Plans always require a running replica. Default true: kube-scheduler alone ignores load.",
     )

@@ -82,7 +82,7 @@ def _duration(value: object, info: ValidationInfo) -> float:
 
 
 def share(value: object) -> float:
-    """Read a share: `80%` or a number from 0 to 1."""
+    """Parse a share, written as a percentage (`80%`) or a number from 0 to 1."""
     text = str(value).strip()
     try:
         number = float(text[:-1]) / 100 if text.endswith("%") else float(text)
@@ -101,7 +101,7 @@ def _share(value: object, info: ValidationInfo) -> float:
 
 
 def objective(value: object) -> float:
-    """Read an objective: a plain number in the indicator's own unit, or a duration, which counts in seconds."""
+    """Parse an SLO target, written as a number in the indicator's unit or as a duration (converted to seconds)."""
     if isinstance(value, int | float) and not isinstance(value, bool):
         return float(value)
     try:
@@ -324,11 +324,11 @@ class Section(BaseModel):
     )
 
     def conflicts(self) -> Iterator[Remark]:
-        """Yield contradictions within this section; they make the policy invalid."""
+        """Yield an error for each contradiction between the settings of this section."""
         return iter(())
 
     def warnings(self) -> Iterator[Remark]:
-        """Yield settings that are valid but probably unintended."""
+        """Yield a warning for each setting that is valid but probably unintended."""
         return iter(())
 
     @model_validator(mode="after")

@@ -258,20 +258,20 @@ class _RepairedCopy:
         self._places: set[Location] = set()
 
     def explains(self, error: ErrorDetails) -> bool:
-        """Return whether an error may have been caused by a replacement."""
+        """Return whether a validation error may be a side effect of replacing an invalid value."""
         around = {cause[:end] for cause in _causes(error) for end in range(len(cause) + 1)}
         emptied = {place[:-1] for place in self._places if value_at(self.data, place[:-1]) == {}}
         return not around.isdisjoint(self._places) or not emptied.isdisjoint(_causes(error))
 
     def mend_all(self, places: Iterable[Location]) -> bool:
-        """Repair every location; return whether any of them had not been repaired before."""
+        """Replace the invalid values at these locations, and return whether any was replaced for the first time."""
         before = len(self._places)
         for place in places:
             self.mend(place)
         return len(self._places) > before
 
     def mend(self, at: Location) -> None:
-        """Replace or remove the value at a location, once."""
+        """Replace an invalid value with its field's example, or remove it. Each location is repaired only once."""
         if not at or at in self._places:
             return
         self._places.add(at)
@@ -298,7 +298,7 @@ use_core_schema(_Dumper)
 
 
 def policy_to_dict(policy: Policy) -> dict[str, Any]:
-    """Return the whole policy, defaults included, as plain data with the keys of YAML."""
+    """Return the whole policy, defaults included, as a dictionary with the same keys as the YAML file."""
     return policy.model_dump(mode="json", by_alias=True, exclude_none=True)
 
 

@@ -54,8 +54,8 @@ class PlanEviction(Section):
     )
     min_pod_age: Seconds = Field(
         default=300.0,
-        description="How long a pod must be Ready before it is moved, and a node before a running pod is moved to it. "
-        "Default 5m.",
+        description="How long a pod must be Ready before it is moved, and how long a node must be Ready to receive a "
+        "moved pod. Default 5m.",
     )
     cool_down: CoolDown = Field(
         default_factory=CoolDown,
@@ -113,7 +113,7 @@ class RoomToleration(Section):
 
 
 class KeepRoom(Section):
-    """A pod size that should always fit."""
+    """A pod size for which the cluster should always have room."""
 
     requests: dict[LabelKey, Quantity] = Field(
         description="What one such pod requests. Only the listed resources are kept, so include CPU and memory.",
@@ -196,7 +196,8 @@ class Plan(Section):
         default=2,
         le=10,
         description="How many times (at most 10) a plan is solved again if validation finds changed pods or nodes; 0 "
-        "drops it, as in the paper. Default 2: each repair holds reservations about 1.5 s longer.",
+        "discards an outdated plan, as in the paper. Default 2: each repair holds reservations about 1.5 "
+        "s longer.",
     )
     block_for: Seconds = Field(
         default=BLOCKS_FOR,
@@ -207,8 +208,9 @@ class Plan(Section):
     interval: Seconds = Field(
         default=8.0,
         gt=0,
-        description="The period of `periodic`, and of `scheduling-failure` while the same pods keep failing or others "
-        "free room. Already solved states are skipped. Default 8s, as in the paper.",
+        description="The time between plans for the `periodic` trigger. It also applies to `scheduling-failure` while "
+        "the same pods keep failing or others free room. Already solved states are skipped. Default 8s, "
+        "as in the paper.",
     )
     stable_for: Seconds = Field(
         default=8.0,
@@ -224,8 +226,8 @@ class Plan(Section):
     )
     solver: Literal["bayplan", "released", "repaired", "command"] = Field(
         default="bayplan",
-        description="Bayplan's solver, the paper's Algorithm 8 as released or repaired (for comparison), or "
-        "`command`. Every answer is checked independently. Default `bayplan`.",
+        description="The solver to use: Bayplan's own, the paper's Algorithm 8 as released or repaired (for "
+        "comparison), or `command`. Every answer is checked independently. Default `bayplan`.",
     )
     command: tuple[str, ...] = Field(
         default=(),
@@ -236,8 +238,8 @@ class Plan(Section):
     )
     order: Literal["placement-first", "frozen"] = Field(
         default="placement-first",
-        description="Whether to place the most pods, or, as in the paper, never move a settled priority tier for a "
-        "lower one. Default `placement-first`.",
+        description="`placement-first` places as many pods as possible. `frozen`, as in the paper, never moves the "
+        "pods of an already solved priority for those of a lower one. Default `placement-first`.",
     )
     evict_for_count: Flag = Field(
         default=False,
@@ -302,7 +304,7 @@ class Plan(Section):
     )
     room: RoomLimits = Field(default_factory=RoomLimits, description="Limits for `keepRoom`.")
     eviction: PlanEviction = Field(
-        default_factory=PlanEviction, description="What the disruptions of a plan must respect."
+        default_factory=PlanEviction, description="Safeguards for a plan's moves and evictions."
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -326,7 +328,7 @@ class Plan(Section):
         return self.trigger != "off" or self.relief or bool(self.keep_room)
 
     def serves(self, priority: int) -> bool:
-        """Return whether plans are made for pending pods of a priority."""
+        """Return whether pending pods of this priority are eligible for a plan."""
         return priority >= 0 or self.for_negative_priority
 
     @property

@@ -45,21 +45,23 @@ class Policy(Section):
     kind: Literal["Policy"] = Field(description="The kind of document.", examples=["Policy"])
     scope: Scope = Field(default_factory=Scope, description="Which pods Bayplan places and evicts.")
     scheduler: Scheduler = Field(default_factory=Scheduler, description="How kube-scheduler is configured.")
-    signals: Signals = Field(default_factory=Signals, description="Where values come from and what they mean.")
+    signals: Signals = Field(default_factory=Signals, description="Where metrics come from and how they are scored.")
     slos: tuple[Slo, ...] = Field(
         default=(),
         description="Objectives whose sustained breach makes a pod a candidate. Default none; buoyancy needs no SLO.",
     )
     buoyancy: Buoyancy = Field(default_factory=Buoyancy, description="Thresholds for placing and descheduling.")
-    eviction: Eviction = Field(default_factory=Eviction, description="What every eviction must respect.")
-    steering: Steering = Field(default_factory=Steering, description="Where replacements must not go.")
-    plan: Plan = Field(default_factory=Plan, description="Moving several pods together.")
+    eviction: Eviction = Field(default_factory=Eviction, description="Safeguards for every eviction.")
+    steering: Steering = Field(
+        default_factory=Steering, description="Keeps replacement pods off the node they were evicted from."
+    )
+    plan: Plan = Field(default_factory=Plan, description="Plans that move several pods together.")
 
     @property
     def history_span(self) -> float:
-        """Return how far back the one range query reaches, in seconds (buoyancy design, section 4a).
+        """Return how many seconds of history the range query must cover (buoyancy design, section 4a).
 
-        Twice the longest window, the longest debounce, and ten minutes for the hysteresis.
+        This is the sum of twice the longest SLO window, the longest debounce, and ten minutes for the hysteresis.
         """
         window = max([slo.window for slo in self.slos], default=0.0)
         return 2 * window + self.debounce + _HYSTERESIS_LOOKBACK
@@ -193,7 +195,7 @@ class Policy(Section):
                     yield Remark(at=("slos", index, "namespaces"), message=message)
 
     def _plans_undone(self) -> Iterator[Remark]:
-        """Warn about settings that defeat plans, such as out-of-scope pods, which ignore reservations."""
+        """Warn about settings that undermine plans. For example, pods outside the scope ignore reservations."""
         at = ("plan", "trigger" if self.plan.trigger != "off" else "relief" if self.plan.relief else "keepRoom")
         end = "may take what a plan has reserved, which ends the plan"
         if DEFAULT_SCHEDULER not in self.scope.scheduler_names:
@@ -214,10 +216,10 @@ class Policy(Section):
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:
-    """Return the usual time between samples, or None until two such times agree: a single one may be an outage.
+    """Estimate the scrape interval from sample times, or return None until two gaps between samples agree.
 
-    Lost scrapes only lengthen these times, so the short ones count. The very shortest may come from a restart of
-    Prometheus; it counts only if it is the newest, as after a series of outages.
+    A single gap may be an outage. Lost scrapes only lengthen gaps, so the estimate uses the short ones. The shortest
+    gap may come from a restart of Prometheus, so it is used only if it is also the newest.
     """
     gaps = [later - earlier for earlier, later in pairwise(sorted(set(moments)))]
     if len(gaps) <= 1:
@@ -286,7 +288,10 @@ def _windows_by_field(resource: str, windows: Mapping[str, float]) -> Iterator[t
 
 
 def _resource_with_windows(resource: ResourceSignal, windows: Mapping[str, float]) -> ResourceSignal:
-    """Apply rate windows, keyed by field, to a resource; its `rate_window` becomes that of the node queries."""
+    """Return a resource with `$rateWindow` expanded in its queries.
+
+    `windows` is keyed by query field. The resource's `rate_window` becomes the longest window of its node queries.
+    """
     queries: dict[str, Any] = {
         field: _with_window(getattr(resource, field), window) for field, window in windows.items()
     }

@@ -12,7 +12,7 @@ from policies.model.queries import PLACEHOLDERS
 
 
 def json_schema() -> dict[str, Any]:
-    """Return the schema of a policy as it is written in YAML; defaults are written as an operator would."""
+    """Return the JSON schema of a policy file, with defaults in their YAML form (`5m`, `50%`)."""
     schema = Policy.model_json_schema(by_alias=True)
     for part in (schema, *schema["$defs"].values()):
         part.pop("title")
@@ -62,7 +62,7 @@ _WORDS: Final = {"string": "text", "integer": "whole number", "number": "number"
 
 
 def render() -> str:
-    """Return the whole page."""
+    """Render the policy reference page as Markdown."""
     schema = json_schema()
     parts = list(_parts("", schema, schema["$defs"]))
     placeholders = "\n".join(f"  * `${name}`: {text}" for name, text in PLACEHOLDERS.items())
@@ -122,7 +122,7 @@ def _kind(field: dict[str, Any]) -> str:
 
 
 def _default(part: _Part, key: str) -> str:
-    """Return what a field's entry must add about its default; nothing if the description already gives the value."""
+    """Return the "required" or "default" note for a field, or an empty string if no note is needed."""
     field = part.fields[key]
     if key in part.schema.get("required", ()):
         return ", required"

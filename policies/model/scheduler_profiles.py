@@ -1,4 +1,4 @@
-"""Rules that a profile of kube-scheduler adds to every pod, under the names of its own configuration."""
+"""Rules that a kube-scheduler profile adds to every pod. Field names match kube-scheduler's configuration."""
 
 from collections.abc import Iterator
 from typing import Annotated, Literal
@@ -17,7 +17,7 @@ class DefaultConstraint(Section):
         description="The node label whose values are the domains.", examples=["kubernetes.io/hostname"]
     )
     max_skew: Annotated[int, Strict()] = Field(
-        ge=1, description="By how many pods two domains may differ.", examples=[1]
+        ge=1, description="The largest allowed difference in pod count between two domains.", examples=[1]
     )
     when_unsatisfiable: Literal["DoNotSchedule", "ScheduleAnyway"] = Field(
         description="Only DoNotSchedule rules out nodes.", examples=["DoNotSchedule"]
@@ -25,7 +25,7 @@ class DefaultConstraint(Section):
     min_domains: Annotated[int, Strict()] = Field(
         default=1,
         ge=1,
-        description="With fewer domains, the global minimum is 0. Default 1.",
+        description="If there are fewer domains than this, the global minimum is 0. Default 1.",
     )
     node_affinity_policy: Literal["Honor", "Ignore"] = Field(
         default="Honor",
@@ -37,7 +37,7 @@ class DefaultConstraint(Section):
     )
 
     def compiled(self, selector: LabelSelector) -> SpreadConstraint:
-        """Return the constraint over the pods that a selector matches."""
+        """Convert this entry to a `SpreadConstraint` that counts the pods matching `selector`."""
         return SpreadConstraint(
             topology_key=self.topology_key,
             max_skew=self.max_skew,
@@ -53,7 +53,7 @@ class NodeRequirement(Section):
 
     key: LabelKey = Field(description="The label, or the field `metadata.name`.", examples=["pool"])
     operator: Literal["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"] = Field(
-        description="How it is compared, as in a node affinity.", examples=["Exists"]
+        description="How the label or field is compared, as in a node affinity.", examples=["Exists"]
     )
     values: tuple[str, ...] = Field(default=(), description="The values to compare with. Default none.")
 
@@ -71,7 +71,7 @@ class NodeRequirement(Section):
             yield Remark(at=("values",), message=message, about=(("operator",), ("values",)))
 
     def compiled(self) -> Requirement:
-        """Return the value that nodes are matched against."""
+        """Convert this section to the form in which it is matched against nodes."""
         return Requirement(self.key, Operator(self.operator), self.values)
 
 
@@ -84,7 +84,7 @@ class NodeTerm(Section):
     match_fields: tuple[NodeRequirement, ...] = Field(default=(), description="Requirements on fields. Default: none.")
 
     def compiled(self) -> NodeSelectorTerm:
-        """Return the value that nodes are matched against."""
+        """Convert this section to the form in which it is matched against nodes."""
         expressions = tuple(one.compiled() for one in self.match_expressions)
         return NodeSelectorTerm(expressions, tuple(one.compiled() for one in self.match_fields))
 
@@ -106,7 +106,7 @@ class AddedAffinity(Section):
 
 
 class SchedulerProfile(Section):
-    """What one profile requires of every pod. `bayplan doctor` prints the settings for your cluster."""
+    """The rules that a kube-scheduler profile adds to every pod. `bayplan doctor` prints them for your cluster."""
 
     scheduler_name: SchedulerName = Field(description="The profile's name.", examples=["default-scheduler"])
     default_constraints: tuple[DefaultConstraint, ...] = Field(

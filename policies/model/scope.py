@@ -23,7 +23,7 @@ _BOTH: Final = (("operator",), ("values",))
 
 
 class Namespaces(Section):
-    """Namespaces by name."""
+    """The namespaces to include in the scope or exclude from it."""
 
     include: tuple[Namespace, ...] = Field(
         default=(),
@@ -95,7 +95,7 @@ class Selector(Section):
                 yield Remark(at=(), message=f"{words} contradict each other: the selector matches no pod")
 
     def compiled(self) -> LabelSelector:
-        """Return the value that decisions match labels against."""
+        """Convert this section to a `LabelSelector` that can be matched against labels."""
         exact = tuple(Requirement(key, Operator.IN, (value,)) for key, value in self.match_labels.items())
         return LabelSelector(
             exact + tuple(Requirement(r.key, Operator(r.operator), r.values) for r in self.match_expressions)
@@ -103,7 +103,7 @@ class Selector(Section):
 
 
 def _contradict(requirements: Iterable[Requirement]) -> bool:
-    """Return whether the requirements on one label fail for every value and for its absence."""
+    """Return whether the requirements on a label can never all be met, whether or not the label is set."""
     requirements = tuple(requirements)
     key = requirements[0].key
     unnamed = "\0"  # stands for every value that no requirement names
@@ -129,7 +129,8 @@ class Scheduler(Section):
     )
     ignored_resource_groups: tuple[ResourceGroup, ...] = Field(
         default=(),
-        description="The same for whole domains, like NodeResourcesFit's `ignoredResourceGroups`. Default none.",
+        description="Domains whose extended resources kube-scheduler does not check, as in NodeResourcesFit's "
+        "`ignoredResourceGroups`. Default none.",
     )
     profiles: tuple[SchedulerProfile, ...] = Field(
         default=(),
@@ -146,7 +147,7 @@ class Scheduler(Section):
                 yield Remark(at=("profiles", index, "schedulerName"), message=message)
 
     def ignores(self, resource: str) -> bool:
-        """Return whether a resource is listed, by name or by domain."""
+        """Return whether kube-scheduler is configured to ignore a resource, by its name or its domain."""
         group, _, name = resource.partition("/")
         return resource in self.ignored_resources or (bool(name) and group in self.ignored_resource_groups)
 
@@ -162,15 +163,15 @@ class Scope(Section):
     scheduler_names: tuple[SchedulerName, ...] = Field(
         default=("bayplan-scheduler",),
         description="The values of `spec.schedulerName` that are in scope; list `default-scheduler` if Bayplan "
-        "extends it. Observing also evaluates other schedulers' pods, marked `only if placed by`. Default: the base "
-        "layout's scheduler.",
+        "extends it. Observe mode also evaluates other schedulers' pods, marked `only if placed by`. "
+        "Default: the base layout's scheduler.",
         min_length=1,
     )
     enrolment: bool = Field(
         default=False,
-        description="Whether the label `bayplan.dev/enroll=true` on a namespace gives new pods of its ReplicaSets and "
-        "StatefulSets to `bayplan-scheduler`, and so brings their running pods into scope. Default: false, because it "
-        "needs the component `enrolment`.",
+        description="Whether the label `bayplan.dev/enroll=true` on a namespace assigns new pods of its ReplicaSets "
+        "and StatefulSets to `bayplan-scheduler`, and so brings their running pods into scope. Default: "
+        "false, because it needs the component `enrolment`.",
     )
     exclude_nodes: tuple[Selector, ...] = Field(
         default=(),

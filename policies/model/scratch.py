@@ -1,4 +1,4 @@
-"""Entries of `eviction.discardEmptyDirs.matching`, which tell scratch space from data by where it is mounted."""
+"""Entries of `eviction.discardEmptyDirs.matching`, which identify scratch volumes by mount path, name or owner."""
 
 import re
 from collections.abc import Iterator

@@ -144,8 +144,8 @@ class ResourceSignal(Section):
     gate: Number = Field(
         default=0.7,
         ge=0,
-        description="The score from which `pressure` counts. Default 0.7: on emptier nodes, pressure comes from the "
-        "pods' own limits.",
+        description="The score at which `pressure` starts to count. Default 0.7: on emptier nodes, pressure comes "
+        "from the pods' own limits.",
     )
     pod: Query | None = Field(
         default=None,
@@ -243,8 +243,9 @@ class Signals(Section):
     stale_after: Seconds = Field(
         default=60.0,
         gt=0,
-        description="A value with an older newest sample is stale and causes no refusal or eviction. At least `step`. "
-        "Default 1m, which tolerates three lost scrapes; it grows with `$rateWindow` unless `pinned`.",
+        description="A value whose newest sample is older than this is stale and causes no refusal or eviction. At "
+        "least `step`. Default 1m, which tolerates three lost scrapes; it grows with `$rateWindow` unless "
+        "`pinned`.",
     )
     pinned: tuple[Literal["staleAfter", "rateWindow", "descheduleAfter"], ...] = Field(
         default=(),
@@ -270,12 +271,13 @@ class Signals(Section):
     namespace_label: tuple[SeriesLabel, ...] = Field(
         default=("namespace",),
         min_length=1,
-        description="The same for its namespace. Default: the kubelet's.",
+        description="Labels that may identify a series' namespace, tried in order. Default: the kubelet's.",
     )
     workload_label: tuple[SeriesLabel, ...] = Field(
         default=("workload", "deployment", "statefulset"),
         min_length=1,
-        description="The same for its workload. Default: the presets', then kube-state-metrics'.",
+        description="Labels that may identify a series' workload, tried in order. Default: the label that the presets "
+        "use, then those of kube-state-metrics.",
     )
     resources: dict[Name, ResourceSignal] = Field(
         default_factory=dict,
@@ -317,7 +319,7 @@ class Signals(Section):
 
     @property
     def placeholders(self) -> Mapping[str, str]:
-        """Return the text of every placeholder."""
+        """Return the text that replaces each query placeholder, by placeholder name."""
         return {"selector": self.prometheus.selector or "", "rateWindow": window_text(DEFAULT_RATE_WINDOW)}
 
     def asked(self, query: str, *, window: float = DEFAULT_RATE_WINDOW) -> str:

@@ -12,7 +12,10 @@ HYSTERESIS: Final = 0.05  # default margin above the threshold at which a breach
 
 
 def samples_wanted(window: float, step: float) -> int:
-    """Return `w`, the number of samples in a window; 1 makes the limit a hard one. Both in seconds."""
+    """Return the number of samples in an averaging window (`w` in the design).
+
+    Both arguments are in seconds. With a single sample nothing is averaged, so the limit is a hard limit.
+    """
     return max(1, round(window / step))
 
 
@@ -21,23 +24,23 @@ def _above_threshold(data: dict[str, Any]) -> float:
 
 
 class Slo(Section):
-    """One objective. Set exactly one of `atMost` and `atLeast`."""
+    """A service level objective. Set exactly one of `atMost` and `atLeast`."""
 
     name: Name = Field(
         description="A unique name, shown in logs, metrics, records and events.",
         examples=["frontend-p99"],
     )
     selector: Selector = Field(
-        description="The pods that it applies to; empty means all.",
+        description="The pods that the objective applies to; empty means all.",
         examples=[{"matchLabels": {"app": "frontend"}}],
     )
     namespaces: tuple[Namespace, ...] = Field(
         default=(),
-        description="The namespaces that it applies to. Default: all in scope.",
+        description="The namespaces that the objective applies to. Default: all in scope.",
     )
     indicator: Query = Field(
-        description="What is measured, one series per pod or workload (see `per`). Without traffic it should return "
-        "nothing or NaN, never 0.",
+        description="The query that measures the objective, with one series per pod or workload (see `per`). Without "
+        "traffic it should return nothing or NaN, never 0.",
         examples=[
             "histogram_quantile(0.99, sum by (namespace, pod, le) (rate(http_request_seconds_bucket[$rateWindow])))"
         ],

@@ -61,7 +61,7 @@ Names: TypeAlias = Mapping[str, None]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlacementView:
-    """The state that one request is decided on.
+    """The state that the extender uses to answer one request.
 
     `steered` maps nodes the pod's workload was recently evicted from to the newest eviction time. `hold_over` means
     that `maxHold` has passed for this pod, `emptied` that buoyancy left it no node in its last filter call.
@@ -116,22 +116,28 @@ def most_refusals(asked: int, *, share: float) -> int:
 
 
 def may_empty(*, share: float, hold_over: bool) -> bool:
-    """Return whether the last node left may be refused too: only at 100 %, and only until the pod's hold is over."""
+    """Return whether the filter may refuse the last remaining node for congestion.
+
+    This requires `maxRefusedNodes: 100%`, and lasts only until the pod has waited for `maxHold`.
+    """
     return share >= EVERY and not hold_over
 
 
 def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: float | None) -> float:
-    """Return the seconds until a pod's hold ends, or 0 if it has; the clock that started first decides.
+    """Return the seconds until a pod has waited for `maxHold`, or 0 if it already has.
 
-    `held_for` counts from the extender's own first refusal of all names (monotonic), `unschedulable_for` from
-    kube-scheduler's first refusal of the pod; None where that has not happened.
+    `held_for` is the time since the extender first refused every node, and `unschedulable_for` the time since
+    kube-scheduler first failed to place the pod. Each is None if that has not happened. The longer one counts.
     """
     longest = max(held_for or 0.0, unschedulable_for or 0.0)
     return max(0.0, max_hold - longest)
 
 
 def check_destination(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse all nodes but a planned pod's destination. A spare pod whose destination is not offered is exempt."""
+    """Refuse every node except the one that the plan chose for the pod.
+
+    A surplus (`spare`) pod is exempt if its planned node is not in the request.
+    """
     if view.plan is None or not view.plan.planned:
         return Reason.PLANNED, []
     destination = view.plan.destination(field.left)
@@ -156,7 +162,7 @@ def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementVi
 
 
 def check_placeholders(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse all but the checked destinations of a pod that should preempt placeholders, even if none is left."""
+    """Restrict a pod that should preempt placeholders to the nodes checked for it, even if no node is left."""
     expected = view.preemption
     return Reason.PLACEHOLDERS, [] if expected is None else [name for name in field.left if name not in expected.nodes]
 
@@ -194,7 +200,10 @@ def check_steering(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
 
 
 def check_surge(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes outside `confined_to` if one inside is left: kube-scheduler still counts the old pod."""
+    """Restrict a surge's replacement to the nodes that keep its topology spread, if any of them is left.
+
+    kube-scheduler cannot check this itself, because it still counts the old pod.
+    """
     inside = view.confined_to
     if not inside or not any(name in field.left for name in inside):
         return Reason.SURGE, []
@@ -202,7 +211,7 @@ def check_surge(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[
 
 
 def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes that are left out to a steered workload, as long as another uncongested node is left."""
+    """Keep a recently evicted workload off excluded nodes, as long as another uncongested node is left."""
     left_out, below = view.ratings.left_out, view.ratings.below
     if not (view.steered and left_out) or all(name in left_out or name in below for name in field.left):
         return Reason.LEFT_OUT, []
@@ -243,7 +252,11 @@ _SPARE_POD_CHECKS: Final = (check_reservations, check_plan_anti_affinity)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FilterDecision:
-    """The result of a filter call: `passed` in request order, `refused` by reason; `exempt` says why all pass."""
+    """The result of a filter call.
+
+    `passed` lists nodes in request order, and `refused` groups the others by reason. If the pod is exempt from
+    filtering, `exempt` says why.
+    """
 
     passed: Sequence[str]
     refused: Mapping[Reason, Sequence[str]] = field(default_factory=dict)
@@ -299,7 +312,10 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
 
 
 def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
-    """Return a pod's checks. A spare pod that does not go to a planned node must respect the other reservations."""
+    """Return the filter checks that apply to a pod.
+
+    A surplus (`spare`) pod that does not go to a planned node must respect the other reservations.
+    """
     if view.plan is None or not view.planned:
         return CHECKS
     elsewhere = view.plan.spare and view.plan.destination(offered) is None
@@ -307,7 +323,10 @@ def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
 
 
 def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:
-    """Exempt the nominated node: refusing it triggers another preemption (observed: six pods deleted needlessly)."""
+    """Remove the nominated node from the nodes that may be refused, and return whether it was among them.
+
+    Refusing it would trigger another preemption. In one observed case, that deleted six pods needlessly.
+    """
     if nominated is None or nominated not in left:
         return False
     del left[nominated]

@@ -1,4 +1,4 @@
-"""Steering the replacement of an evicted pod to room that placeholders hold.
+"""Steer the replacement of an evicted pod to a node where it can preempt placeholder pods.
 
 kube-scheduler preempts only for a pod that fits nowhere, but the replacement fits on the node that was just freed. The
 filter therefore refuses all other nodes for one scheduling attempt, and while the placeholders terminate.
@@ -26,7 +26,10 @@ class ExpectedPreemption:
 
 
 def expected_preemption(pod: Pod, records: Iterable[EvictionRecord], *, now: float) -> ExpectedPreemption | None:
-    """Return the preemption that a pod should make according to its workload's records; None after a failed attempt."""
+    """Return the preemption that the workload's eviction records expect of a pod, or None.
+
+    None is also returned once a scheduling attempt for the pod has failed.
+    """
     failed = pod.unschedulable_since is not None and pod.nominated_node is None
     if failed or not pod.preempts or now > pod.created_at + _PREEMPTS_WITHIN:
         return None

@@ -60,7 +60,7 @@ class PreemptionOption(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PreemptDecision:
-    """The nodes returned with their original victims, and why the others were dropped or all were vetoed.
+    """The result of a preempt call: the nodes that remain candidates, and why the others do not.
 
     `held` means that buoyancy alone left no node, which starts the pod's hold.
     """
@@ -73,7 +73,7 @@ class PreemptDecision:
 
 
 def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: PlacementView) -> PreemptDecision:
-    """Decide on the candidates of one preempt call."""
+    """Choose among kube-scheduler's candidate nodes for a preemption, or veto it."""
     exempt = view.scope.exemption(pod)
     if exempt is not None:
         return PreemptDecision(kept=[option.node for option in options], exempt=exempt)
@@ -88,7 +88,7 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
 
 
 def _planned_preemption(options: Sequence[PreemptionOption], view: PlacementView) -> str | None:
-    """Return the planned node on which a pod gets its place by preempting the placeholders that the plan counted on."""
+    """Return the pod's planned node if it can get there by preempting only the placeholders that the plan allows."""
     plan = view.plan
     if plan is None or (up_to := plan.plan.preempts_up_to) is None:
         return None
@@ -125,7 +125,7 @@ def _veto(view: PlacementView) -> str | None:
 
 
 def _promised(options: Sequence[PreemptionOption], view: PlacementView) -> dict[str, str]:
-    """Return the candidates that the filter would refuse for the plan's sake even with their victims gone."""
+    """Return the candidate nodes that the active plan would close to the pod even after the preemption."""
     plan = view.plan
     if plan is None:
         return {}
@@ -149,7 +149,7 @@ def _weigh(options: Sequence[PreemptionOption], view: PlacementView) -> PreemptD
 
 
 def _fewest_pdb_violations(options: Sequence[PreemptionOption]) -> list[PreemptionOption]:
-    """Return the candidates that violate the fewest PDBs: neither buoyancy nor steering is worth one more."""
+    """Return the candidates that violate the fewest PDBs, which matter more than buoyancy or steering."""
     fewest = min([option.violations for option in options if option.priorities], default=0)
     return [option for option in options if not option.priorities or option.violations == fewest]
 
@@ -205,7 +205,10 @@ def _best(gains: Mapping[str, float]) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class _GainScorer:
-    """Computes candidates' gains. A node still below `least` without its victims is dropped; None drops no node."""
+    """Computes how much buoyancy a candidate node gains from a preemption.
+
+    A node that stays below `least` without its victims is dropped. If `least` is None, no node is dropped.
+    """
 
     least: float | None
     include_slack: bool

@@ -1,4 +1,4 @@
-"""The filter's verdict and the score of every node as JSON, with the nearest changes that would open more nodes.
+"""Describe each node's filter verdict and score as JSON, with the smallest changes that would let more nodes pass.
 
 The extender's `/explain` and `bayplan explain` on a snapshot share this. A change's effect is found by filtering again.
 """
@@ -25,7 +25,7 @@ StandingOf: TypeAlias = Callable[[str], NodeStanding | None]
 
 @dataclass(frozen=True, slots=True)
 class FilterAnswer:
-    """A filter decision with its inputs, and the nodes that each change would open."""
+    """A filter decision with its inputs, and the refused nodes that would pass after each what-if change."""
 
     pod: Pod
     view: PlacementView
@@ -34,7 +34,7 @@ class FilterAnswer:
 
 
 def ask_filter(pod: Pod, names: Collection[str], view: PlacementView, standing: StandingOf) -> FilterAnswer:
-    """Filter the names under a view, and again under each change to it."""
+    """Run the filter, then run it again for each what-if change to see which refused nodes would pass."""
     decision = decide_filter(pod, names, view)
     refused = {name for some in decision.refused.values() for name in some}
     changes = _changed_views(view, decision, standing) if refused else ()
@@ -76,7 +76,7 @@ def _rate(names: Collection[str], standing: StandingOf, threshold: float) -> Rat
 
 
 def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mapping[str, NodeStanding]) -> PlacementView:
-    """Return the view of an extender that has these node scores and this ledger, but no plan and no holds."""
+    """Build the extender's view from a snapshot's node scores and eviction records, without a plan or held pods."""
     policy, refs = context.policy, () if pod is None else owners(pod)
     records = [one for one in context.records if one.workload in refs or one.controller in refs]
     left_out = context.view.left_out

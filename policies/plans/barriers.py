@@ -28,7 +28,7 @@ _ONE_BY_ONE: Final = "StatefulSet"
 
 
 class BarrierKind(StrEnum):
-    """A restriction that can be lifted, ordered from the one operators are least willing to change."""
+    """A kind of restriction that can block a plan. Those that operators are least willing to relax come first."""
 
     PDB = "pdb"
     FLOOR = "minReadyReplicas"
@@ -98,7 +98,7 @@ def barriers(context: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _BarrierFinder:
-    """Compares a plan that was solved without restrictions with the real ones."""
+    """Finds the restrictions that a plan violates after it was solved without them."""
 
     context: EvictionContext
     entries: tuple[PlanEntry, ...]
@@ -193,7 +193,10 @@ class _BarrierFinder:
         return min((len(ready.get(ref, ())) - count for ref, count in gone.items()), default=_PLENTY)
 
     def _together(self) -> int:
-        """Return the `victimsPerWorkload` the plan needs; at least 2 if another pod blocks a single eviction."""
+        """Return the lowest `victimsPerWorkload` that would allow the plan.
+
+        It is at least 2 if a replica that is still starting would block an eviction.
+        """
         freely = replace(self.context, per_workload=math.inf)
         gone = Counter(self.context.ref(victim) for victim in self.victims)
         most = 0

@@ -1,8 +1,8 @@
-"""Claims: capacity on planned nodes approved for pods that have not been seen bound yet.
+"""Claims, which hold capacity for a pod from the time it passes the filter until it is seen bound.
 
-They replace the Reserve phase, which extenders do not get. A planned pod claims one place; any other pod claims its
-requests on every planned node that passed the filter. Host ports need no claim, since kube-scheduler itself keeps the
-pods it places from conflicting. Times are monotonic seconds.
+They replace the Reserve phase, which extenders do not get. A planned pod claims one place. Any other pod claims its
+requests on every planned node that passed the filter. Host ports need no claim, since kube-scheduler itself prevents
+conflicts between the pods it places. Times are monotonic seconds.
 """
 
 import math
@@ -21,10 +21,11 @@ LIVES_FOR: Final = 5.0
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlacementClaim:
-    """One pod's approval, with the pod as it appeared in the request.
+    """The capacity held for a pod that passed the filter but has not been seen bound yet.
 
-    A planned pod has a `place`; any other has the `nodes` whose unreserved capacity it may use. `behind` means that the
-    watch has not caught up with the request, so its events still describe earlier scheduling attempts.
+    `pod` is the pod as it appeared in the filter request. A planned pod has a `place`; any other has the `nodes` whose
+    unreserved capacity it may use. `behind` means that the watch has not caught up with the request, so its events
+    still describe earlier scheduling attempts.
     """
 
     pod: Pod
@@ -54,14 +55,17 @@ class PlacementClaim:
         return self.place is not None and pod.nominated_node == self.place.node
 
     def failed(self, pod: Pod) -> bool:
-        """Return whether the attempt is over: the pod's condition or nomination differs from that in the request.
+        """Return whether the pod's condition or nomination changed since the request, so scheduling has failed.
 
         The request already includes the outcome of earlier attempts, which the watch may deliver later.
         """
         return not self.behind and self.differs(pod)
 
     def differs(self, pod: Pod | None) -> bool:
-        """Return whether the pod's scheduling outcome differs from that in the request; None has no outcome."""
+        """Return whether the pod's scheduling status differs from its status in the filter request.
+
+        A missing pod (None) counts as a pod that has had no scheduling attempt.
+        """
         return _outcome(pod) != _outcome(self.pod)
 
     def seen(self, pod: Pod) -> "PlacementClaim":
@@ -80,7 +84,7 @@ def _outcome(pod: Pod | None) -> tuple[object, ...]:
 
 
 def claim_place(pod: Pod, place: KindOnNode, *, now: float) -> PlacementClaim:
-    """Return the claim of a planned pod."""
+    """Create a planned pod's claim on its reserved place."""
     return PlacementClaim(pod=pod, at=now, until=now + LIVES_FOR, place=place)
 
 
@@ -130,7 +134,10 @@ class Claims:
             pile.add(claim.requests, 1)
 
     def drop(self, uid: str) -> PlacementClaim | None:
-        """Remove a pod's claim, because the pod is bound, nominated, gone, has failed or is being filtered again."""
+        """Remove and return a pod's claim.
+
+        Call this when the pod is bound, nominated, deleted, unschedulable or filtered again.
+        """
         claim = self._by_pod.pop(uid, None)
         if claim is None:
             return None

@@ -42,7 +42,10 @@ _ONE_BY_ONE: Final = tuple(each for each in PREDICATES if each not in {RESOURCES
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EndState:
-    """`cluster` is the snapshot after the plan; `coming` are its stand-ins for pods that have not arrived yet."""
+    """The predicted state of the cluster after a plan.
+
+    `coming` holds the stand-ins in `cluster` for planned pods that are not bound yet.
+    """
 
     cluster: Cluster
     coming: tuple[Pod, ...] = ()
@@ -50,7 +53,10 @@ class EndState:
 
 @dataclass(frozen=True, kw_only=True)
 class _PlanPods:
-    """The pods of a plan's controllers: the pending ones by name, and one sample per kind."""
+    """An index of the pods that a plan's controllers own, used to build stand-ins.
+
+    `waiting` holds the pending pods by name, and `samples` holds one pod of each kind.
+    """
 
     cluster: Cluster
     replacements: Replacements
@@ -99,7 +105,7 @@ def _controller(pod: Pod) -> WorkloadRef | None:
 
 
 def _coming(plan: Plan, known: _PlanPods) -> Iterator[Pod]:
-    """Yield a stand-in for each pod that is still to come, on its node."""
+    """Yield a stand-in for each planned pod that is not bound yet, placed on its target node."""
     left = Counter(remaining_counts(plan, known.cluster.pods.values()))
     unbound = unbound_pins(plan, known.cluster.pods.values())
     for at, entry in enumerate(plan.entries):
@@ -120,9 +126,10 @@ def _has_arrived(entry: PlanEntry, known: _PlanPods) -> bool:
 
 
 def _stand_in_for(entry: PlanEntry, known: _PlanPods) -> Pod:
-    """Return the best model of an entry's pod: itself, a pod of its name or kind, or one built from the entry.
+    """Return the pod that best represents a plan entry in the end state.
 
-    Another pod of the kind has its own volumes, so they are replaced by the same number of placeholders.
+    The first choice is the entry's own pod, then a pod of the same name or kind, then one built from the entry. Another
+    pod of the kind has its own volumes, so they are replaced by the same number of placeholders.
     """
     itself = known.cluster.pods.get(entry.uid) or known.waiting.get(str(entry))
     if itself is not None:
@@ -211,7 +218,7 @@ def _unfit(state: EndState, occupancy: Occupancy) -> Refusal | None:
 
 
 def _held_back(state: EndState, occupancy: Occupancy) -> Refusal | None:
-    """Refuse a pod that cannot start its affinity group because a matching pod is terminating elsewhere."""
+    """Refuse a plan if a pod's required affinity ties it to a terminating pod in another topology domain."""
     waiting = {pod.uid: pod for pod in state.coming if pod.constraints.affinity}
     for pod in waiting.values():
         group = {uid for uid, other in waiting.items() if other.constraints.affinity == pod.constraints.affinity}

@@ -1,4 +1,4 @@
-"""What a plan still gains after some of its pods were deleted or scaled away.
+"""Trim a plan after some of its pods were deleted or scaled away.
 
 Steps that only made room for those pods are dropped. Pods of a kind are interchangeable, so this module also chooses
 which of their places to give up, and it detects absent pods and gangs too small to start.
@@ -33,7 +33,10 @@ ABSENT: Final = "plan-absent"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GangNeed:
-    """What a gang needs to start: at least `least` of its `waiting` pods placed together; None if unknown."""
+    """The number of pods that a gang needs in order to start.
+
+    At least `least` of the `waiting` pods must be placed together. `least` is None if the minimum is unknown.
+    """
 
     group: Group
     waiting: tuple[Pod, ...]
@@ -50,7 +53,7 @@ class GangNeed:
 
 
 def gang_needs(waiting: Iterable[Pod], cluster: Cluster) -> tuple[GangNeed, ...]:
-    """Return what each gang among these pending pods needs to start."""
+    """Group pending pods by gang, and return how many pods each gang needs in order to start."""
     named: dict[str, list[Pod]] = {}
     for pod in waiting:
         for group in pod.groups:
@@ -77,7 +80,11 @@ def _least(group: Group, members: int, placed: int) -> int | None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanLoss:
-    """What a plan has lost: bare pods by UID, the number of pods no longer expected per place, and needless steps."""
+    """The parts of a plan that became obsolete because pods were deleted or scaled away.
+
+    `gone` holds the UIDs of deleted bare pods, `fallen` counts the pods no longer expected in each place, and `dropped`
+    lists the steps that are no longer needed.
+    """
 
     gone: frozenset[str] = frozenset()
     fallen: Counter[KindOnNode] = field(default_factory=Counter)
@@ -85,7 +92,10 @@ class PlanLoss:
 
 
 def reduce_plan(plan: Plan, loss: PlanLoss, counted: Mapping[WorkloadRef, ControllerTally]) -> Plan:
-    """Return the plan as if it had been made without what it has lost; `counted` are its tallies."""
+    """Return the plan without the pods and steps in `loss`.
+
+    `counted` holds the plan's pod counts by controller.
+    """
     if not (loss.gone or loss.fallen or loss.dropped):
         return plan
     out = loss.gone | {entry.uid for entry in loss.dropped}
@@ -184,9 +194,10 @@ def _loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Controller
 
 
 def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, ...]:
-    """Return the placements that a step makes room for, and the evictions without a target that serve them.
+    """Return the plan entries that decide whether a step is still worthwhile.
 
-    All entries are at stake while no pod is lost, or if the step cannot be attributed to a placement.
+    These are the placements that the step makes room for, and the evictions without a target that serve them. If no pod
+    has been lost, or the step cannot be attributed to a placement, all remaining entries count.
     """
     loss = _loss(plan, cluster, tallies(plan, cluster))
     if not loss.gone and not loss.fallen:
@@ -212,7 +223,10 @@ def _gains(plan: Plan, loss: PlanLoss) -> Iterator[PlanEntry]:
 
 
 def _reached(plan: Plan, ways: "_MoveGraph") -> set[str]:
-    """Return the targets of placements and started moves; a step off another node may be clearing a domain."""
+    """Return the target nodes of the plan's placements and of the moves that have already started.
+
+    A step that evicts from any other node may be clearing a topology domain.
+    """
     standing = {entry.uid for entry in ways.standing}
     return {entry.target for entry in plan.entries if entry.target is not None and entry.uid not in standing}
 
@@ -232,9 +246,9 @@ def _waits(uid: str, cluster: Cluster) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class _MoveGraph:
-    """A plan's outstanding steps, indexed by source node: the first step, the targets and the step counts.
+    """A graph of a plan's outstanding moves, used to find which evictions a placement depends on.
 
-    The index matters because places are priced again after every choice: up to 40,000 times for 200 places.
+    It is indexed by source node because places are priced again after every choice, up to 40,000 times for 200 places.
     """
 
     standing: Sequence[PlanEntry]
@@ -292,10 +306,11 @@ def _kept(
     ways: _MoveGraph,
     pinned: Iterable[str],
 ) -> Counter[KindOnNode]:
-    """Return the places still to be filled; a kind that has lost pods keeps its cheapest ones.
+    """Return the places that are still to be filled.
 
-    If a controller has several kinds, it is unknown which of them lost pods. Each is charged the whole loss, so that
-    uncertainty never causes an eviction.
+    A kind of pod that has lost replicas keeps the places that need the fewest evictions. If a controller has several
+    kinds, it is unknown which of them lost pods. Each is charged the whole loss, so that uncertainty never causes an
+    eviction.
     """
     lost = {controller: tally.excused for controller, tally in counted.items()}
     kept = Counter({place: count for place, count in awaited.items() if not lost[place.kind.controller]})
@@ -371,7 +386,7 @@ def _present(tally: ControllerTally) -> int:
 
 
 def _ending(plan: Plan, cluster: Cluster) -> Counter[WorkloadRef]:
-    """Count the pods whose replacements need not exist yet: victims and others that terminate."""
+    """Count each controller's victims and terminating pods, whose replacements may not exist yet."""
     known, gone = kinds_of(plan), plan_victim_uids(plan)
     kinds = PlanKinds.of_plan(plan)
     found = (kinds.of(pod) for pod in cluster.pods.values() if not pod.ended and (pod.terminating or pod.uid in gone))

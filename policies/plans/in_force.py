@@ -1,4 +1,4 @@
-"""Which plan an extender replica obeys, and that plan's reservations as pods and nodes change.
+"""Track the plan that an extender replica enforces, and update its reservations as pods and nodes change.
 
 A replica obeys the plan revision that the slot names for as long as it sees the slot renewed, measured on its own
 monotonic clock. If renewals stop for too long, the plan is dropped for good.
@@ -37,13 +37,16 @@ _LOWEST: Final = -(2**31)
 
 @dataclass(frozen=True, slots=True)
 class SlotObservation:
-    """The slot as last seen, and when (monotonic) a renewal was last seen in it."""
+    """The last observed state of the plan slot, and the monotonic time at which it was last seen renewed."""
 
     slot: PlanSlot
     at: float
 
     def again(self, slot: PlanSlot, *, now: float) -> "SlotObservation":
-        """Return the updated observation; only a changed renewal, plan or holder counts as a heartbeat."""
+        """Return the observation updated with a newly read slot.
+
+        The time advances only if the slot's renewal, plan or holder has changed.
+        """
         same = _renewal_key(slot) == _renewal_key(self.slot)
         return SlotObservation(slot, self.at if same else now)
 
@@ -52,7 +55,10 @@ class SlotObservation:
         return now - self.at > SILENT_FOR
 
     def sure(self, now: float) -> bool:
-        """Return whether the plan will stay in force until an eviction that relies on our acknowledgement has ended."""
+        """Return whether the slot was renewed recently enough for this replica to acknowledge the plan.
+
+        The plan must stay in force until any eviction that relies on the acknowledgement has ended.
+        """
         return now - self.at <= SURE_FOR
 
 
@@ -69,7 +75,7 @@ class ObeyedPlan:
         return self if self.told_at is not None else replace(self, told_at=now)
 
     def holds_everybody(self, now: float) -> bool:
-        """Return whether a blocking run is being solved and holds every pod in scope.
+        """Return whether every pod in scope must wait because a blocking plan is being computed.
 
         The hold lasts at most `block_for` from our acknowledgement.
         """
@@ -83,10 +89,11 @@ class ObeyedPlan:
 def obey(
     before: ObeyedPlan | None, heard: SlotObservation | None, plan: Plan | None, *, dropped: Container[str], now: float
 ) -> ObeyedPlan | None:
-    """Return the plan in force now; `plan` is the one the slot names, if it is known.
+    """Return the plan that this replica must enforce now, or None.
 
-    Slot and plan arrive on separate watches. The previous revision stays in force until both show the next, so that no
-    pod slips through between the empty revision and the one with entries.
+    `plan` is the plan that the slot names, if it is known. Slot and plan arrive on separate watches. The previous
+    revision stays in force until both show the next, so that no pod slips through between the empty revision and the
+    one with entries.
     """
     if heard is None or heard.silent(now) or heard.slot.plan is None or heard.slot.plan_uid in dropped:
         return None
@@ -166,7 +173,7 @@ class PlanInForce:
         return not requests.lacking(self.promised[name].free - total(one.requests for one in victims))
 
     def change(self, before: Pod | None, after: Pod | None) -> bool:
-        """Apply a new, changed or deleted pod; return whether a refused pod might pass now."""
+        """Update the reservations for a pod event, and return whether a refused pod might pass now."""
         touched = self._touched(before) | self._touched(after)
         for name in touched:
             for uid in {pod.uid for pod in (before, after) if pod is not None}:
@@ -180,7 +187,10 @@ class PlanInForce:
         return True in {self._recompute(name) for name in touched} or gone
 
     def node(self, name: str, node: Node | None) -> bool:
-        """Apply a new, changed or deleted (None) node; return whether a refused pod might pass now."""
+        """Update the reservations for a node event, and return whether a refused pod might pass now.
+
+        `node` is None if the node was deleted.
+        """
         if name not in self._shares:
             return False
         before = self._nodes.get(name)

@@ -1,4 +1,4 @@
-"""Before and after a plan: whether to solve a state again, and what follows a plan's end.
+"""Decide when to solve a cluster state again, and clean up after finished plans.
 
 Orphan outcomes, cool-downs and pruning are derived from the plans stored in the cluster, so they survive a restart.
 """
@@ -27,9 +27,10 @@ _REMEMBERED: Final = 64  # arbitrary: few states recur, and a forgotten one only
 
 
 def orphaned_plan_outcome(plan: Plan, cluster: Cluster) -> tuple[PlanPhase, str]:
-    """Return the final phase and reason of a plan whose leader is gone: Completed if all is bound, else Aborted.
+    """Return the final phase and reason for a plan whose leader is gone.
 
-    Such a plan is never resumed: the state that its leader saw is unknown, and a last request may still arrive.
+    The plan is Completed if all its pods are bound, and Aborted otherwise. Such a plan is never resumed: the state that
+    its leader saw is unknown, and a last request may still arrive.
     """
     if not plan.entries:
         return PlanPhase.ABORTED, f"its leader was lost in phase {plan.phase}, before anything was decided"
@@ -40,7 +41,7 @@ def orphaned_plan_outcome(plan: Plan, cluster: Cluster) -> tuple[PlanPhase, str]
 
 
 def passed_validation(plan: Plan) -> bool:
-    """Return whether a plan passed validation; before that it evicts and waits for no pod.
+    """Return whether a plan passed validation, which it must do before it evicts any pod.
 
     A plan outdated before its first eviction counts as not validated. In a busy cluster that happens every few seconds,
     and it may be retried.
@@ -75,7 +76,10 @@ def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
 
 
 def plans_to_prune(plans: Sequence[Plan], policy: Policy, *, now: float) -> tuple[Plan, ...]:
-    """Return the finished plans to delete, oldest first: all but the last 20 and those with a running cool-down."""
+    """Return the finished plans to delete, oldest first.
+
+    The newest 20 are kept, and so are failed plans whose cool-down is still running.
+    """
     finished = [plan for plan in _oldest_first(plans) if plan.phase.ended]
     rest = failed_plan_cool_downs(finished, policy, now=now)
     old = finished[: max(0, len(finished) - FINISHED_PLANS_KEPT)]
@@ -185,12 +189,15 @@ def _joined(texts: Iterable[str]) -> str:
 
 @dataclass(frozen=True, slots=True)
 class SolvedStates:
-    """Solve counts of recent states: a proven one is not solved again, an unproven one only a few times."""
+    """Counts how often each recent cluster state was solved, to avoid repeating work.
+
+    A state with a proven result is not solved again. Any other state is retried only a few times.
+    """
 
     tries: Mapping[str, int] = field(default_factory=dict)
 
     def due(self, state: str) -> bool:
-        """Return whether solving a state may give anything new."""
+        """Return whether a cluster state is worth solving, given the earlier attempts."""
         return self.tries.get(state, 0) < MOST_SOLVES_PER_STATE
 
     def after(self, state: str, *, proven: bool) -> "SolvedStates":

@@ -35,7 +35,7 @@ class PlanPodTracker:
         self._place: dict[str, str] = {}
 
     def put(self, pod: Pod, workload: WorkloadRef | None) -> bool:
-        """Store a pod's current state; return whether it is or was relevant."""
+        """Store a pod's current state, and return whether the update may affect the plan's progress."""
         mattered = self.drop(pod.uid)
         own, place = self.is_own(pod, workload), node_of(pod)
         if own:
@@ -47,7 +47,7 @@ class PlanPodTracker:
         return mattered or own or self._receives(place)
 
     def drop(self, uid: str) -> bool:
-        """Remove a pod; return whether it was relevant."""
+        """Stop tracking a pod, and return whether its removal may affect the plan's progress."""
         known, place = self._own.pop(uid, None), self._place.pop(uid, None)
         matters = known is not None or self._receives(place)
         if known is not None:
@@ -72,7 +72,10 @@ class PlanPodTracker:
 
     @property
     def pods(self) -> Mapping[str, Pod]:
-        """The relevant pods by UID; other owners' pods count only on nodes that still expect a pod."""
+        """The pods that affect the plan's progress, by UID.
+
+        Pods of other owners are included only on nodes that still expect a planned pod.
+        """
         found = dict(self._own)
         for name, near in self._near.items():
             if self._receives(name):

@@ -45,7 +45,7 @@ def barred_by_anti_affinity(
 
 
 def _domains(pod: Pod, force: PlanInForce, nodes: Mapping[str, Node]) -> Mapping[str, set[str]]:
-    """Return the domains that are closed, as values by topology key."""
+    """Return the topology domains in which the pod would block a planned pod, as label values by key."""
     keys: dict[PlannedPodKey, tuple[str, ...]] = {}  # cached per kind, across all nodes that expect it
     domains: dict[str, set[str]] = {}
     for name, reserve in force.promised.items():
@@ -72,7 +72,10 @@ def _keys(pod: Pod, planned: Pod) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HeldPodCount:
-    """How many other pods are held, the maximum, and whether this pod is already held."""
+    """The counts that decide whether one more pod may be held under `plan.maxHeld`.
+
+    `others` is the number of other held pods, `most` is the limit, and `already` says whether this pod is held.
+    """
 
     others: int
     most: int
@@ -125,12 +128,15 @@ class PodPlanView:
 
     @property
     def kind(self) -> PodKind | None:
-        """The (controller, requests) group under which the pod has a place; None if it is unplanned or bare."""
+        """The pod's controller and requests, or None if the pod is unplanned or has no controller."""
         return self.reservation_key if self.planned and isinstance(self.reservation_key, PodKind) else None
 
     @property
     def spare(self) -> bool:
-        """Whether other pods are waiting for all its places, so that it may use any unreserved capacity."""
+        """Whether the pod is surplus, because enough pods of its kind are already waiting for the planned places.
+
+        A surplus pod may use any unreserved capacity.
+        """
         return self.planned and self.rivals >= sum(self.open.values())
 
     def destination(self, offered: Container[str]) -> str | None:
@@ -148,9 +154,10 @@ class PodPlanView:
         return min(among, key=lambda name: (-self.open[name], name), default=None)
 
     def left_out(self, offered: int) -> str | None:
-        """Return a planned node with room for the pod, given that none was among the `offered` nodes.
+        """Return a planned node that has room for the pod but that kube-scheduler may have skipped while sampling.
 
-        None if too few were offered to be a sample: then kube-scheduler checked the planned nodes and rejected them.
+        `offered` is the number of nodes in the request, none of them planned. If that is too few to be a sample,
+        kube-scheduler checked the planned nodes and rejected them, and the result is None.
         """
         if offered < _LEAST_SAMPLE:
             return None
@@ -205,7 +212,7 @@ class PodPlanView:
         return claim_room(self.pod, nodes, now=now) if nodes else None
 
     def _freed(self, victims: Iterable[Pod], node: str) -> Amounts:
-        """Return the capacity to credit on a node: the victims, and the pod's own claim and nomination.
+        """Return the extra capacity that the pod may use on a node: that of the victims and of its own claim.
 
         The plan's own victims already count as gone. A nominated pod that also has a claim was counted twice.
         """
@@ -221,7 +228,7 @@ class PodPlanView:
         return nominated.priority >= self.pod.priority and bool(self.claims.own(nominated.uid, node))
 
     def _counts(self, node: str) -> bool:
-        """Return whether the pod's nomination already restricts every pod that the node's reservations restrict."""
+        """Return whether the pod's nomination to a node already protects its reservations, so no claim is needed."""
         reserve = self.force.promised.get(node)
         return reserve is not None and bool(self._own_nomination(node)) and not reserve.outranks(self.pod.priority)
 

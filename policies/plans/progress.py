@@ -103,7 +103,10 @@ def _came(pod: Pod, name: str, before: Cluster) -> bool:
 
 
 def _unplanned(name: str, comers: Iterable[Pod], plan: Plan) -> Iterator[Pod]:
-    """Yield the new pods that the plan does not want on the node. Above a quota, these are the pods bound last."""
+    """Yield the newly arrived pods that the plan did not intend for a node.
+
+    If a quota is exceeded, the pods that were bound last count as the excess.
+    """
     left = {place.kind: count for place, count in wanted_counts(plan).items() if place.node == name}
     kinds = PlanKinds.of_plan(plan)
     for pod in sorted(comers, key=lambda pod: (pod.bound_at or 0.0, pod.uid)):
@@ -153,7 +156,7 @@ class Progress:
 
     @property
     def done(self) -> bool:
-        """Whether everything has happened that still can."""
+        """Whether the plan has nothing left to wait for."""
         return not self.waiting
 
     @property
@@ -228,7 +231,10 @@ def _unsettled(tally: ControllerTally) -> Iterator[str]:
 
 
 def _counts(plan: Plan, now: Cluster, counted: Mapping[WorkloadRef, ControllerTally]) -> PlanProgress:
-    """Count the completed entries; pods of a kind are interchangeable, so a shortfall is charged to moves first."""
+    """Count the plan's completed placements, moves and evictions.
+
+    Pods of a kind are interchangeable, so missing pods are attributed to moves before placements.
+    """
     left = {place: count for tally in counted.values() for place, count in tally.missing.items()}
     unbound = {entry.uid for entry in _unbound(plan, now)}
     placed = moved = evicted = 0
@@ -255,7 +261,10 @@ def _counts(plan: Plan, now: Cluster, counted: Mapping[WorkloadRef, ControllerTa
 def _aborts(
     plan: Plan, left: Plan, counted: Mapping[WorkloadRef, ControllerTally], *, before: Cluster | None, now: Cluster
 ) -> Iterator[str]:
-    """Yield the reasons to abort: a request first, then causes before effects. `counted` tallies `left`."""
+    """Yield the reasons to abort a plan, starting with a user's request and listing causes before effects.
+
+    `left` is the part of the plan that is still wanted, and `counted` holds its pod counts.
+    """
     wish = _requested_abort(plan)
     if wish is not None:
         yield wish

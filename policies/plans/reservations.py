@@ -29,7 +29,7 @@ class PodKind(NamedTuple):
 
 
 class KindOnNode(NamedTuple):
-    """A kind of pods on a node."""
+    """A place in a plan, identified by a node and a kind of interchangeable pods."""
 
     kind: PodKind
     node: str
@@ -43,7 +43,7 @@ def kind_of(pod: Pod) -> PodKind | None:
 
 
 def kind_among(pod: Pod, controllers: Container[WorkloadRef]) -> PodKind | None:
-    """Return a pod's kind if one of these controllers owns it; cheap for the many pods that none does."""
+    """Return a pod's kind if one of these controllers owns it, or None otherwise."""
     if pod.owner is None:
         return None
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
@@ -65,10 +65,10 @@ def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
 
 
 class PlanKinds:
-    """Sorts pods into the kinds that a plan counts.
+    """Classifies pods by the kinds (controller and requests) that a plan counts.
 
-    Where a replacement's size is not certain, a plan reserves the most that it may request. Such a kind is `covering`:
-    smaller pods of its controller count as it, unless the plan has a kind of exactly their size.
+    If a replacement's size is uncertain, the plan reserves the most that it may request. Such a kind is `covering`: it
+    also includes its controller's smaller pods, unless the plan has a kind of exactly their size.
     """
 
     def __init__(self, kinds: Iterable[PodKind], covering: Iterable[PodKind] = ()) -> None:
@@ -88,7 +88,7 @@ class PlanKinds:
         )
 
     def of(self, pod: Pod) -> PodKind | None:
-        """Return the kind that a pod counts as, its own if none covers it; None if the plan lacks its controller."""
+        """Return the kind under which the plan counts a pod, or None if its controller is not in the plan."""
         own = kind_among(pod, self._by_controller)
         return None if own is None else self._covering(own)
 
@@ -165,7 +165,7 @@ def remaining_counts(plan: Plan, pods: Iterable[Pod]) -> Mapping[KindOnNode, int
 def terminating_predecessors(
     plan: Plan, pods: Iterable[Pod], *, left: Mapping[KindOnNode, int] | None = None
 ) -> tuple[Pod, ...]:
-    """Return the terminating pods whose capacity goes to an expected pod of their kind on the same node.
+    """Return the terminating pods whose capacity will pass to a planned pod of the same kind on the same node.
 
     `left` is the result of `remaining_counts`, if the caller already has it.
     """
@@ -255,14 +255,14 @@ class NodeReservations:
     _rooms: dict[int, UnreservedCapacity] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     def room(self, priority: int) -> UnreservedCapacity:
-        """Return what is left for pods of a priority."""
+        """Return the node's unreserved capacity for pods of the given priority."""
         room = self._rooms.get(priority)
         if room is None:
             room = self._rooms[priority] = self._room(priority)
         return room
 
     def outranks(self, priority: int) -> bool:
-        """Return whether a reservation also restricts pods above this priority, which ignore a nomination at it."""
+        """Return whether any reservation on the node has a higher priority than the given one."""
         return any(promise.priority > priority for promise in self.promises)
 
     def _room(self, priority: int) -> UnreservedCapacity:
@@ -281,13 +281,13 @@ def scale_requests(requests: Resources, count: int) -> Resources:
 
 
 def ports_clash(mine: Iterable[HostPort], theirs: Iterable[HostPort]) -> bool:
-    """Return whether any two ports cannot both be taken on one node."""
+    """Return whether any host port in `mine` conflicts with one in `theirs`."""
     others = tuple(theirs)
     return any(host_ports_conflict(one, other) for one in mine for other in others)
 
 
 def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:
-    """Return what the plan wants, by node."""
+    """Return the pods that the plan wants on each node, by node name."""
     counts, ignored, found = wanted_counts(plan), plan.ignored_resources, dict[str, NodeTargets]()
     empty = NodeTargets(kinds=PlanKinds.of_plan(plan))
     for place, quota in {place_of(quota): quota for quota in plan.quotas}.items():

@@ -1,4 +1,4 @@
-"""Room kept ahead of need (`plan.keepRoom`): where it is, and when pods may be moved to make more.
+"""Find the spare room that `plan.keepRoom` asks for, and decide when pods may be moved to make more.
 
 A *place* is room for one pod of an entry on one node. Places are derived from pods and nodes and never stored, so the
 descheduler and every replica of the extender find the same ones.
@@ -35,7 +35,7 @@ class Placeholder(Pod):
 
 
 def scheduler_node_terms(policy: Policy) -> tuple[NodeSelectorTerm, ...] | None:
-    """Return the nodes that some scheduler in scope may use by its `addedAffinity`; None if one may use all."""
+    """Return the combined `addedAffinity` terms of the schedulers in scope, or None if any may use every node."""
     stated = {profile.scheduler_name: profile.node_terms for profile in policy.scheduler.profiles}
     each = [stated.get(name) for name in policy.scope.scheduler_names]
     return None if None in each else tuple(term for terms in each for term in terms or ())
@@ -76,7 +76,11 @@ def _times(requests: Resources, free: Resources) -> int:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class KeptRoom:
-    """The places of each entry, by node; and for those nodes, the largest size kept and the remaining free capacity."""
+    """The room that is currently kept for the entries of `plan.keepRoom`.
+
+    `places` lists each entry's nodes, once for every pod that fits. For each of those nodes, `largest` is the largest
+    pod size kept and `spare` is the remaining free capacity.
+    """
 
     entries: tuple[KeepRoom, ...] = ()
     places: tuple[tuple[str, ...], ...] = ()
@@ -87,16 +91,19 @@ class KeptRoom:
 
     @property
     def counts(self) -> tuple[int, ...]:
-        """The number of places of each entry. A greater tuple is better, as earlier entries come first."""
+        """The number of pods that fit for each `keepRoom` entry.
+
+        Tuples can be compared directly (greater is better), because earlier entries are more important.
+        """
         return tuple(map(len, self.places))
 
     @property
     def complete(self) -> bool:
-        """Whether every entry has all its places."""
+        """Whether there is enough room for every `keepRoom` entry."""
         return self.counts == tuple(entry.count for entry in self.entries)
 
     def closed_to(self, pod: Pod) -> list[str]:
-        """Return the nodes where a pod would take a place kept for a larger one, those of the first entry first."""
+        """Return the nodes where a pod would use room kept for a larger pod, most important entry first."""
         if self.placeholder_room and looks_like_placeholder(pod):
             return []
         wanted = pod.requests
@@ -108,7 +115,7 @@ class KeptRoom:
 
 
 class RoomIndex:
-    """Finds the places, recomputing only nodes that changed. Not thread-safe.
+    """Tracks which nodes have room for each `keepRoom` entry, recomputing only changed nodes. Not thread-safe.
 
     Nominated pods count as bound. Terminating pods count as gone: their room is kept before it is free, and no pod is
     moved for room that is about to appear. With `placeholder_room`, pods that look like placeholders count as gone too.
@@ -159,7 +166,7 @@ class RoomIndex:
         self._changed.add(name)
 
     def kept(self) -> KeptRoom:
-        """Give each entry in turn its places, on the first nodes by name that have room beside earlier places."""
+        """Assign room to each `keepRoom` entry in order, using the first nodes by name that still have capacity."""
         while self._changed:
             self._refresh(self._changed.pop())
         places, largest, spare = [], dict[str, Resources](), dict[str, Resources]()
@@ -191,7 +198,10 @@ class RoomIndex:
 
 
 def kept_room(context: EvictionContext, pods: Iterable[Pod] | None = None) -> KeptRoom:
-    """Return the places in a cluster, or those it would have with these `pods` instead of its own."""
+    """Return the room that the cluster keeps for `plan.keepRoom`.
+
+    If `pods` is given, it is used in place of the cluster's own pods.
+    """
     cluster = context.cluster
     counted = cluster.pods.values() if pods is None else pods
     nodes = (node for name, node in cluster.nodes.items() if name not in context.view.left_out)
@@ -219,7 +229,10 @@ def newly_unschedulable(context: EvictionContext, *, besides: Container[Workload
 
 
 def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
-    """Return why a plan for room must wait: a pending pod, or a recent bind on a node that suits a missing place."""
+    """Return why a `keepRoom` plan must wait, or None if it may start.
+
+    It waits for a newly unschedulable pod, and after a recent bind to a node that could provide missing room.
+    """
     if (waiting := newly_unschedulable(context)) is not None:
         return f"{waiting} is pending and comes first"
     quiet_for, cluster = context.policy.plan.room.quiet_for, context.cluster
@@ -238,7 +251,7 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
 
 
 def moves_left(context: EvictionContext) -> int:
-    """Return how many pods the next plan for room may move under `plan.room`."""
+    """Return how many pods the next `keepRoom` plan may move within the limits of `plan.room`."""
     limits = context.policy.plan.room
     recent = (record for record in context.records if record.at > context.now - DAY)
     used = sum(record.rule == KEEP_ROOM and context.counts(record) for record in recent)

@@ -1,4 +1,7 @@
-"""Which moves of a plan surge, and in which order. A move can surge once its target has room beside the old pod."""
+"""Decide which moves of a plan use a surge, and in which order.
+
+A move can surge once its target node has room for the replacement while the old pod is still running.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
@@ -33,7 +36,7 @@ def check_surge_instead(
 
 
 class TargetRoom:
-    """The room on a plan's nodes as its remaining steps are taken. Pods that are on their way already count."""
+    """Simulates the free capacity of a plan's nodes step by step. Pods that are about to be bound already count."""
 
     def __init__(self, plan: Plan, context: EvictionContext) -> None:
         self._pods = context.cluster.pods
@@ -58,7 +61,10 @@ class TargetRoom:
 
 
 def _on_their_way(plan: Plan, context: EvictionContext) -> Iterator[tuple[str, Resources]]:
-    """Yield what may bind to each node at any moment: planned pending pods, and the replacements of steps taken."""
+    """Yield the node and requests of pods that may be bound at any moment.
+
+    These are the plan's pending pods and the replacements of the pods that it has already evicted.
+    """
     cluster, taken = context.cluster, {victim.candidate.pod.uid for victim in context.victims}
     later = (step for step in plan.disruptions if step.uid not in taken and victim_is_running(step, cluster))
     awaited = Counter(remaining_counts(plan, cluster.pods.values()))
@@ -107,7 +113,7 @@ def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
 
 
 def why_order_fails(plan: Plan, context: EvictionContext) -> str | None:
-    """Return why one of a plan's surges would find no room when its turn comes."""
+    """Return why one of a plan's surges would lack room if the steps ran in order, or None if all fit."""
     if not any(step.surge for step in plan.entries):
         return None
     room = TargetRoom(plan, context)
@@ -119,6 +125,6 @@ def why_order_fails(plan: Plan, context: EvictionContext) -> str | None:
 
 
 def check_target_is_free(plan: Plan, step: PlanEntry, context: EvictionContext) -> Refusal | None:
-    """Refuse to start a surge whose replacement would have to wait for room, or preempt for it."""
+    """Refuse a surge whose replacement would have to wait for room or preempt other pods."""
     why = TargetRoom(plan, context).why_not_free(step) if step.surge else None
     return None if why is None else Refusal(NO_SURGE, why, Scope.NODE)

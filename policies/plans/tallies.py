@@ -81,10 +81,11 @@ def workloads_by_controller(plan: Plan) -> Mapping[WorkloadRef, WorkloadRef]:
 
 @dataclass(frozen=True, kw_only=True)
 class ControllerTally:
-    """One controller's pod counts. `bound` counts live pods by place, without victims; `pending` the unbound.
+    """The actual and planned pod counts of one controller in a plan.
 
-    `unplaced` pods get no node from the plan. `grown` is the change in replicas since the plan was made. `by_number` is
-    False for a controller with no replica count and no victims, whose pods run to completion.
+    `bound` counts live pods by place, excluding victims, and `pending` counts unbound pods. `unplaced` pods get no node
+    from the plan. `grown` is the change in replicas since the plan was made. `by_number` is False for a controller with
+    no replica count and no victims, whose pods run to completion.
     """
 
     controller: WorkloadRef
@@ -103,9 +104,10 @@ class ControllerTally:
 
     @property
     def excused(self) -> int:
-        """The number of wanted pods no longer expected: those scaled away beyond the unplaced ones.
+        """The number of planned pods that are no longer expected, usually because of a scale-down.
 
-        For a controller without a replica count, all planned pods existed already, so only pending ones are expected.
+        A scale-down is attributed to unplaced pods first. For a controller without a replica count, all planned pods
+        existed already, so only pending ones are expected.
         """
         if not self.by_number:
             return max(0, sum(self.missing.values()) - self.pending)

@@ -111,7 +111,7 @@ def validate_later_steps(plan: Plan, entry: PlanEntry, context: EvictionContext)
 
 
 def _closed_target(steps: tuple[PlanEntry, ...], context: EvictionContext) -> Refusal | None:
-    """Refuse a move to a node that has been left out since the plan was solved, or has only just become Ready."""
+    """Refuse a move to a node that was excluded after the plan was solved, or has only just become Ready."""
     least = context.policy.eviction.min_pod_age
     for step in steps:
         node = context.cluster.nodes.get(step.target or "")
@@ -254,7 +254,10 @@ def _pointless(plan: Plan, context: EvictionContext) -> Refusal | None:
 
 
 def _lossy(plan: Plan, *, evict_for_count: bool) -> Refusal | None:
-    """Refuse evictions not justified by a higher-priority placement or, with `evict_for_count`, by more placements."""
+    """Refuse a plan whose evictions are not justified by placing a pod of higher priority.
+
+    With `evict_for_count`, placing more pods of the same priority is also a justification.
+    """
     gained = Counter(entry.priority for entry in plan.entries if entry.source is None)
     lost = Counter(entry.priority for entry in plan.entries if entry.target is None)
     for priority in sorted({*gained, *lost}, reverse=True):
@@ -332,7 +335,7 @@ def _refused(plan: Plan, context: EvictionContext, resting: Mapping[WorkloadOnNo
 
 
 def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
-    """Refuse a plan for room that does more than `plan.room` allows, gains no place, or delays a pending pod."""
+    """Refuse a `keepRoom` plan that exceeds `plan.room`, adds no room, or delays a pending pod."""
     if plan.trigger != KEEP_ROOM:
         return None
     if len(plan.entries) > (left := moves_left(context)):
@@ -354,7 +357,7 @@ def _room_still_wanted(plan: Plan, context: EvictionContext) -> Refusal | None:
 
 
 def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:
-    """Refuse the outstanding moves of a plan if they add no place, or if a `waiting` pod comes first.
+    """Refuse a `keepRoom` plan's remaining moves if they add no room, or if a `waiting` pod takes precedence.
 
     The moves always continue while an evicted pod waits for a node that they clear: it may no longer fit elsewhere.
     """

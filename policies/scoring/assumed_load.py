@@ -44,7 +44,7 @@ class SampleWindow:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class LoadChanges:
-    """Many changes at once: the node's row, the time and the signed use of each."""
+    """A batch of load changes, as parallel arrays of node rows, times and signed usage."""
 
     rows: NDArray[np.intp]
     at: Floats
@@ -52,7 +52,7 @@ class LoadChanges:
 
 
 def unseen_share(at: float, sampling: SampleWindow) -> float:
-    """Return `f`, the share of a change that the sample does not reflect yet.
+    """Return the fraction of a load change that the newest sample does not reflect yet (`f` in the design).
 
     It is 1 for a change after the sample, otherwise `1 - (newest - at) / rate_window`, down to 0 once a whole window
     has passed. A gauge (window 0) reflects a change immediately.
@@ -89,18 +89,21 @@ def assumed_loads(changes: LoadChanges, *, newest: Floats, rate_window: float, f
 
 
 def with_load(scores: Floats, loads: Floats) -> Floats:
-    """Return scores with assumed load, never below 0; a score that is missing stays missing."""
+    """Add assumed load to scores, with a minimum of 0. Missing scores stay missing."""
     return np.maximum(scores + loads, 0.0)
 
 
 def as_requested(_pod: Pod, _resource: str) -> float:
-    """Return the use/request ratio of a pod without history: it uses what it asks for."""
+    """Return a usage-to-request ratio of 1, the assumption for a pod without history."""
     return 1.0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodPopulation:
-    """The input of `loads_of`: live pods, ended pods with their end time (Unix seconds), and usage per request."""
+    """The pods and nodes from which assumed load is computed.
+
+    `gone` holds ended pods with their end time in Unix seconds. `ratio` gives a pod's usage per requested unit.
+    """
 
     nodes: Mapping[str, Node]
     pods: Iterable[Pod] = ()
@@ -114,7 +117,7 @@ def full_capacity(node: Node | None, resource: str, anchors: Anchors) -> float:
 
 
 def newest_samples(saturation: Saturation, k: int) -> Floats:
-    """Return each node's newest sample time for a resource; where no age is known, the evaluation's own time."""
+    """Return the time of each node's newest sample of a resource, or the evaluation time if that is unknown."""
     newest = saturation.newest_sample[k]
     return np.where(np.isfinite(newest), newest, saturation.now)
 
@@ -164,7 +167,10 @@ def _changes(saturation: Saturation, resource: str, recent: _Recent) -> Iterator
 
 @dataclass(frozen=True, slots=True)
 class PodTransition:
-    """The binding or the end of a pod at a time (Unix seconds); `workload` is from `policies.scope.workload_of`."""
+    """An event in which a pod was bound or ended.
+
+    `at` is in Unix seconds, and `workload` comes from `policies.scope.workload_of`.
+    """
 
     at: float
     pod: Pod
@@ -175,7 +181,7 @@ class PodTransition:
 def use_ratios(
     history: SignalHistory, *, signals: Signals, requested: Requested, turns: Iterable[PodTransition]
 ) -> Ratios:
-    """Return use / request by workload and resource, where both are known.
+    """Return the ratio of usage to requests by workload and resource, where both are known.
 
     Pods bound within the rate window are not in the measured usage yet, so their requests are left out. Otherwise a
     workload that was just scaled up would seem to use little of what it requests.
@@ -252,7 +258,7 @@ class LoadEstimator:
         return [self._load(k, node, row, turns) for k in range(len(self.saturation.resources))]
 
     def of_all(self, turns: Iterable[PodTransition]) -> Floats:
-        """Return the assumed load of all nodes, resources x nodes, as `of_node` does for one."""
+        """Return the assumed load of all nodes, as an array with one row per resource and one column per node."""
         known = [turn for turn in turns if turn.pod.node in self.saturation.row]
         rows = np.array([self.saturation.row[turn.pod.node or ""] for turn in known], dtype=np.intp)
         at = np.array([turn.at for turn in known], dtype=np.float64)
@@ -291,7 +297,7 @@ class LoadEstimator:
         return requested * self.ratios.get((workload, resource), 1.0) if requested else 0.0
 
     def _rooms_on(self, node: str) -> dict[str, float]:
-        """Return the capacity that a score of 1 represents, in request units, by declared additive resource.
+        """Return the amount of each additive resource that corresponds to a score of 1 on a node, in request units.
 
         Cached by allocatable amounts, which most nodes share, so that the first lookup after a poll is cheap.
         """

@@ -25,7 +25,7 @@ def largest_score(scores: Floats) -> Floats:
 
 
 def headroom(scores: Floats) -> Floats:
-    """Return `O = 1 - max R` over the first axis."""
+    """Return the headroom, which is 1 minus the largest score over the first axis (resources)."""
     return 1.0 - largest_score(scores)
 
 
@@ -67,7 +67,10 @@ def evaluations_over(duration: float, step: float) -> int:
 
 
 def in_trouble(values: Floats, trigger: Trigger) -> Flags:
-    """Return for each row of N x T values whether it is in trouble after the last column, starting clear."""
+    """Return whether each row is in a sustained breach at the newest evaluation.
+
+    `values` has one column per evaluation. Every row starts out without a breach.
+    """
     yes = below(values, trigger.below)
     found = np.zeros(values.shape[0], dtype=np.bool_)
     rows = np.flatnonzero(np.count_nonzero(yes, axis=1) >= trigger.needed)  # as a rule, few
@@ -80,7 +83,7 @@ def in_trouble(values: Floats, trigger: Trigger) -> Flags:
 
 
 def ends_trouble(values: Floats, trigger: Trigger) -> Flags:
-    """Return which values are high enough to end trouble, regardless of earlier values."""
+    """Return which values are high enough to end a sustained breach, regardless of earlier values."""
     return above(values, max(trigger.clear_above, trigger.below))
 
 
@@ -93,7 +96,10 @@ def breaches_now(values: Floats, trigger: Trigger) -> Flags:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Departure:
-    """An evicted pod's node, scores, and time of leaving (Unix seconds; infinity while it is terminating)."""
+    """The load that an evicted pod takes off its node.
+
+    `at` is when the pod left, in Unix seconds, or infinity while it is still terminating.
+    """
 
     node: str
     at: float
@@ -163,7 +169,7 @@ def _subtract_load(saturation: Saturation, taken: Floats) -> Saturation:
 
 
 def _unseen(saturation: Saturation, k: int, row: int, at: float, *, window: float) -> Floats:
-    """Return for every evaluation the share of an eviction that its sample does not show yet."""
+    """Return, for each evaluation, the fraction of an eviction's effect that its sample does not show yet."""
     newest = saturation.newest_sample[k, row]
     lag = saturation.now - newest if np.isfinite(newest) else 0.0
     age = saturation.times - lag - at
@@ -185,10 +191,11 @@ def _since_first(gone: DepartedLoad, saturation: Saturation) -> Floats:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class NodeContention:
-    """Contention at the newest evaluation: usable scores (K x N), `O_n`, the contested resource (-1: unknown).
+    """The contention on every node at the newest evaluation.
 
-    `trouble` (K x N) is after debounce and hysteresis. `yes` is the newest evaluation alone. `remembers` is False
-    while there are fewer evaluations than the debounce needs.
+    `scores` and `trouble` are indexed by resource and node. `contested` is the index of each node's contested resource,
+    or -1 if unknown. `trouble` marks breaches after debounce and hysteresis, and `yes` marks those in the newest
+    evaluation alone. `remembers` is False while there are fewer evaluations than the debounce needs.
     """
 
     saturation: Saturation
@@ -201,7 +208,7 @@ class NodeContention:
 
     @property
     def troubled(self) -> frozenset[str]:
-        """The nodes in trouble over any resource, which cannot be destinations."""
+        """The nodes with a sustained breach on any resource, which cannot be destinations."""
         return frozenset(self.saturation.nodes[at] for at in np.flatnonzero(self.trouble.any(axis=0)))
 
     def headroom_of(self, node: str) -> float | None:
@@ -224,7 +231,7 @@ class NodeContention:
         return {resource: score for resource, score in named if not math.isnan(score)}
 
     def pressure_on(self, node: str, resource: str) -> tuple[float, float]:
-        """Return what pressure adds to a node's newest score, and how far the node's use is above the gate."""
+        """Return how much of a node's newest score is pressure, and how far its usage is above the pressure gate."""
         layer, row = self.saturation.resources.index(resource), self.saturation.row[node]
         pressure = float(self.saturation.pressure[layer, row, -1])
         return pressure, float(self.scores[layer, row] - pressure - self.saturation.gates[layer])
@@ -241,7 +248,7 @@ class NodeContention:
 
     @property
     def oversubscribed(self) -> tuple[str, ...]:
-        """The hot nodes that are in trouble over their contested resource."""
+        """The nodes that are below the threshold now and have a sustained breach on their contested resource."""
         if not len(self.saturation.resources):
             return ()
         over_contested = np.take_along_axis(self.trouble, np.maximum(self.contested, 0)[None, :], axis=0)[0]

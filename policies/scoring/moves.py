@@ -22,7 +22,7 @@ UNCOUNTABLE_MARGIN: Final = 0.1
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MoveScores:
-    """A move of a pod from one node to another, in scores by resource.
+    """The resource scores of a pod and of the two nodes that it would move between.
 
     `pod` holds the pod's scores relative to the source's capacity. `ratios` are the source's capacity divided by the
     destination's, 1 if absent. `contested` is the source's contested resource.
@@ -42,7 +42,7 @@ class MoveScores:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MoveEffect:
-    """What a move would do: both nodes' scores afterwards, the destination's headroom, and the two tests.
+    """The predicted effect of a move on its source and destination nodes.
 
     `headroom` is the destination's `O_m` after the move over all its resources. `fits` says that the destination keeps
     the headroom asked for, `gains` that the larger of the two nodes' scores gets strictly smaller.
@@ -66,7 +66,7 @@ def put_on(score: float, pod: float, *, ratio: float = 1.0) -> float:
 
 
 def move_effect(move: MoveScores, *, keep: float) -> MoveEffect:
-    """Return what a move would do, where a destination must keep a headroom of `keep`.
+    """Predict the effect of a move. The destination must be left with a headroom of at least `keep`.
 
     A destination without the contested resource's score, or without any, neither fits nor gains.
     """
@@ -111,7 +111,7 @@ def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mappin
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class BatchMoveScores:
-    """One candidate's possible moves to many nodes, in scores by resource.
+    """The resource scores needed to evaluate moving one pod to each of many nodes.
 
     `source` are the source's scores, `pod` the candidate's countable `R_i` (additive and measured), `contested` the
     source's contested resource. `destinations` are the nodes' scores (NaN: not measured) and `ratios` the capacity of
@@ -127,7 +127,10 @@ class BatchMoveScores:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class BatchMoveEffects:
-    """Per node: the headroom with the pod, whether that is enough, and whether the move is a net gain."""
+    """The predicted effect of moving a pod to each of many nodes.
+
+    The arrays hold each node's headroom after the move, whether that is enough, and whether the move is a net gain.
+    """
 
     headroom: Floats
     fits: Flags
@@ -135,7 +138,7 @@ class BatchMoveEffects:
 
 
 def move_effects(moves: BatchMoveScores, *, keep: float) -> BatchMoveEffects:
-    """Return what a candidate's moves would do, where a destination must keep a headroom of `keep`."""
+    """Predict the effect of moving a pod to each node, where a destination must keep a headroom of `keep`."""
     after = {name: _after(moves, name) for name in moves.destinations}
     count = len(next(iter(after.values()), ()))
     highest, fits = np.full(count, np.nan), np.ones(count, np.bool_)
@@ -161,7 +164,7 @@ def _known(moves: BatchMoveScores, count: int) -> Flags:
 
 
 def _gains_by_node(moves: BatchMoveScores, after: Mapping[str, Floats], count: int) -> Flags:
-    """Return `_gains` for every destination at once."""
+    """Return, for each destination, whether the move lowers the higher of the two nodes' scores."""
     if moves.contested not in moves.pod:
         contested = moves.destinations.get(moves.contested)
         if contested is None:

@@ -25,19 +25,26 @@ HIGHEST_SCORE: Final = 4
 
 
 def filter_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
-    """Return the buoyancy for the filter: the lower of headroom and slack under `filter`, else headroom."""
+    """Return the buoyancy that the filter uses.
+
+    This is the headroom, capped by the SLO slack if `include` is `filter`.
+    """
     return np.fmin(headroom, slack) if include == "filter" else headroom
 
 
 def score_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:
-    """Return the buoyancy for scoring: headroom under `off`, else the lower known value of headroom and slack."""
+    """Return the buoyancy that nodes are scored by.
+
+    This is the lower of headroom and SLO slack, ignoring unknown values. If `include` is `off`, it is the headroom.
+    """
     return headroom if include == "off" else np.fmin(headroom, slack)
 
 
 def node_score(buoyancy: float) -> int:
-    """Return `S_n = min(4, max(1, ceil(4 * B - 1e-9)))` for `B > 0`, else 0.
+    """Convert a buoyancy to a node score from 0 to 4.
 
-    An unknown buoyancy (NaN) gives 0; callers use the neutral score instead.
+    The score is `min(4, max(1, ceil(4 * B - 1e-9)))` for a buoyancy `B` above 0, and 0 otherwise. An unknown buoyancy
+    (NaN) gives 0; callers use the neutral score instead.
     """
     if not buoyancy > 0:
         return 0
@@ -61,7 +68,10 @@ def neutral_score(known: Iterable[int]) -> int:
 
 
 def median_of_counts(counts: list[int]) -> int:
-    """Return the lower median of scores given as the number of nodes with each score; 0 without any."""
+    """Return the lower median score, or 0 if there are no nodes.
+
+    `counts[score]` is the number of nodes with that score.
+    """
     middle = (sum(counts) + 1) // 2
     passed = 0
     for score, count in enumerate(counts):
@@ -79,9 +89,11 @@ class SloCompliance(NamedTuple):
 
 
 class WorkloadSlack(TypedDict):
-    """A workload's lowest average slack under one objective (None if unknown), and that of its worst pods by name.
+    """A summary of how well one workload meets one SLO.
 
-    Of its `subjects` (pods, or the workload itself), `measured` have an average and `below` are under `evictBelow`.
+    `slack` is the lowest average slack, or None if unknown, and `pods` gives the slack of the worst pods by name.
+    `subjects` counts the pods (or the workload itself), `measured` those with an average, and `below` those under
+    `evictBelow`.
     """
 
     name: str
@@ -111,7 +123,7 @@ NO_SLACKS: Final = NodeSlacks()
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _Newest:
-    """The measured part of the standings, by resource and node, before assumed load."""
+    """The newest measured scores by resource and node, before assumed load is added."""
 
     nodes: tuple[str, ...]
     row: Mapping[str, int]
@@ -127,10 +139,11 @@ class _Newest:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Standings(Mapping[str, NodeStanding]):
-    """Every node's standing. The arrays are by row, NaN where unknown; iteration gives names in row order.
+    """The scores, headroom and buoyancy of every node, as a mapping from node name to `NodeStanding`.
 
-    `headroom`, `filter_buoyancy` and `score_buoyancy` are as in `NodeStanding`, `scores` is `S_n` (0 where unknown),
-    `full` and `known` mark full and at least partial confidence.
+    The arrays have one row per node and hold NaN for unknown values. Iteration follows row order. `headroom`,
+    `filter_buoyancy` and `score_buoyancy` are as in `NodeStanding`, `scores` is `S_n` (0 where unknown), `full` and
+    `known` mark full and at least partial confidence.
     """
 
     nodes: tuple[str, ...]
@@ -224,7 +237,7 @@ def _by_node(nodes: tuple[str, ...], slack: Mapping[str, float]) -> Floats:
 
 
 def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
-    """Return one node's standing in plain Python: for one node numpy would cost ten times as much."""
+    """Compute one node's scores and buoyancy. This avoids numpy, which is ten times slower for a single node."""
     scores: dict[str, float] = {}
     proven: list[float] = []
     absent: dict[str, str] = {}
@@ -305,7 +318,10 @@ class Rating:
 
 
 def rate_node(standing: NodeStanding, *, filter_below: float) -> Rating:
-    """Rate one node. An unverified value can affect its score, but never gets it refused."""
+    """Compute a node's score and whether the filter may refuse it.
+
+    A value of unknown age can affect the score, but never causes a refusal.
+    """
     buoyancy = standing.filter_buoyancy
     low = buoyancy is not None and standing.refusable and below(buoyancy, filter_below)
     score = None if standing.score_buoyancy is None else node_score(standing.score_buoyancy)
@@ -364,7 +380,10 @@ def with_last_known(latest: SignalHistory, last: SignalHistory, *, stale_after: 
 
 
 def _kept(name: str, latest: SignalHistory, before: ResourceReadings) -> ResourceReadings:
-    """Return a resource's previous readings; if only its workload query failed, replace only that grid."""
+    """Return fallback readings for a resource whose queries failed.
+
+    If only the workload query failed, only its values are taken from the previous readings.
+    """
     now = latest.resources.get(name)
     failed = {query for query in latest.failures if query.partition(".")[0] == name}
     return before if now is None or failed != {f"{name}.workload"} else replace(now, workload=before.workload)

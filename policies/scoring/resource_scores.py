@@ -49,7 +49,7 @@ def round_to_tolerance(value: float) -> float:
 
 
 def amount(resources: Resources, resource: str) -> float:
-    """Return how much of a resource is declared: cores for `cpu`, base units otherwise; 0 where it is not named."""
+    """Return the amount of a resource, in cores for `cpu` and base units otherwise, or 0 if it is not listed."""
     return resources[resource] / per_unit(resource)
 
 
@@ -95,10 +95,11 @@ def normalise(raw: Floats, anchors: Anchors) -> Floats:
 
 
 def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
-    """Return `u + p` where the use `u` reaches the gate, else `u`: pressure on an idle node comes from limits.
+    """Add pressure to usage wherever usage reaches the gate.
 
-    If the gate is reached but pressure is missing, the result is `u`. That is only a lower bound, which the caller must
-    mark (see `pressure_lacking`).
+    Below the gate pressure is ignored, because on an idle node it comes from the pods' own limits. If the gate is
+    reached but pressure is missing, the result is `u`. That is only a lower bound, which the caller must mark (see
+    `pressure_lacking`).
     """
     reached = ~below(use, gate) & np.isfinite(pressure)
     with np.errstate(over="ignore"):
@@ -151,12 +152,13 @@ def _cut(grid: Grid, kept: Flags) -> Grid:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Saturation:
-    """Scores of K resources (alphabetical) x N nodes x T evaluation times (Unix seconds, oldest first).
+    """The saturation scores of every resource on every node over time.
 
-    `scores` is NaN where nothing is known. `states` says why a score is not whole. `whole` is False for a missing
-    score and for one that is only a lower bound. `verified` is False for a resource without an `age` query.
-    `newest_sample` (K x N, Unix seconds) is NaN where the age is not known. `pressure` is what pressure added to each
-    score, and `gates` (K) the score from which it does (NaN for a resource without a gate).
+    The arrays are K resources (alphabetical) x N nodes x T evaluation times (Unix seconds, oldest first). `scores` is
+    NaN where nothing is known. `states` says why a score is not whole. `whole` is False for a missing score and for one
+    that is only a lower bound. `verified` is False for a resource without an `age` query. `newest_sample` (K x N, Unix
+    seconds) is NaN where the age is not known. `pressure` is what pressure added to each score, and `gates` (K) the
+    score from which it does (NaN for a resource without a gate).
     """
 
     times: Floats
@@ -192,7 +194,9 @@ class _Layer:
 
 
 def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Sequence[str]) -> Saturation:
-    """Return the saturation of the given nodes; a node without a series is missing, a series without a node ignored.
+    """Compute the saturation scores of the given nodes from their metric history.
+
+    A node without a series has missing scores. Series of other nodes are ignored.
 
     Raises:
         ValueError: a grid does not cover the evaluation times; the message names the resource and both lengths.
@@ -217,7 +221,7 @@ def compute_saturation(history: SignalHistory, signals: Signals, *, nodes: Seque
 
 
 def fresh_values(grid: Grid) -> Floats:
-    """Return a grid's values with NaN wherever they are not fresh and finite: only fresh ones enter a formula."""
+    """Return a grid's values, with NaN in place of any that are not fresh or not finite."""
     return np.where((grid.states == Freshness.FRESH) & np.isfinite(grid.values), grid.values, np.nan)
 
 
@@ -275,7 +279,7 @@ def _aligned(grid: Grid, nodes: tuple[str, ...], *, times: Floats, what: str) ->
 
 
 def _stack(parts: list[NDArray[Kind]], shape: tuple[int, ...], kind: type[Kind]) -> NDArray[Kind]:
-    """Stack the resources' arrays; without any resource there is still an array of the right kind and shape."""
+    """Stack the per-resource arrays, or return an empty array of the right type and shape if there are none."""
     return np.stack(parts) if parts else np.empty((0, *shape), dtype=kind)
 
 

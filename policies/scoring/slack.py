@@ -19,12 +19,12 @@ from policies.values.signals import Floats
 
 
 def slack_at_most(measured: Floats, objective: float) -> Floats:
-    """Return `(objective - measured) / objective` for indicators of which less is better; range (-inf, 1]."""
+    """Return the slack for an indicator where lower is better: `(objective - measured) / objective`, at most 1."""
     return _slack(measured, objective, sign=-1.0)
 
 
 def slack_at_least(measured: Floats, objective: float) -> Floats:
-    """Return `(measured - objective) / objective`, at most 1, for indicators of which more is better."""
+    """Return the slack for an indicator where higher is better: `(measured - objective) / objective`, at most 1."""
     return _slack(measured, objective, sign=1.0)
 
 
@@ -41,7 +41,7 @@ def _slack(measured: Floats, objective: float, *, sign: float) -> Floats:
 
 
 def samples_kept(window: float, step: float) -> int:
-    """Return how many columns back from an evaluation, itself included, are not older than twice the window."""
+    """Return how many samples, including the current one, lie within twice the averaging window."""
     return max(samples_wanted(window, step), math.floor(2 * window / step + TOLERANCE) + 1)
 
 
@@ -63,7 +63,7 @@ def average_slack(slack: Floats, *, wanted: int, kept: int) -> Floats:
 
 
 def _over_gaps(slack: Floats, usable: Flags, *, wanted: int, kept: int) -> Floats:
-    """Return the averages of rows in which not every sample is usable: older samples stand in for missing ones."""
+    """Return the moving averages of rows with gaps, using older samples in place of missing ones."""
     rank = np.cumsum(usable, axis=1)  # how many usable samples there are up to each column
     order = np.argsort(~usable, axis=1, kind="stable")  # columns of the usable samples first, oldest first
     packed = np.take_along_axis(np.where(usable, slack, 0.0), order, axis=1)
@@ -88,7 +88,10 @@ def _means(packed: Floats, wanted: int) -> Floats:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SoftLimit:
-    """An objective in the indicator's unit, its window in seconds, and when the average slack means trouble."""
+    """An SLO that is evaluated on a moving average of its slack.
+
+    `objective` is in the indicator's unit and `window` in seconds. `trigger` defines a sustained breach.
+    """
 
     objective: float
     more_is_better: bool
@@ -113,9 +116,11 @@ class IndicatorSamples:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class SoftLimitResults:
-    """Per row: the newest average slack (NaN if unknown), whether its breach is sustained, and whether it is current.
+    """The result of evaluating a soft limit, with one element per row of samples.
 
-    `breaching` requires a usable newest sample: an average of older samples says nothing about the present.
+    `average` is the newest average slack (NaN if unknown), `trouble` marks sustained breaches, and `breaching` marks
+    current ones. `breaching` requires a usable newest sample: an average of older samples says nothing about the
+    present.
     """
 
     average: Floats
