@@ -69,7 +69,7 @@ class Buoyancy(Section):
             yield Remark(
                 at=("clearAbove",),
                 message=f"expected at least descheduleBelow ({self.deschedule_below:g}), got {self.clear_above:g}: "
-                "the problem would clear before it begins",
+                "a node would count as recovered while still oversubscribed",
                 about=(("clearAbove",), ("descheduleBelow",)),
             )
 

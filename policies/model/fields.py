@@ -256,7 +256,9 @@ LabelKey = Annotated[
     str,
     AfterValidator(
         _matching(
-            rf"({_DNS_LABEL}(\.{_DNS_LABEL})*/)?{_QUALIFIED}", "label key", f"[domain/]name, the name {_LABEL_WORDS}"
+            rf"({_DNS_LABEL}(\.{_DNS_LABEL})*/)?{_QUALIFIED}",
+            "label key",
+            f"[domain/]name, where name is {_LABEL_WORDS}",
         )
     ),
 ]

@@ -383,7 +383,7 @@ class Plan(Section):
 
     def _nothing_to_do(self) -> Iterator[Remark]:
         if self.max_disruptions == 0:
-            gain = "no node is relieved" if self.relief else "plans place only pods that fit without them"
+            gain = "no node is relieved" if self.relief else "plans place only pods that already fit"
             yield Remark(at=("maxDisruptions",), message=f"with 0, {gain}")
         elif self.price == 0:
             yield Remark(at=("price",), message="with 0, no pod is moved to make room for another")

@@ -165,7 +165,7 @@ class Policy(Section):
             yield Remark(
                 at=("buoyancy", "descheduleAfter"),
                 message=f"{duration_text(self.buoyancy.deschedule_after)} is less than step ({duration_text(step)}), "
-                "so one evaluation decides",
+                "so a single evaluation can cause an eviction",
             )
 
     def _no_history(self) -> Iterator[Remark]:

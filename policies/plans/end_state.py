@@ -188,7 +188,7 @@ def _overfull(state: EndState, occupancy: Occupancy) -> Refusal | None:
             return unattached
         others = (other for other in occupancy.on(node) if other.uid != pod.uid)
         if ports_clash(pod.constraints.host_ports, (port for other in others for port in other.constraints.host_ports)):
-            return Refusal(HOST_PORTS.name, f"{node}: host port of {pod} taken", Scope.NODE)
+            return Refusal(HOST_PORTS.name, f"{node}: a host port that {pod} needs is in use", Scope.NODE)
     return None
 
 

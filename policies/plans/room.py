@@ -234,7 +234,7 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
     It waits for a newly unschedulable pod, and after a recent bind to a node that could provide missing room.
     """
     if (waiting := newly_unschedulable(context)) is not None:
-        return f"{waiting} is pending and comes first"
+        return f"{waiting} is pending and takes precedence"
     quiet_for, cluster = context.policy.plan.room.quiet_for, context.cluster
     short = [
         placeholder(entry, room.node_terms)

@@ -265,7 +265,7 @@ def _lossy(plan: Plan, *, evict_for_count: bool) -> Refusal | None:
         if lost[priority] > spare:
             message = (
                 f"the plan would evict {format_count(lost[priority], 'pod')} of priority {priority} "
-                "without a gain at a higher priority"
+                "without placing more pods of a higher priority"
             )
             return Refusal(NO_GAIN, message, Scope.CLUSTER)
         if gained[priority] > lost[priority]:
@@ -343,7 +343,7 @@ def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
         return Refusal(ROOM_LIMITS, f"the plan has {moves}, plan.room currently allows {left}", Scope.CLUSTER)
     for entry in plan.entries:
         if entry.action is not PlanAction.MOVE:
-            return Refusal(ROOM_LIMITS, f"a plan for room only moves pods, and this one would {entry.action} {entry}")
+            return Refusal(ROOM_LIMITS, f"a keepRoom plan may only move pods, but would {entry.action} {entry}")
         if moved_lately(context.cluster.pods[entry.uid], context):
             return Refusal(ROOM_LIMITS, f"a pod of {entry.workload} was moved to {entry.source} in the last day")
     return _room_still_wanted(plan, context)
@@ -368,7 +368,7 @@ def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None
     if {pod.node for pod in replacements} & {entry.source for entry in outstanding}:
         return None
     if waiting is not None:
-        return Refusal(PENDING_FIRST, f"{waiting} is pending and comes before kept room", Scope.CLUSTER)
+        return Refusal(PENDING_FIRST, f"{waiting} is pending and takes precedence over plan.keepRoom", Scope.CLUSTER)
     stopped = kept_room(context, (*cluster.pods.values(), *replacements))
     if kept_room(context, state.cluster.pods.values()).counts > stopped.counts:
         return None

@@ -203,7 +203,7 @@
         - {operator: Exists}
   errors:
   - "p.yaml:5: scope.podSelector.matchLabels.version: expected a string (quote it if it looks like another type), got 1.1 (a number)"
-  - "p.yaml:5: scope.podSelector.matchLabels[\"bad key\"]: invalid label key 'bad key': expected [domain/]name, the name up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
+  - "p.yaml:5: scope.podSelector.matchLabels[\"bad key\"]: invalid label key 'bad key': expected [domain/]name, where name is up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
   - "p.yaml:5: scope.podSelector.matchLabels.app: invalid label value '-': expected an empty string, or up to 63 letters, digits, -, _ and ., beginning and ending with a letter or digit"
   - "p.yaml:7: scope.podSelector.matchExpressions[0].operator: expected 'In', 'NotIn', 'Exists' or 'DoesNotExist', got 'in' (a string)"
   - "p.yaml:8: scope.podSelector.matchExpressions[1].values: expected at least one value for operator NotIn, got 0"
@@ -387,7 +387,7 @@
     eviction: {consecutive: 1}
     buoyancy: {descheduleAfter: 0s}
   warnings:
-  - "p.yaml:7: buoyancy.descheduleAfter: 0s is less than step (15s), so one evaluation decides"
+  - "p.yaml:7: buoyancy.descheduleAfter: 0s is less than step (15s), so a single evaluation can cause an eviction"
 
 - name: a history longer than Prometheus answers
   body: |
@@ -433,7 +433,7 @@
   errors:
   - "p.yaml:4: slos[0].clearAbove: expected at least evictBelow (-0.1), got -0.2: the breach would clear before it begins"
   - "p.yaml:5: buoyancy.filterBelow: expected at least descheduleBelow (-0.1), got -0.2: a node would take new pods while others are evicted from it"
-  - "p.yaml:5: buoyancy.clearAbove: expected at least descheduleBelow (-0.1), got -0.15: the problem would clear before it begins"
+  - "p.yaml:5: buoyancy.clearAbove: expected at least descheduleBelow (-0.1), got -0.15: a node would count as recovered while still oversubscribed"
 
 - name: an entry that is no objective at all
   body: |
@@ -710,7 +710,7 @@
     plan: {trigger: periodic, maxDisruptions: 0, maxGrace: 29s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.maxDisruptions: with 0, plans place only pods that fit without them"
+  - "p.yaml:4: plan.maxDisruptions: with 0, plans place only pods that already fit"
   - "p.yaml:4: plan.maxGrace: with 29s, pods with the default grace period of 30s are not moved"
 
 - name: relief that may move nobody

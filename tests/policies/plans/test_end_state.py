@@ -159,7 +159,7 @@ def test_two_pods_with_one_host_port_do_not_meet() -> None:
     pods = [make_pod("a", node="n1", constraints=PORT), make_pod("b", node="n2", workload="b", constraints=PORT)]
     before = make_cluster([make_node("n1"), make_node("n2"), make_node("n3")], pods)
 
-    assert said(before, move={"a": "n2"}) == "host-ports: n2: host port of default/a taken"
+    assert said(before, move={"a": "n2"}) == "host-ports: n2: a host port that default/a needs is in use"
     assert said(before, move={"a": "n2", "b": "n3"}) is None
 
 

@@ -28,7 +28,7 @@ def test_pods_go_for_a_more_important_one() -> None:
 
 
 def test_pods_do_not_go_for_one_of_their_own_priority() -> None:
-    reason = "no-gain: the plan would evict 1 pod of priority 0 without a gain at a higher priority"
+    reason = "no-gain: the plan would evict 1 pod of priority 0 without placing more pods of a higher priority"
 
     assert contest(high_priority=0) == reason
     assert contest(high_priority=-1) == reason
@@ -39,7 +39,7 @@ def test_with_the_switch_a_count_decides_within_a_priority() -> None:
         contest(high_priority=0, evict_for_count=True) == "no-gain: the plan would evict 1 pod to place the same number"
     )
     assert contest(high_priority=0, low=2, evict_for_count=True) == (
-        "no-gain: the plan would evict 2 pods of priority 0 without a gain at a higher priority"
+        "no-gain: the plan would evict 2 pods of priority 0 without placing more pods of a higher priority"
     )
 
 
