@@ -3,7 +3,7 @@
 import contextlib
 from typing import Any, Final
 
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from simulator.kube.faults import After, Before, Delayed, Fail, InjectedFault, LostAnswer, LostRequest, Unconnected
@@ -12,11 +12,27 @@ from tests.depth import depth
 from tests.descheduler.site import OWN, Process, Site, policy
 from tests.descheduler.test_every_call import Killed, asked_twice, check, killed, scene
 
+
+class NotConnected(Unconnected):
+    """Notes its calls, because one that never arrived may be repeated at once."""
+
+    def meet(self, call, serve, *, clock, timeout):
+        """Refuse the connection."""
+        NEVER_ARRIVED.append(call)
+        return super().meet(call, serve, clock=clock, timeout=timeout)
+
+
+def arrived(calls):
+    """Return the calls that reached the server."""
+    return [call for call in calls if not any(call is other for other in NEVER_ARRIVED)]
+
+
+NEVER_ARRIVED: Final = []
 PATHS: Final = ("*", "*/leases*", "*/evictionrecords", "*/evictionrecords/*", "*/pods/*", "*/eviction", "*/events")
 FAULTS: Final[dict[str, InjectedFault]] = {
     "request lost": LostRequest(),
     "answer lost": LostAnswer(),
-    "not connected": Unconnected(),
+    "not connected": NotConnected(),
     "slow": Delayed(1.5),
     "503": Fail(Failure(503, "ServiceUnavailable", "no")),
     "403": Fail(Failure(403, "Forbidden", "no")),
@@ -85,6 +101,7 @@ class Pair:
             self.processes[name] = self.site.process(name)
 
 
+@example(actions=[("fault", "a", ("not connected", "*/eviction")), ("run", "a", 0.0)])
 @given(actions=st.lists(ACTIONS, min_size=5, max_size=depth(12, 60)))
 def test_no_order_of_events_evicts_twice_or_beyond_a_limit(actions: list[tuple[str, str, Any]]) -> None:
     pair = Pair()
@@ -94,7 +111,7 @@ def test_no_order_of_events_evicts_twice_or_beyond_a_limit(actions: list[tuple[s
 
     check(pair.site)
     # a process refunds its own unanswered call after 70 s; after a definite refusal there may be another try at once
-    asked = pair.site.server.calls.of("create", "pods/eviction")
+    asked = arrived(pair.site.server.calls.of("create", "pods/eviction"))
     assert set(asked_twice(asked, within=60.0)) <= refused(pair.site)
 
 
