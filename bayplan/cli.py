@@ -19,7 +19,7 @@ from sources.runtime import COLLECTOR
 
 @dataclass(frozen=True, slots=True)
 class LazyCommand:
-    """The import location and help line of a subcommand."""
+    """The location from which a subcommand is imported, and its one-line help."""
 
     module: str
     attribute: str
@@ -34,11 +34,11 @@ class LazyGroup(click.Group):
         self.table = table
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002  # click's signature
-        """Return the names in the order of the table."""
+        """Return the command names in the order of the table."""
         return list(self.table)
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:  # noqa: ARG002  # click's signature
-        """Import the command."""
+        """Import and return the named command."""
         lazy = self.table.get(cmd_name)
         if lazy is None:
             return None
@@ -65,9 +65,13 @@ COMMANDS: Final = {
     "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
     "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
     "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."),
-    "give-back": LazyCommand("bayplan.give_back", "give_back", "Return all detached pods to their ReplicaSets."),
-    "explain": LazyCommand("bayplan.explain.command", "explain", "Explain why a pod is kept, evicted or Pending."),
-    "page": LazyCommand("bayplan.page", "page", "Open the live page of nodes, workloads, decisions and plans."),
+    "give-back": LazyCommand(
+        "bayplan.give_back", "give_back", "Return pods detached during a move to their ReplicaSets."
+    ),
+    "explain": LazyCommand(
+        "bayplan.explain.command", "explain", "Explain why a pod is Pending, evicted or left in place."
+    ),
+    "page": LazyCommand("bayplan.page", "page", "Open a live dashboard of nodes, workloads, decisions and plans."),
     "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),
     "snapshot": LazyCommand("bayplan.live", "snapshot", "Save the cluster's state for offline analysis."),
     "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
@@ -77,7 +81,7 @@ COMMANDS: Final = {
     ),
     "policy": LazyCommand("bayplan.policy", "policy", "Validate a policy, or print a preset or the schema."),
     "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
-    "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and benchmark plans on them."),
+    "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and use them to benchmark the planner."),
 }
 
 
@@ -88,7 +92,7 @@ def main() -> None:
 
 
 def run() -> None:
-    """Run `main` as a process of its own: the entry point of the installed command."""
+    """Run `main` as a standalone process. This is the entry point of the installed command."""
     # OpenBLAS starts a spinning thread for each core of the node, whatever the pod's limit; our arrays are small.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     atexit.register(gc.freeze)  # otherwise the interpreter scans every object several times as it exits
@@ -97,7 +101,7 @@ def run() -> None:
 
 PLAN_COMMANDS: Final[dict[str, LazyCommand]] = {
     "solve": LazyCommand("bayplan.plan_solve", "solve", "Compute a plan for a snapshot or a live cluster (dry run)."),
-    "replay": LazyCommand("bayplan.plan_solve", "replay", "Re-solve a problem whose solution failed validation."),
+    "replay": LazyCommand("bayplan.plan_solve", "replay", "Run the solver again on a saved problem."),
     "show": LazyCommand("bayplan.plan_show", "show", "Show the cluster's plans and their progress."),
     "abort": LazyCommand("bayplan.plan_abort", "abort", "Stop a plan before its next eviction."),
 }

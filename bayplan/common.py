@@ -1,4 +1,4 @@
-"""What the subcommands share: options, console, logging, exit codes and signal handling."""
+"""Code shared by the subcommands: options, console, logging, exit codes and signal handling."""
 
 import functools
 import json
@@ -52,11 +52,11 @@ class LogFormat(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProcessSettings:
-    """Runtime settings of either service. Settings that affect decisions belong in the policy.
+    """Runtime settings of the extender or descheduler. Settings that affect decisions belong in the policy.
 
-    Each comes from its flag, else from its `BAYPLAN_*` variable, else from its default. Without `kubeconfig` the pod's
-    ServiceAccount is used. `pod_name` and `node_name` are this process's own, None outside a cluster. `namespace` holds
-    Bayplan's objects.
+    A flag takes precedence over its `BAYPLAN_*` variable, which takes precedence over the default. Without
+    `kubeconfig`, the pod's ServiceAccount is used. `pod_name` and `node_name` say where this process runs, and are None
+    outside a cluster. `namespace` is the namespace of Bayplan's objects.
     """
 
     kubeconfig: Path | None = None
@@ -69,7 +69,7 @@ class ProcessSettings:
 
 
 def _object_name(_ctx: click.Context, _param: click.Parameter, text: str | None) -> str | None:
-    """Reject an invalid object name, with which every API request would fail with 404."""
+    """Reject an invalid object name, which would make every API request fail with 404."""
     if text is not None and not _OBJECT_NAME.fullmatch(text):
         raise click.BadParameter(f"invalid name {text!r}: expected lowercase letters, digits, '-' and '.'")
     return text
@@ -99,14 +99,14 @@ def in_pod() -> bool:
 
 
 class _Kubeconfig(click.Path):
-    """A kubeconfig path, or a list as in `KUBECONFIG` (`a:b`) of which at least one file exists."""
+    """A kubeconfig path, or a `KUBECONFIG`-style list (`a:b`) in which at least one file must exist."""
 
     def __init__(self, *, only_with: str | None, unless: str | None) -> None:
         super().__init__(exists=True, dir_okay=False, path_type=Path)
         self._only_with, self._unless = only_with, unless
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:  # noqa: ANN401  # click's signature
-        """Return the path as it was given."""
+        """Validate the path and return it unchanged."""
         if self._only_with is not None and ctx is not None and not ctx.params.get(self._only_with):
             return Path(value)
         if self._unless is not None and ctx is not None and isinstance(ctx.params.get(self._unless), Path):
@@ -225,7 +225,7 @@ def common_options(command: Command) -> Callable[..., Any]:
 
 
 def port_option(flag: str, *, default: int, meaning: str) -> Callable[[Command], Command]:
-    """Return an option for a port to listen on; its variable is `BAYPLAN_` and the flag's name."""
+    """Return an option for a listening port, which a matching `BAYPLAN_*` variable can also set."""
     variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
     kind = click.IntRange(0, 65535)
     return click.option(
@@ -242,7 +242,7 @@ def diagnostics_access_option(diagnostics: str) -> Callable[[Command], Command]:
         default="any",
         show_envvar=True,
         show_default=True,
-        help=f"Who may read {diagnostics}. These reveal pod names. Port forwarding counts as loopback.",
+        help=f"Who may read {diagnostics}, which reveal pod names. Port forwarding counts as loopback.",
     )
 
 
@@ -286,13 +286,13 @@ html_option = click.option(
 
 
 def console() -> Console:
-    """Return a console on standard output: as wide as `COLUMNS` or the terminal, otherwise unlimited."""
+    """Return a console for standard output. Its width is that of `COLUMNS` or the terminal, or else unlimited."""
     wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH
     return Console(highlight=False, emoji=False, width=wide)
 
 
 def set_up_logging(level: LogLevel, log_format: LogFormat, *, stream: TextIO | None = None) -> None:
-    """Log from `level` up to `stream` (default: standard error), replacing existing handlers."""
+    """Send messages at `level` and above to `stream` (default: standard error), replacing existing handlers."""
     handler = logging.StreamHandler(stream or sys.stderr)
     handler.setFormatter(JsonLines() if log_format is LogFormat.JSON else TextLines())
     root = logging.getLogger()
@@ -315,10 +315,10 @@ def _extras(record: logging.LogRecord) -> dict[str, Any]:
 
 
 class TextLines(logging.Formatter):
-    """`2026-01-02T03:04:05.678Z INFO  sources.kube: message key=value`."""
+    """Formats log records as text: `2026-01-02T03:04:05.678Z INFO  sources.kube: message key=value`."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """Return one line, followed by the traceback where there is one."""
+        """Return the record as one line, followed by its traceback if it has one."""
         extras = "".join(f" {name}={value}" for name, value in _extras(record).items())
         line = f"{_log_timestamp(record)} {record.levelname:<7} {record.name}: {record.getMessage()}{extras}"
         return f"{line}\n{self.formatException(record.exc_info)}" if record.exc_info else line
@@ -361,7 +361,7 @@ class Exit(IntEnum):
 
 
 class BadPolicy(click.ClickException):
-    """The policy is invalid; prints one error per line."""
+    """An error for an invalid policy, printed with one problem per line."""
 
     exit_code = Exit.BAD_POLICY
 
@@ -395,7 +395,7 @@ class ClusterUnreachable(click.ClickException):
 
 
 class BadSnapshot(click.ClickException):
-    """A saved snapshot or problem is invalid; prints one error per line."""
+    """An error for an invalid snapshot or solver problem file, printed with one problem per line."""
 
     exit_code = Exit.BAD_SNAPSHOT
 
@@ -411,7 +411,7 @@ class NotInstalled(click.ClickException):
 
 
 def stop_on_signals(stop: threading.Event | None = None) -> threading.Event:
-    """Return an event that is set on SIGTERM or SIGINT; the same signal a second time ends the process.
+    """Return an event that is set on SIGTERM or SIGINT. Repeating the signal ends the process.
 
     Must be called in the main thread, as Python delivers signals there.
     """

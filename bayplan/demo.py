@@ -83,7 +83,7 @@ def demand_bar(demand: float) -> Text:
 
 
 def comparison_table(alone: ScenarioRun, ours: ScenarioRun) -> Table:
-    """Return both runs side by side."""
+    """Return a table that compares the two runs side by side."""
     table = Table(box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     for heading in ("", "kube-scheduler alone", "with Bayplan"):
         table.add_column(heading, no_wrap=True)

@@ -81,7 +81,7 @@ def descheduler() -> None:
     type=click.Path(file_okay=False, path_type=Path),
     envvar="BAYPLAN_FAILED_SOLVES",
     show_envvar=True,
-    help="Directory in which to save failed solves, for `bayplan plan replay`. Default: not saved.",
+    help="Directory in which to save problems that the solver failed on, for `bayplan plan replay`. Default: none.",
 )
 @output_option
 def run(  # noqa: PLR0913  # one argument an option, as click has it
@@ -100,9 +100,9 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     Evicts pods that suffer sustained contention or miss an SLO, if moving them would help. Runs until SIGTERM, unless
     --once is given.
 
-    With --once in enforce mode, exits with status 4 if another process holds the leader Lease, and 5 if Bayplan's CRDs
-    are missing. Observe mode needs neither: without the Lease it writes only events, and without the CRDs it writes
-    nothing.
+    In enforce mode, --once exits with status 4 if another process holds the leader Lease, and with 5 if Bayplan's CRDs
+    are missing. In observe mode it still runs, but writes only events if it lacks the Lease, and nothing if the CRDs
+    are missing.
     """
     set_up_logging(process.log_level, process.log_format)
     keep_freed_memory()
@@ -190,7 +190,7 @@ def _once(made: Process) -> CycleResult:
 
 
 def _require_authenticated(api: KubeApi) -> None:
-    """Fail early on rejected credentials, before each step of the cycle retries and reports them."""
+    """Fail early if the credentials are rejected, so that the cycle's steps do not each retry and report it."""
     try:
         api.request("GET", "/version")
     except Unauthorized as problem:
@@ -207,7 +207,7 @@ def _require_listings(result: CycleResult) -> None:
 
 
 def _require_signals(result: CycleResult) -> None:
-    """Exit with `NO_SIGNALS` if no signal could be read; the printed result has the reason."""
+    """Exit with `NO_SIGNALS` if no signal could be read. The reason has already been printed."""
     if "signals" in result.troubles:
         raise click.exceptions.Exit(Exit.NO_SIGNALS)
 

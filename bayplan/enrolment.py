@@ -32,10 +32,12 @@ def enrolment() -> None:
 @kubeconfig_option
 @namespace_option
 def stop(*, kubeconfig: Path | None, namespace: str) -> None:
-    """Send new pods to the default scheduler again, and recreate enrolled pods that are still unscheduled.
+    """Send new pods to the default scheduler again.
 
-    Running pods are not touched. Run this command when you uninstall with Kustomize (before or after); `helm uninstall`
-    runs it for you. Exits with status 5 if an enrolled pod is left waiting.
+    Pods that are still waiting for bayplan-scheduler are recreated. Running pods are not touched. Exits with status 5
+    if a pod is left waiting.
+
+    Run this command before or after you uninstall with Kustomize. `helm uninstall` runs it for you.
     """
     wait = threading.Event().wait
     with cluster_connection(kubeconfig) as api:
@@ -65,7 +67,7 @@ def start(*, kubeconfig: Path | None, namespace: str) -> None:
 
 
 def _set_stopped(api: KubeApi, namespace: str, *, stopped: bool) -> bool:
-    """Return False if the CRD or the namespace does not exist."""
+    """Mark enrolment as stopped or started. Return False if the CRD or the namespace does not exist."""
     for _ in range(_ATTEMPTS):
         stored = kube.read_enrolment(api, namespace)
         value = replace(stored.value, stopped=stopped)
@@ -77,4 +79,4 @@ def _set_stopped(api: KubeApi, namespace: str, *, stopped: bool) -> bool:
                 return True
         except NotFound:
             return False
-    raise ClusterUnreachable("the Enrolment keeps changing; try again")
+    raise ClusterUnreachable("the Enrolment object was modified concurrently; try again")

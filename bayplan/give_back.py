@@ -1,4 +1,4 @@
-"""`bayplan give-back`: undo every surge. It reads no policy and takes no Lease."""
+"""`bayplan give-back`: undo all surge moves in progress. It needs neither the policy nor a Lease."""
 
 import sys
 from pathlib import Path
@@ -18,10 +18,13 @@ from sources.runtime import SystemClock
 @kubeconfig_option
 @namespace_option
 def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str) -> None:
-    """Return all detached pods to their ReplicaSets, which then delete their surplus pods.
+    """Return pods that were detached during a move to their ReplicaSets.
 
-    You need permission to list, get and patch pods. Run `bayplan pause` first to keep the descheduler from starting new
-    surges. Exits with status 1 if a pod is still detached.
+    In a surge move, Bayplan detaches a pod from its ReplicaSet so that a replacement starts before the pod is evicted.
+    This command undoes all such moves, and each ReplicaSet then deletes its surplus pods.
+
+    Run `bayplan pause` first to keep the descheduler from starting new moves. You need permission to list, get and
+    patch pods. Exits with status 1 if a pod is still detached.
     """
     with cluster_connection(kubeconfig) as api:
         if dry_run:

@@ -36,7 +36,7 @@ from sources.snapshots.snapshot import Snapshot, write_snapshot
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClusterAccess:
-    """A kubeconfig (None: the pod's ServiceAccount) and the namespace of Bayplan's objects."""
+    """A kubeconfig and Bayplan's namespace. Without a kubeconfig, the pod's ServiceAccount is used."""
 
     kubeconfig: Path | None
     namespace: str
@@ -113,7 +113,7 @@ def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | No
     """Save the cluster's state to FILE, for `bayplan plan solve`, `explain` or `replay`.
 
     The snapshot contains the cluster's objects, eviction records and current measurements. Nothing in the cluster is
-    changed. Masking is irreversible, and gives different names in each file.
+    changed. --mask cannot be reversed, and generates different names each time.
     """
     if not file.resolve().parent.is_dir():  # fail early: reading the cluster can take minutes
         raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")

@@ -27,7 +27,7 @@ _RIGHTS: Final = "You need `list` on pods, and `get` and `create` on pods/portfo
 
 
 class PageForwarder:
-    """Forwards requests to one replica, and fails over to another."""
+    """Forwards page requests to one extender replica, and fails over to another if needed."""
 
     def __init__(self, client: KubeClient, namespace: str) -> None:
         self.replica: ExtenderPod | None = None
@@ -66,7 +66,7 @@ class PageForwarder:
 
 
 def create_forwarding_app(forwarder: PageForwarder) -> Flask:
-    """Return an application that forwards the page's three routes, and nothing else of the admin listener."""
+    """Return an application that forwards the page's three routes, but no other route of the admin port."""
     routes = loopback_blueprint()
 
     @routes.get("/")
@@ -90,10 +90,10 @@ def create_forwarding_app(forwarder: PageForwarder) -> Flask:
 @click.option("--port", type=click.IntRange(0, 65535), default=0, help="Local port. Default: any free port.")
 @click.option("--no-browser", is_flag=True, help="Print the URL without opening a browser.")
 def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool) -> None:
-    """Open the live page of nodes, workloads, decisions and plans.
+    """Open a live dashboard of nodes, workloads, decisions and plans.
 
-    Forwards the read-only page from an extender to 127.0.0.1 through the API server, until you press Ctrl-C. The
-    extender must run with --page (Helm: page.enabled=true).
+    The read-only page is served by an extender and forwarded to 127.0.0.1 through the API server until you press
+    Ctrl-C. The extender must run with --page (Helm: page.enabled=true).
     """
     forwarder = _connect(kubeconfig, namespace)
     try:

@@ -16,7 +16,9 @@ _NAMESPACE_HINT: Final = "set Bayplan's namespace with --namespace"
 
 
 @click.command()
-@click.option("--reason", default="", help="Reason for the pause, shown in the report, `explain` and `doctor`.")
+@click.option(
+    "--reason", default="", help="Reason for the pause, shown by `explain`, `doctor` and the DeschedulerReport."
+)
 @kubeconfig_option
 @namespace_option
 def pause(*, reason: str, kubeconfig: Path | None, namespace: str) -> None:
@@ -62,7 +64,7 @@ def _read_pause(api: KubeApi, namespace: str) -> Pause | None:
 
 
 def _warn_if_no_descheduler(api: KubeApi, namespace: str) -> None:
-    """Warn about a pause in the wrong namespace, which stops nothing."""
+    """Warn if no descheduler has run in the namespace, because a pause there has no effect."""
     try:
         api.request("GET", leases.leases_path(namespace, _LEADER_LEASE))
     except NotFound:

@@ -17,7 +17,6 @@ from sources.runtime import SystemClock
 @click.option(
     "--reason",
     default="asked for on the command line",
-    show_default=True,
     help="Reason to record in the plan's status.",
 )
 @kubeconfig_option

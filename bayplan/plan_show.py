@@ -41,7 +41,7 @@ def find_plans(api: KubeApi, namespace: str, name: str | None) -> tuple[Plan, ..
 
 
 def output_plans(plans: tuple[Plan, ...], *, single: bool, output: str) -> None:
-    """Print plans as JSON, as a table, or with `single` the first one in detail."""
+    """Print plans as JSON or as a table. With `single`, print the first plan in detail."""
     if output == "json":
         click.echo(plans_as_json(plans))
     elif single:

@@ -33,7 +33,8 @@ from sources.text_files import read_utf8
 solver_option: Final = click.option(
     "--solver",
     type=click.Choice(("bayplan", "released", "repaired", "command"), case_sensitive=False),
-    help="Solver to use. Default: the policy's `plan.solver`.",
+    help="Solver to use. `released` and `repaired` are reference algorithms for comparison, and `command` runs the "
+    "program in `plan.command`. Default: the policy's `plan.solver`.",
 )
 
 
@@ -47,7 +48,7 @@ def with_plan_overrides(policy: Policy, changes: Mapping[str, Any]) -> Policy:
 
 
 def require_solver(policy: Policy) -> GuardedSolver:
-    """Return the policy's solver; raise `NotInstalled` if it needs OR-Tools and that is missing."""
+    """Return the policy's solver, or raise `NotInstalled` if it needs OR-Tools and OR-Tools is missing."""
     try:
         return open_solver(policy.plan, resident=False)
     except ModuleNotFoundError as missing:
@@ -60,7 +61,7 @@ def require_solver(policy: Policy) -> GuardedSolver:
 
 
 def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> int | Literal["any"] | None:
-    """Read a number of disruptions, or `any`."""
+    """Parse `--price`: a number of disruptions, or `any`."""
     if text is None:
         return None
     if text.lower() == "any":
@@ -90,13 +91,14 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
 @click.option(
     "--order",
     type=click.Choice(["placement-first", "frozen"], case_sensitive=False),
-    help="How placing pods is ranked against disrupting them. Default: the policy's `plan.order`.",
+    help="`placement-first` places as many pods as possible. `frozen` never moves a pod for one of lower priority. "
+    "Default: the policy's `plan.order`.",
 )
 @click.option(
     "--price",
     callback=_price,
     metavar="PODS",
-    help="Maximum disruptions per additional pod placed, or `any`. Default: the policy's `plan.price`.",
+    help="Maximum number of pods to disrupt for each extra pod placed, or `any`. Default: the policy's `plan.price`.",
 )
 @solver_option
 @click.option(
@@ -104,7 +106,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     type=click.IntRange(0, LARGEST),
     default=1,
     show_default=True,
-    help="Random seed for the solver. Runs that hit the time limit can still differ.",
+    help="Random seed for the solver. Results may still vary if the time limit is reached.",
 )
 @click.option("--no-curve", "alone", is_flag=True, help="Skip the comparison with other values of --price.")
 @output_option
@@ -125,8 +127,10 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 ) -> None:
     """Compute and print a plan for SNAPSHOT or the live cluster, without changing anything.
 
-    Also prints the objective values and bounds, and how many pods would be placed at other values of --price. If the
-    policy sets plan.keepRoom, also prints how much room is free and, if that is too little, a plan to free more.
+    Also prints the solver's objective values and bounds, and how many pods would be placed at other values of --price.
+
+    If the policy reserves spare capacity with plan.keepRoom, the output shows how much is free, and a plan to free more
+    if needed.
     """
     if (snapshot is None) == (not live):
         given = "both" if live else "neither"
@@ -171,10 +175,10 @@ def _read(path: Path) -> Snapshot:
 @policy_option
 @solver_option
 def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
-    """Re-solve a saved problem and validate the result.
+    """Run the solver again on a saved problem, and validate the result.
 
-    PROBLEM is a file saved by `bayplan descheduler run --failed-solves`. Both the solution that was rejected and the
-    new one are validated. No cluster is needed.
+    PROBLEM is a file saved by `bayplan descheduler run --failed-solves`. The solution that was originally rejected is
+    validated too. No cluster is needed.
     """
     try:
         saved = protocol.decode_rejected(read_utf8(problem))

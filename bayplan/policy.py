@@ -52,9 +52,12 @@ def policy() -> None:
 
 @policy.command()
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path), required=False)
-@click.option("--preset", "preset_name", help="Check a shipped preset instead of a file.")
+@click.option("--preset", "preset_name", help="Check a built-in preset instead of a file.")
 @click.option(
-    "--live", is_flag=True, is_eager=True, help="Also run every query and compare the results with the cluster."
+    "--live",
+    is_flag=True,
+    is_eager=True,
+    help="Also run every query and check that it covers the cluster's nodes and pods.",
 )
 @click.option("--prometheus-url", metavar="URL", help="With --live, query this URL instead of signals.prometheus.url.")
 @live_kubeconfig_option
@@ -98,7 +101,10 @@ def check(  # one for each option
 
 
 def _check_live(probed: Policy, kubeconfig: Path | None, *, fields: dict[str, Any] | None, direct: bool) -> NoReturn:
-    """Probe the signals, print the report (as JSON, merged into `fields`, if given) and exit with its code."""
+    """Probe the signals, print the report and exit with the report's status.
+
+    If `fields` is given, the report is merged into it and printed as JSON.
+    """
     from bayplan import policy_live  # noqa: PLC0415  # the clients of Kubernetes and Prometheus are slow to import
 
     report = policy_live.probe_cluster(probed, kubeconfig, direct=direct)
@@ -110,7 +116,7 @@ def _check_live(probed: Policy, kubeconfig: Path | None, *, fields: dict[str, An
 
 
 def checked_prometheus_url(url: str) -> str:
-    """Return the value of `--prometheus-url` as a policy would hold it."""
+    """Validate `--prometheus-url` and return it in the form that a policy stores."""
     try:
         return Prometheus(url=url).url
     except ValidationError as error:

@@ -1,4 +1,4 @@
-"""`bayplan policy check --live`: probes a policy's signals in a cluster and prints the report; only reads."""
+"""`bayplan policy check --live`: probes a policy's signals in a cluster and prints a report. Read-only."""
 
 import logging
 from contextlib import closing
@@ -26,7 +26,7 @@ from sources.signals.reader import first_and_count
 
 
 def probe_cluster(policy: Policy, kubeconfig: Path | None, *, direct: bool = False) -> Report:
-    """List nodes and pods, and run every query; Bayplan need not be installed."""
+    """List nodes and pods, and run every query. Bayplan does not need to be installed."""
     with cluster_connection(kubeconfig) as api:
         listed = list_cluster(api, kinds=(NODES, LEAN_PODS))
         for kind in MANDATORY_KINDS:

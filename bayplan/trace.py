@@ -49,20 +49,25 @@ _ROWS: Final = (
 
 @click.group()
 def trace() -> None:
-    """Generate workload traces and benchmark plans on them. No cluster is needed."""
+    """Generate workload traces and use them to benchmark the planner.
+
+    A trace is a timeline of workloads that arrive and leave. No cluster is needed.
+    """
 
 
 @trace.command(context_settings={"show_default": True})
 @click.argument("file", type=_OUTPUT)
-@click.option("--nodes", type=click.IntRange(1, MAX_NODES), default=32, help="Number of nodes, each 1 CPU and 1 GiB.")
+@click.option(
+    "--nodes", type=click.IntRange(1, MAX_NODES), default=32, help="Number of nodes, each with 1 CPU and 1 GiB."
+)
 @click.option("--priorities", type=click.IntRange(1, 100), default=4, help="Number of priority classes.")
-@click.option("--gap", metavar="DURATION", default="8s", callback=duration, help="Mean time between arrivals.")
+@click.option("--gap", metavar="DURATION", default="8s", callback=duration, help="Mean time between workload arrivals.")
 @click.option("--duration", "lasts", metavar="DURATION", default="2h", callback=duration, help="Length of the trace.")
-@click.option("--seed", type=click.IntRange(0), default=SEEDS[0], help="The same seed gives the same trace.")
+@click.option("--seed", type=click.IntRange(0), default=SEEDS[0], help="Random seed, for reproducible traces.")
 def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: float, seed: int) -> None:
-    """Write a trace to FILE (`-` for standard output).
+    """Generate a trace and write it to FILE (`-` for standard output).
 
-    On average, its pods request 90% of the cluster's capacity.
+    On average, the pods in the trace request 90% of the cluster's capacity.
     """
     if not 0 < lasts <= min(MAX_SECONDS, gap * _MAX_ARRIVALS):
         allowed = f"at most {MAX_SECONDS / 3600:.0f}h and {_MAX_ARRIVALS:,} times --gap"
@@ -83,13 +88,14 @@ def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: floa
 
 @trace.command(context_settings={"show_default": True})
 @click.argument("file", type=_FILE)
-@click.option("--policy", type=_FILE, help="Also play the trace with Bayplan under this policy.")
+@click.option("--policy", type=_FILE, help="Also run the trace with Bayplan, using this policy.")
 @click.option("--preemption/--no-preemption", default=True, help="Enable kube-scheduler's DefaultPreemption plugin.")
 @click.option("--output", "-o", type=click.Choice(["table", "json"]), default="table", help="Output format.")
 def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> None:
-    """Play the trace in FILE and print usage, latency and deletions.
+    """Run the trace in FILE on a simulated cluster.
 
-    Two hours on 32 nodes take seconds with kube-scheduler alone, and a minute or two with Bayplan.
+    Prints resource usage, scheduling latency and pod deletions. A two-hour trace on 32 nodes takes a few seconds with
+    kube-scheduler alone, and a minute or two with Bayplan.
     """
     try:
         content = read_trace(file)

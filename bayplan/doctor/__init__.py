@@ -1,4 +1,4 @@
-"""`bayplan doctor`: finds what keeps an installation from working. `command.py` lists the checks.
+"""`bayplan doctor`: diagnose problems with an installation. The checks are listed in `command.py`.
 
-It stores nothing in the cluster: its only requests besides GET are SubjectAccessReviews.
+The command stores nothing in the cluster. It only sends GET requests and SubjectAccessReviews.
 """

@@ -61,7 +61,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
 
 
 def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) -> DoctorResult:
-    """Run the checks."""
+    """Run the checks and collect their findings."""
     return DoctorResult(
         {
             name: None
@@ -78,7 +78,7 @@ def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
     except CannotCheckError as problem:
         yield problem.finding
     except Forbidden as problem:
-        yield unchecked(str(problem), "run as a user who has this right")
+        yield unchecked(str(problem), "run as a user who has this permission")
     except ApiError as problem:
         yield unchecked(str(problem), "try again when the API server is healthy: kubectl get --raw '/readyz?verbose'")
 
@@ -87,7 +87,7 @@ def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
 @click.option(
     "--scheduler-config",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="A copy of the KubeSchedulerConfiguration, if the cluster's own kube-scheduler calls the extender.",
+    help="KubeSchedulerConfiguration file to check. Needed if the cluster's own kube-scheduler calls the extender.",
 )
 @click.option("--prometheus-url", metavar="URL", help="Query this URL instead of signals.prometheus.url.")
 @click.option(
@@ -111,9 +111,10 @@ def doctor(
 ) -> None:
     """Diagnose an installation and suggest fixes.
 
-    Prints each finding with its fix, root causes first, and changes nothing. Exits with status 0 if it finds no errors
-    (even with warnings), 9 if it finds an error, 10 if it finds none but some checks could not run, and 5 if the
-    cluster is unreachable.
+    Prints each finding with its fix, root causes first. Nothing in the cluster is changed.
+
+    Exits with status 0 if there are no errors (warnings are allowed), 5 if the cluster is unreachable, 9 if there are
+    errors, and 10 if no errors were found but some checks could not run.
     """
     url = None if prometheus_url is None else checked_prometheus_url(prometheus_url)
     with cluster_connection(kubeconfig) as api:

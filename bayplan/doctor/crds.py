@@ -17,7 +17,7 @@ from sources.signals.reader import first_and_count
 
 OUTLINES: Final = Path(__file__).with_name("crds.json")
 _VERSION: Final = API_VERSION.partition("/")[2]
-_APPLY: Final = "kubectl apply -f deploy/common/crds  # from the release of this command"
+_APPLY: Final = "kubectl apply -f deploy/common/crds  # use the same release as this command"
 
 
 def outline(version: Raw) -> list[str]:
@@ -47,7 +47,10 @@ def render(folder: Path) -> str:
 
 
 def check_crds(installation: InstallationReader) -> Iterator[Finding]:
-    """Find CRDs that are missing or of another release. Releases add fields without changing the API version."""
+    """Report CRDs that are missing or belong to another release.
+
+    Fields are compared, because releases add fields without changing the API version.
+    """
     for name, expected in json.loads(OUTLINES.read_text(encoding="utf-8")).items():
         crd = installation.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
         if crd is None:

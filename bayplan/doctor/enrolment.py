@@ -42,7 +42,7 @@ def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _obstacles(installation: InstallationReader) -> Iterator[tuple[str, str]]:
-    """Yield why enrolment is not in force, each with its fix."""
+    """Yield each reason why enrolment is not active, with its fix."""
     scope = installation.policy.scope
     if SECOND_SCHEDULER not in scope.scheduler_names:
         if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without the label
@@ -68,12 +68,12 @@ def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Ite
         yield "enrolment was stopped by hand", f"bayplan enrolment start --namespace {installation.namespace}"
     elif not scheduler_is_live(installation.api, installation.namespace, now=installation.clock.now()):
         yield (
-            f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler switches admission off",
+            f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler turns enrolment off",
             f"{installation.kubectl} describe deployment/{SECOND_SCHEDULER}",
         )
     elif not (enrolment.admits and enrolment.working):
         yield (
-            f"the descheduler has not seen admission work: {enrolment.message or 'it has not run yet'}",
+            f"the descheduler has not verified the admission policy: {enrolment.message or 'it has not run yet'}",
             "wait for its next run, then see the check `descheduler` and kube-apiserver's --disable-admission-plugins",
         )
 
@@ -89,7 +89,7 @@ def is_installed(installation: InstallationReader) -> bool:
 
 
 def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
-    """Return whether the label on its namespace would bring a pod to the second scheduler."""
+    """Return whether labelling a pod's namespace for enrolment would route the pod to bayplan-scheduler."""
     return (
         pod.scheduler_name == DEFAULT_SCHEDULER
         and pod.owner is not None
@@ -100,7 +100,7 @@ def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
 
 
 def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str:
-    """Return how to enrol the namespaces of these pods."""
+    """Return the instruction for enrolling the namespaces of these pods."""
     unlabelled = sorted({pod.namespace for pod in pods} - set(labelled_namespaces(installation.cluster())))
     if not unlabelled:
         return "get enrolment to work: see the check `scope`"

@@ -19,7 +19,7 @@ class Severity(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """What was observed, and the commands or settings that fix it. Both may have several lines."""
+    """An observation, and the commands or settings that fix it. Either text may span several lines."""
 
     severity: Severity
     seen: str
@@ -27,12 +27,12 @@ class Finding:
 
 
 def error(seen: str, fix: str) -> Finding:
-    """Return a finding that keeps Bayplan from working."""
+    """Return a finding for a problem that keeps Bayplan from working."""
     return Finding(Severity.ERROR, seen, fix)
 
 
 def warning(seen: str, fix: str) -> Finding:
-    """Return a finding that may be intended, or that Bayplan can work around."""
+    """Return a finding for something that may be intentional, or that Bayplan can work around."""
     return Finding(Severity.WARNING, seen, fix)
 
 
@@ -51,7 +51,7 @@ class CannotCheckError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class DoctorResult:
-    """The findings of each check, in the order in which to fix them; None for a skipped check."""
+    """The findings of each check, in the order in which they should be fixed. A skipped check has None."""
 
     checks: Mapping[str, Sequence[Finding] | None]
 

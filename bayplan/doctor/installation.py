@@ -1,4 +1,4 @@
-"""The installation as the checks see it, and the checks that it and its policy exist.
+"""Reads an installation for the checks, and checks that its services and policy exist.
 
 Services are recognised by their command lines, not by object names, so that every layout is read the same way.
 """
@@ -38,7 +38,7 @@ _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob":
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MountedFile:
-    """A file that a container gets from a ConfigMap; `text` is None if the ConfigMap or its key is missing."""
+    """A file that a container mounts from a ConfigMap. `text` is None if the ConfigMap or its key is missing."""
 
     config_map: str
     key: str
@@ -62,12 +62,12 @@ class InstalledContainer:
 
     @property
     def words(self) -> list[str]:
-        """Its command line."""
+        """The container's command line."""
         return [*self.spec.get("command", ()), *self.spec.get("args", ())]
 
     @property
     def service(self) -> str | None:
-        """Which of `EXTENDER`, `DESCHEDULER` and `SCHEDULER` it runs."""
+        """The service that the container runs: `EXTENDER`, `DESCHEDULER` or `SCHEDULER`."""
         if not self.words:  # the image's own command
             return self.spec["name"] if self.spec["name"] in {EXTENDER, DESCHEDULER} else None
         if PurePosixPath(self.words[0]).name == SCHEDULER:
@@ -76,11 +76,11 @@ class InstalledContainer:
 
     @property
     def account(self) -> str:
-        """The name of its ServiceAccount."""
+        """The name of the container's ServiceAccount."""
         return str(self.pod_spec.get("serviceAccountName") or "default")
 
     def option(self, flag: str, default: str = "") -> str:
-        """Return a setting from its last flag, else from its `BAYPLAN_*` variable, else the default."""
+        """Return a setting from the command line (the last flag wins), its `BAYPLAN_*` variable, or `default`."""
         variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
         values = [default, *(one.get("value", default) for one in self.spec.get("env", ()) if one["name"] == variable)]
         for word, following in zip(self.words, [*self.words[1:], default], strict=False):
@@ -138,7 +138,7 @@ class InstallationReader:
 
     @cached_property
     def containers(self) -> list[InstalledContainer]:
-        """The containers in the namespace that run one of the services."""
+        """The containers in Bayplan's namespace that run the extender, descheduler or scheduler."""
         found = []
         for kind, api_version in _WORKLOADS.items():
             for raw in self.items(api_version, f"{kind}s"):
@@ -148,7 +148,7 @@ class InstallationReader:
         return [one for one in found if one.service]
 
     def running(self, *services: str) -> list[InstalledContainer]:
-        """Return the containers of these services; raise `CannotCheckError` if there are none."""
+        """Return the containers that run the given services, or raise `CannotCheckError` if there are none."""
         found = [one for one in self.containers if one.service in services]
         if not found:
             raise CannotCheckError("a service that this check needs is not installed", "see the check `installation`")
@@ -216,7 +216,7 @@ class InstallationReader:
             return cluster
 
     def cluster(self, *needed: str) -> Cluster:
-        """Return the cluster, in which the needed kinds must be readable."""
+        """Return the cluster's objects, or raise `CannotCheckError` if a required kind cannot be read."""
         for kind in needed:
             if cause := self._listed.unreadable.get(kind):
                 raise CannotCheckError(f"{kind} cannot be listed: {cause}", f"run as a user who may list {kind}")
@@ -224,7 +224,7 @@ class InstallationReader:
 
 
 def check_installed(installation: InstallationReader) -> Iterator[Finding]:
-    """Find a service that is missing, or installed twice."""
+    """Report a service that is missing or installed more than once."""
     for service in (EXTENDER, DESCHEDULER):
         names = [str(one) for one in installation.containers if one.service == service]
         if not names:

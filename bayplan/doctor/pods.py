@@ -1,4 +1,4 @@
-"""Checks that the pods in scope are placed through the extender, and that any of them could be evicted."""
+"""Checks that the pods in scope are scheduled through the extender, and that at least one could be evicted."""
 
 import math
 from collections.abc import Iterator, Sequence
@@ -53,7 +53,7 @@ def _named(pods: Sequence[Pod]) -> str:
 
 
 def check_scheduler_names(installation: InstallationReader) -> Iterator[Finding]:
-    """Find names in `scope.schedulerNames` that belong to no scheduler with the extender."""
+    """Report schedulers in `scope.schedulerNames` that do not call the extender."""
     scope = PodScope.of(installation.policy.scope, installation.namespace)
     ours = extended_schedulers(installation)
     for name in installation.policy.scope.scheduler_names:
@@ -68,7 +68,7 @@ def check_scheduler_names(installation: InstallationReader) -> Iterator[Finding]
 
 
 def check_placed(installation: InstallationReader) -> Iterator[Finding]:
-    """Find pods in scope that no scheduler has tried, and pods that the policy names but another scheduler places."""
+    """Report pods in scope that no scheduler has tried to place, and selected pods that use another scheduler."""
     wanted, now, live = installation.policy.scope, installation.cluster(PODS).now, _live(installation)
     scope = PodScope.of(wanted, installation.namespace, installation.cluster())
     untried = (pod for pod in live if pod.node is None and not pod.gated and not pod.unscheduled)
@@ -82,13 +82,13 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
     explicit = wanted.namespaces.include or scope.selector.requirements
     if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
         yield warning(
-            f"another scheduler places {_named(others)}, which the scope's namespaces and podSelector cover",
+            f"another scheduler places {_named(others)}, despite a match with the scope's namespaces and podSelector",
             "\n".join(scheduler_steps(installation, others)),
         )
 
 
 def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
-    """Find pods that may take the room that a plan reserves, because their scheduler is not in scope."""
+    """Report pods that could take capacity reserved by a plan, because their scheduler is not in scope."""
     scope = PodScope.of(installation.policy.scope, installation.namespace)
     if not installation.policy.plan.active or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
         return
@@ -98,13 +98,17 @@ def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
         if next_scheduler(pod, installation.cluster()) == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
     ]:
         yield warning(
-            f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, which ends it",
+            f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, "
+            "which would end the plan",
             "\n".join(scheduler_steps(installation, others)),
         )
 
 
 def check_bypassed(installation: InstallationReader) -> Iterator[Finding]:
-    """Find pods that were bound while no replica received a call; with `ignorable`, kube-scheduler only logs that."""
+    """Report pods that were scheduled without any call to the extender.
+
+    With `ignorable` set, kube-scheduler only logs a failed call, so this is easy to miss.
+    """
     if any(one.samples is None or one.total("request_seconds_count") for one in installation.replicas):
         return
     names = {one.name for one in installation.replicas}
@@ -121,13 +125,13 @@ def check_bypassed(installation: InstallationReader) -> Iterator[Finding]:
         pod for pod in _live(installation) if since < (pod.bound_at or 0) < until and scope.exemption(pod) is None
     ]:
         yield error(
-            f"the extender has had no call, although pods in scope were placed while it ran: {_named(bound)}",
+            f"the extender was never called, although pods in scope were placed while it ran: {_named(bound)}",
             "check that kube-scheduler uses this configuration, and read its log for a wrong address or certificate",
         )
 
 
 def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
-    """Find a policy under which no pod passes the rails, ignoring temporary refusals."""
+    """Report a policy under which the safety rails would never let any pod be evicted."""
     policy = installation.policy
     if policy.eviction.paused:
         yield warning("evictions are paused", "set `eviction.paused: false` in the policy")
@@ -138,7 +142,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
         yield warning(
-            "only pods of other schedulers could be evicted: they are observed, but enforcing leaves them alone",
+            "only pods of other schedulers could be evicted: they are observed, but never evicted in enforce mode",
             f"before you enforce, {_fix(installation, pods, context)}",
         )
         return
@@ -170,7 +174,10 @@ def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
 
 
 def _fix(installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
-    """Return every step that the pod closest to being evictable needs, so that no fix uncovers another refusal."""
+    """Return the steps that would make the least-blocked pod evictable.
+
+    All steps are listed at once, so that applying one fix does not just reveal the next refusal.
+    """
     scope = PodScope.of(installation.policy.scope, installation.namespace, context.cluster)
     eligible = (pod for pod in pods if can_be_in_scope(pod, scope))
     by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}

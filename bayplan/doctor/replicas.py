@@ -19,9 +19,10 @@ _PREFIX: Final = "bayplan_extender_"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReplicaStatus:
-    """One replica's answers. If `failure` is set, `samples` is None and `readyz` may be empty.
+    """The `/readyz` and `/metrics` responses of one extender replica.
 
-    `remarks_failure` says why its remarks could not be read, though it has some.
+    If `failure` is set, `samples` is None and `readyz` may be empty. `remarks_failure` is set if the replica reports
+    problems whose details could not be read.
     """
 
     name: str
@@ -36,7 +37,7 @@ class ReplicaStatus:
         return [text for text in self.readyz.get("remarks", ()) if text != REMARKS_WITHHELD]
 
     def series(self, name: str) -> list[Sample]:
-        """Return the samples of a metric, named without the extender's prefix."""
+        """Return the samples of a metric, given its name without the extender's prefix."""
         return [one for one in self.samples or () if one.name == _PREFIX + name]
 
     def total(self, name: str, **labels: str) -> float:
@@ -45,13 +46,16 @@ class ReplicaStatus:
 
 
 def read_replicas(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[ReplicaStatus]:
-    """Ask all replicas at once, so that their timeouts do not add up."""
+    """Query all replicas in parallel, so that their timeouts do not add up."""
     with ThreadPoolExecutor() as pool:
         return list(pool.map(partial(_read_with_remarks, get_page), pods))
 
 
 def _read_with_remarks(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
-    """Forward a port only for withheld remarks, so that `pods/proxy` is enough for a healthy replica."""
+    """Read a replica's status, using port forwarding only if the replica withholds details of its problems.
+
+    Permission on `pods/proxy` is therefore enough to check a healthy replica.
+    """
     status = _read(get_page, pod)
     if REMARKS_WITHHELD not in status.readyz.get("remarks", ()):
         return status

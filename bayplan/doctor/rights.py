@@ -1,6 +1,6 @@
-"""The rights that each ServiceAccount needs under the installed policy, checked by SubjectAccessReview.
+"""Checks by SubjectAccessReview that each ServiceAccount has the permissions that the installed policy requires.
 
-Rights for unused options are not checked, since an installation may omit them.
+Permissions for unused features are not checked, since an installation may omit them.
 """
 
 import zlib
@@ -31,7 +31,10 @@ _PARALLEL: Final = 8
 
 @dataclass(frozen=True, slots=True)
 class NeededRight:
-    """A verb on a resource, written as for kubectl (`resource.group/subresource`); no namespace means all."""
+    """A permission: a verb on a resource, in kubectl's notation (`resource.group/subresource`).
+
+    Without a namespace, the permission is needed in all namespaces.
+    """
 
     verb: str
     resource: str
@@ -39,7 +42,7 @@ class NeededRight:
     name: str = ""
 
     def attributes(self) -> dict[str, str]:
-        """Return it as the `resourceAttributes` of a review."""
+        """Return the permission as the `resourceAttributes` of a SubjectAccessReview."""
         qualified, _, subresource = self.resource.partition("/")
         resource, _, group = qualified.partition(".")
         what = {"group": group, "resource": resource, "subresource": subresource}
@@ -63,7 +66,7 @@ def _common_rights(policy: Policy) -> Iterator[NeededRight]:
 
 
 def extender_rights(policy: Policy, own: str) -> Iterator[NeededRight]:
-    """Yield what an extender in the namespace `own` needs."""
+    """Yield the permissions needed by an extender installed in the namespace `own`."""
     yield from _rights("list watch", "nodes", "pods")
     yield from _common_rights(policy)
     for resource in ("evictionrecords", "placementplans", "planslots"):
@@ -112,7 +115,10 @@ def _election_rights(namespace: str, lease: str) -> list[NeededRight]:
 
 
 def _scheduler_rights(installation: InstallationReader, container: InstalledContainer) -> Iterator[NeededRight]:
-    """Yield the main rights of each built-in role that kube-scheduler is bound to; the rest vary with its version."""
+    """Yield the main permissions of each built-in role that kube-scheduler is bound to.
+
+    The other permissions vary between Kubernetes versions.
+    """
     yield from _rights("list watch", "nodes", "pods", "persistentvolumes", "storageclasses.storage.k8s.io")
     yield from (NeededRight("create", "pods/binding"), NeededRight("patch", "pods/status"))
     yield from (NeededRight("delete", "pods"), NeededRight("update", "persistentvolumeclaims"))
@@ -144,7 +150,7 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
 
 
 def check_rights(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
-    """Find what the ServiceAccounts of one service lack."""
+    """Report the permissions that a service's ServiceAccounts lack."""
     for container in installation.running(EXTENDER, DESCHEDULER, SCHEDULER):
         if container.service != service:
             continue
@@ -153,7 +159,7 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
             answers = list(pool.map(partial(is_allowed, installation, account), needed))
         missing = _merged([right for right, allowed in zip(needed, answers, strict=True) if not allowed])
         if missing:
-            seen = (f"ServiceAccount {account} lacks rights that the {service} needs:", *map(_describe, missing))
+            seen = (f"ServiceAccount {account} lacks permissions for the {service}:", *map(_describe, missing))
             grants = _grants(missing, container, installation.namespace)
             yield error("\n".join(seen), "\n".join(("add them to your manifests, or grant them now:", *grants)))
         # A review only looks at the name, so it succeeds even for a deleted account.
@@ -162,7 +168,7 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
 
 
 def is_allowed(installation: InstallationReader, account: str, right: NeededRight) -> bool:
-    """Return whether a ServiceAccount in the namespace of Bayplan has a right."""
+    """Return whether a ServiceAccount in Bayplan's namespace has a permission."""
     spec = {
         "user": f"system:serviceaccount:{installation.namespace}:{account}",
         "groups": [
@@ -177,7 +183,7 @@ def is_allowed(installation: InstallationReader, account: str, right: NeededRigh
 
 
 def _merged(rights: Sequence[NeededRight]) -> list[NeededRight]:
-    """Merge the verbs of each resource, then the resources with the same verbs, into comma-separated lists."""
+    """Group permissions for display: first the verbs of each resource, then resources with the same verbs."""
     verbs: dict[NeededRight, list[str]] = {}
     for right in rights:
         verbs.setdefault(replace(right, verb=""), []).append(right.verb)

@@ -1,4 +1,4 @@
-"""Checks the KubeSchedulerConfiguration, by itself and against what the extender has measured."""
+"""Checks the KubeSchedulerConfiguration for mistakes, and compares it with the extender's metrics."""
 
 import math
 import re
@@ -33,7 +33,7 @@ class _ConfigurationPart(BaseModel):
 
 
 class ExtenderEntry(_ConfigurationPart):
-    """An entry of `extenders`, with kube-scheduler's defaults; `http_timeout` is in seconds."""
+    """An entry in kube-scheduler's `extenders` list, with its defaults. `http_timeout` is in seconds."""
 
     url_prefix: str = ""
     filter_verb: str = ""
@@ -54,7 +54,7 @@ class ExtenderEntry(_ConfigurationPart):
 
 
 class ProfileEntry(_ConfigurationPart):
-    """An entry of `profiles`."""
+    """An entry in kube-scheduler's `profiles` list."""
 
     scheduler_name: str = "default-scheduler"
     percentage_of_nodes_to_score: int | None = None
@@ -63,7 +63,7 @@ class ProfileEntry(_ConfigurationPart):
 
 
 class LeaderElectionEntry(_ConfigurationPart):
-    """The Lease by which kube-scheduler's replicas elect one."""
+    """The Lease that kube-scheduler's replicas use for leader election."""
 
     leader_elect: bool = True
     resource_namespace: str = "kube-system"
@@ -71,7 +71,7 @@ class LeaderElectionEntry(_ConfigurationPart):
 
 
 class KubeSchedulerConfiguration(_ConfigurationPart):
-    """The fields that matter to Bayplan; `origin` says where they were read."""
+    """The parts of kube-scheduler's configuration that matter to Bayplan. `origin` names their source."""
 
     origin: str
     extenders: tuple[ExtenderEntry, ...] = ()
@@ -80,7 +80,7 @@ class KubeSchedulerConfiguration(_ConfigurationPart):
     leader_election: LeaderElectionEntry = LeaderElectionEntry()
 
     def fix(self, change: str) -> str:
-        """Return the instruction to make a change; kube-scheduler reads its configuration only when it starts."""
+        """Return instructions for a configuration change, which takes effect only when kube-scheduler restarts."""
         return f"in {self.origin}, {change}; then restart kube-scheduler"
 
 
@@ -132,7 +132,7 @@ def configurations(installation: InstallationReader) -> Iterator[KubeSchedulerCo
 
 
 def _entries(installation: InstallationReader, configuration: KubeSchedulerConfiguration) -> list[ExtenderEntry]:
-    """Return the entries that call Bayplan, recognised by port and path, or by name."""
+    """Return the `extenders` entries that point to Bayplan, recognised by port and path or by name."""
     ends = tuple(f":{one.option('--port', '8888')}/v1" for one in installation.running(EXTENDER))
     urls = ((one, one.url_prefix.rstrip("/")) for one in configuration.extenders)
     return [one for one, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]
@@ -161,7 +161,7 @@ def _entry_faults(entry: ExtenderEntry) -> Iterator[tuple[str, str]]:
     for verb, given, effect in (
         ("filter", entry.filter_verb, "no node is filtered out for congestion, steering or plans"),
         ("prioritize", entry.prioritize_verb, "nodes with headroom are not preferred"),
-        ("preempt", entry.preempt_verb, "pods preempt others for nodes that the filter then refuses"),
+        ("preempt", entry.preempt_verb, "pods may be preempted on nodes that the filter then rejects"),
     ):
         if given != verb:
             yield f"{verb}Verb is {repr(given) if given else 'not set'}: {effect}", f"set `{verb}Verb: {verb}`"
@@ -204,7 +204,7 @@ def _late_calls(replica: ReplicaStatus, timeout: float, configuration: KubeSched
         enough = max(0.5, 2 * timeout, 2 * mean, 2 * high if math.isfinite(high) else _DEFAULT_TIMEOUT)
         seen = (
             f"httpTimeout is {timeout * 1000:g}ms, and {calls - within.get(low, 0):.0f} of {calls:.0f} {verb} calls "
-            f"to {replica.name} took over {low * 1000:g}ms (mean of all: {mean * 1000:.1f}ms)"
+            f"to {replica.name} took over {low * 1000:g}ms (overall mean: {mean * 1000:.1f}ms)"
         )
         fix = "give the extender more CPU, or " + configuration.fix(f"set `httpTimeout: {enough * 1000:.0f}ms`")
         if not math.isfinite(high):  # no timeout is above the histogram's last bucket
@@ -216,13 +216,13 @@ def _late_calls(replica: ReplicaStatus, timeout: float, configuration: KubeSched
 
 
 def nodes_searched(percentage: int, nodes: int) -> int:
-    """Return how many feasible nodes kube-scheduler looks for; 0 % is its adaptive default."""
+    """Return how many feasible nodes kube-scheduler looks for. A percentage of 0 selects its adaptive default."""
     effective = percentage or max(5, 50 - nodes // 125)
     return min(nodes, max(_ALWAYS_SEARCHED, nodes * effective // 100))
 
 
 def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
-    """Find a `percentageOfNodesToScore` under which a planned node may not be offered to the extender."""
+    """Report a `percentageOfNodesToScore` so low that a plan's target node may never reach the extender."""
     if not installation.policy.plan.active or installation.policy.plan.nominate:
         return
     nodes = len(installation.cluster(NODES).nodes)
@@ -241,7 +241,10 @@ def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:
-    """Find calls with whole nodes, which show the configuration in force even where its file cannot be read."""
+    """Report filter calls that carried full Node objects.
+
+    They show that `nodeCacheCapable` is false, even if kube-scheduler's configuration file cannot be read.
+    """
     whole = sum(one.total("whole_object_requests_total", verb="filter") for one in installation.replicas)
     calls = sum(one.total("request_seconds_count", verb="filter") for one in installation.replicas)
     if whole:

@@ -15,7 +15,7 @@ _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 
 
 def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
-    """Find rules that only kube-scheduler has, and rules that only the policy states."""
+    """Report scheduling constraints that differ between kube-scheduler's profiles and the policy."""
     stated = {profile.scheduler_name: profile for profile in installation.policy.scheduler.profiles}
     found = {
         entry.scheduler_name: (_hard_rules(entry, configuration.origin), configuration.origin)
@@ -36,7 +36,7 @@ def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
         elif needless := [field for field in known if field not in actual]:
             yield warning(
                 f"the policy states {' and '.join(needless)} that the profile {name} in {origin} does not have: "
-                "destinations are refused for nothing",
+                "valid destination nodes are rejected",
                 fix,
             )
     if absent := sorted(stated.keys() - found.keys()):
@@ -44,7 +44,7 @@ def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _hard_rules(entry: ProfileEntry, origin: str) -> SchedulerProfile:
-    """Return what the policy would say about a profile.
+    """Convert a kube-scheduler profile to the equivalent entry of the policy's `scheduler.profiles`.
 
     Raises:
         CannotCheckError: a plugin's arguments are malformed.
@@ -72,7 +72,7 @@ def _hard_rules(entry: ProfileEntry, origin: str) -> SchedulerProfile:
 
 
 def _arguments(entry: ProfileEntry, plugin: str) -> Mapping[str, Any]:
-    """Return the arguments of a plugin; none if the profile has switched its filter off."""
+    """Return a plugin's arguments, or no arguments if the profile disables the plugin's filter."""
     for point in ("filter", "multiPoint"):
         plugins = entry.plugins.get(point) or {}
         if any(one.get("name") == plugin for one in plugins.get("enabled") or ()):

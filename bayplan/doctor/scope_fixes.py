@@ -1,4 +1,4 @@
-"""The steps that bring pods into scope. They never put a scheduler into scope that does not call the extender."""
+"""Instructions for bringing pods into scope. They only add a scheduler to the scope if it calls the extender."""
 
 from collections.abc import Iterator, Sequence
 
@@ -22,7 +22,7 @@ def extended_schedulers(installation: InstallationReader) -> list[str]:
 
 
 def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iterator[str]:
-    """Yield the steps after which the pods' scheduler is in scope and calls the extender."""
+    """Yield the steps that put these pods on a scheduler that is in scope and calls the extender."""
     in_scope, used = installation.policy.scope.scheduler_names, sorted({pod.scheduler_name for pod in pods})
     try:
         extended = extended_schedulers(installation)
@@ -47,7 +47,7 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
 
 
 def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod]) -> Iterator[str]:
-    """Yield the steps that bring a pod into scope; its namespace must not be excluded."""
+    """Yield the steps that bring a pod into scope. The pod's namespace must not be excluded."""
     scope, affected = PodScope.of(installation.policy.scope, installation.namespace), {pod.uid: pod}
     if not scope.scope.namespaces.cover(pod.namespace):
         yield f"add `{pod.namespace}` to `scope.namespaces.include` in the policy"
@@ -60,7 +60,7 @@ def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod])
 
 
 def can_be_in_scope(pod: Pod, scope: PodScope) -> bool:
-    """Return false for the pods that are always exempt, and for those of excluded namespaces."""
+    """Return whether a pod could be in scope: it is neither always exempt nor in an excluded namespace."""
     exemption = scope.exemption(pod)
     by_setting = exemption is None or exemption.startswith("out of scope")
     return by_setting and pod.namespace not in scope.scope.namespaces.exclude

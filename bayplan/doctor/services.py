@@ -1,4 +1,4 @@
-"""Checks that the extender and the descheduler run, and run the installed policy."""
+"""Checks that the extender and the descheduler are running and use the installed policy."""
 
 import re
 from collections.abc import Iterator
@@ -23,7 +23,7 @@ _EXIT_CODES: Final[dict[int, str]] = {
     Exit.USAGE: "wrong arguments, or no solver in the image",
     Exit.BAD_POLICY: "the policy is invalid",
     Exit.NO_LEASE: "another descheduler leads",
-    Exit.UNREACHABLE: "the API server is unreachable, or a right is missing",
+    Exit.UNREACHABLE: "the API server is unreachable, or a permission is missing",
     Exit.NO_SIGNALS: "Prometheus or metrics-server cannot be read",
 }
 
@@ -38,7 +38,7 @@ def _age(installation: InstallationReader, raw: Raw) -> float:
 
 
 def _pod_troubles(pod: Raw) -> Iterator[str]:
-    """Yield the reasons in a pod's status why it is not running."""
+    """Yield the reasons why a pod is not running, according to its status."""
     if unscheduled := _condition(pod, "PodScheduled", "False"):
         yield f"not scheduled: {unscheduled.get('message') or unscheduled.get('reason')}"
     for status in pod["status"].get("containerStatuses", ()):
@@ -52,7 +52,10 @@ def _pod_troubles(pod: Raw) -> Iterator[str]:
 
 
 def _on_lost_node(pod: Raw) -> bool:
-    """Return whether the node controller has marked a pod not Ready; unlike a kubelet, it leaves ContainersReady."""
+    """Return whether a pod is not Ready because its node is lost.
+
+    The node controller then clears Ready but leaves ContainersReady true, which a kubelet would not do.
+    """
     marked = _condition(pod, "Ready", "False") and _condition(pod, "ContainersReady")
     return bool(marked) and not pod["spec"].get("readinessGates")
 
@@ -89,7 +92,7 @@ def check_extender(installation: InstallationReader) -> Iterator[Finding]:
         if unknown := sorted(running - {one.name for one in installation.replicas}):
             yield unchecked(
                 f"the admin port of {', '.join(unknown)} was not found",
-                "as shipped, name the container `extender` and the port `admin`, and keep the pods' component label",
+                "name the container `extender` and the port `admin`, and keep the pods' default component label",
             )
     lost = {pod["metadata"]["name"] for pod in installation.pods if _on_lost_node(pod)}
     for replica in installation.replicas:
@@ -109,7 +112,7 @@ def _logs(installation: InstallationReader, replica: ReplicaStatus) -> str:
 
 
 def _silent(installation: InstallationReader, replica: ReplicaStatus) -> Finding:
-    """Use its Lease to distinguish a dead replica from one that the API server cannot reach."""
+    """Diagnose a replica that does not respond. Its Lease shows whether it is dead or only unreachable."""
     leases = f"/apis/coordination.k8s.io/v1/namespaces/{installation.namespace}/leases"
     lease = installation.find(f"{leases}/bayplan-extender-{replica.name}")
     if lease is None or installation.clock.now() - written_at(lease) > lease["spec"]["leaseDurationSeconds"]:
@@ -126,17 +129,19 @@ def _silent(installation: InstallationReader, replica: ReplicaStatus) -> Finding
 
 
 def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]:
-    """Find replicas that do not run the installed policy, and report their remarks."""
+    """Report replicas that do not use the installed policy, and any problems that the replicas report."""
     answered = [one for one in installation.replicas if one.readyz]
     hashes = {one.name: one.readyz.get("policyHash") for one in answered}
     if behind := [name for name, digest in hashes.items() if digest != installation.loaded.hash]:
         differ = len(set(hashes.values())) > 1
-        head = "the extender's replicas differ in policy" if differ else "the extender runs a different policy"
+        head = "the extender's replicas run different policies" if differ else "the extender runs a different policy"
         lines = (f"{name} has {digest}" for name, digest in hashes.items())
-        release = "" if differ else "\nif this persists, use the installed release's doctor: hashes include defaults"
+        release = (
+            "" if differ else "\nif this persists, run the installed release's doctor, as the hash depends on defaults"
+        )
         yield error(
             "\n".join((f"{head}; {installation.policy_file} has {installation.loaded.hash}", *lines)),
-            "a change may take two minutes to arrive; then: "
+            "a change may take two minutes to arrive; if it does not: "
             f"{installation.kubectl} delete pod {' '.join(behind)}{release}",
         )
     remarks = {text: one for one in answered for text in one.remarks if not about_signals(text, installation.policy)}
@@ -144,7 +149,7 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
 
 
 def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
-    """Find a CronJob that is suspended or fails, or a loop whose pods do not run."""
+    """Report a descheduler CronJob that is suspended or failing, or a Deployment whose pods are not running."""
     for container in installation.running(DESCHEDULER):
         yield from (_check_cron_job if container.kind == "cronjob" else _check_pods)(installation, container)
 
@@ -207,7 +212,7 @@ def _period(installation: InstallationReader, container: InstalledContainer) -> 
 
 
 def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
-    """Find a last run that is missing, overdue, used a different policy, or could not read everything."""
+    """Report a descheduler run that is missing or overdue, used a different policy, or had unreadable inputs."""
     container = min(installation.running(DESCHEDULER), key=lambda one: _period(installation, one))
     overdue = max(_LEAST_OVERDUE, _MISSED_RUNS * _period(installation, container))
     logs = f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
@@ -227,7 +232,7 @@ def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
         yield warning("\n".join(("the descheduler's last run reported:", *troubles)), logs)
     if run.get("policyHash") != installation.loaded.hash:
         yield warning(
-            f"the descheduler's last run had policy {run.get('policyHash')}; "
+            f"the descheduler's last run used policy {run.get('policyHash')}; "
             f"{installation.policy_file} has {installation.loaded.hash}",
             f"wait for its next run; if this persists: {logs}",
         )

@@ -1,4 +1,4 @@
-"""Checks the policy's queries as `policy check --live` does, and the clocks behind the samples' timestamps."""
+"""Checks the policy's queries as `policy check --live` does, and looks for clock skew that affects samples."""
 
 from collections.abc import Iterator
 from contextlib import closing
@@ -27,23 +27,24 @@ _SYNCHRONISE: Final = "synchronise that host and the control plane: timedatectl 
 _FORWARD: Final = "forward Prometheus' port, then: bayplan doctor --prometheus-url http://127.0.0.1:PORT"
 _FIXES: Final = {
     "gave 0 series": "scrape the exporter of this metric, or correct the query's metric name and labels",
-    "of this cluster": "make the series carry the cluster's names; for nodes, put that label in `signals.nodeLabel`",
+    "of this cluster": "label the series with this cluster's object names; set `signals.nodeLabel` to the node label",
     "no fresh sample": "repair the scrape of these targets, or raise `signals.staleAfter`",
-    "no series for": "run and scrape the exporter for these too",
+    "no series for": "run and scrape the exporter for the missing objects too",
 }
 
 
 def about_signals(remark: str, policy: Policy) -> bool:
-    """Return whether a remark in the extender's `/readyz` is about a query or its source."""
+    """Return whether a problem listed in the extender's `/readyz` concerns a query or its data source."""
     names = ("signals", "slo/", *(f"{name}." for name in policy.signals.resources))
     sources = ("Prometheus", "metrics-server", "signals.prometheus", policy.signals.prometheus.url)
     return remark.startswith(names) or any(word in remark for word in sources)
 
 
 def _from_here(installation: InstallationReader) -> Policy:
-    """Return the policy for queries from this machine.
+    """Return a copy of the policy that is safe for running queries from this machine.
 
-    Its files are paths in the pods. Read here, they would let a ConfigMap send any local file to any server.
+    The policy's file paths refer to files in the pods. Reading those paths locally would let a ConfigMap send any local
+    file to any server.
     """
     url = installation.prometheus_url or installation.policy.signals.prometheus.url
     return with_prometheus(installation.policy, url=url, bearer_token_file=None, basic_auth=None, ca_file=None)
@@ -66,7 +67,7 @@ def _remarks(installation: InstallationReader, replica: ReplicaStatus) -> list[s
 
 
 def _probes_passed(installation: InstallationReader) -> bool:
-    """Return whether the extender's own probes found nothing, which also rules out harmful clock skew."""
+    """Return whether the extender's own probes found no problems, which also rules out harmful clock skew."""
     replicas = _probing_replicas(installation)
     doubtful = any(one.remarks_failure for one in installation.replicas) or any(
         _remarks(installation, one) for one in replicas
@@ -157,7 +158,10 @@ def _stamps(lease: Raw) -> list[str]:
 
 
 def written_at(lease: Raw) -> float:
-    """Return when a Lease was renewed: by the API server's clock where `managedFields` has it, else its holder's."""
+    """Return when a Lease was renewed.
+
+    The API server's timestamp in `managedFields` is preferred to the one written by the Lease's holder.
+    """
     return unix_seconds(max(_stamps(lease), default=lease["spec"]["renewTime"]))
 
 
@@ -177,5 +181,5 @@ def check_node_clocks(installation: InstallationReader) -> Iterator[Finding]:
     if unknown := sorted(name for name, node in nodes.items() if node.ready and name not in known):
         yield unchecked(
             f"no Lease shows the clock of node {first_and_count(unknown)}",
-            "compare `date` there with the control plane's, then use --skip clocks",
+            "compare `date` on those nodes and on the control plane, then use --skip clocks",
         )

@@ -1,4 +1,4 @@
-"""Passes on a pause, and a state in the descheduler's report that keeps it from evicting."""
+"""Reports a pause, or any state in the descheduler's report that prevents evictions."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -13,20 +13,23 @@ from sources.kube.custom_resources import reports_path
 _FIXES: Final[dict[str, str]] = {
     State.POLICY_REJECTED: "correct the policy; `bayplan policy check` prints every error",
     State.NO_RIGHT_TO_EVICT: "grant `create` on pods/eviction: apply the manifests, or upgrade the chart",
-    State.BLIND: "repair what the cause names; evictions then resume",
-    State.STOPPED: "the cause names a rail; docs/reference/rails.md says what lifts it",
+    State.BLIND: "fix the reported cause; evictions will then resume",
+    State.STOPPED: "see docs/reference/rails.md for how to clear the rail that stopped evictions",
 }
 
 
 def check_pause(reader: InstallationReader) -> Iterator[Finding]:
-    """Mention a `bayplan pause`, which is intended and so no problem."""
+    """Report an active `bayplan pause` as a note, since it is intentional."""
     if lease := reader.find(leases.leases_path(reader.namespace, leases.PAUSE)):
         seen = f"evictions are {leases.decode_pause(lease)}"
-        yield Finding(Severity.NOTE, seen, f"none is needed; to end it: bayplan resume -n {reader.namespace}")
+        yield Finding(Severity.NOTE, seen, f"no action needed; to resume: bayplan resume -n {reader.namespace}")
 
 
 def check_state(reader: InstallationReader) -> Iterator[Finding]:
-    """Find a descheduler that runs but neither acts nor observes. It is a warning, as the report may be outdated."""
+    """Report a descheduler that is running but can neither evict nor observe.
+
+    This is only a warning, because the descheduler's report may be out of date.
+    """
     status = (reader.find(reports_path(reader.namespace, reporting.NAME)) or {}).get("status", {})
     state, cause = status.get("state", ""), status.get("cause", "")
     reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())

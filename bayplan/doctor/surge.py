@@ -58,6 +58,6 @@ def check_detached(installation: InstallationReader) -> Iterator[Finding]:
     ]
     if overdue:
         yield error(
-            f"still detached after the deadline of the move, which blocks drains: {first_and_count(sorted(overdue))}",
+            f"pods still detached after their move's deadline are blocking drains: {first_and_count(sorted(overdue))}",
             f"bayplan give-back --namespace {installation.namespace}",
         )

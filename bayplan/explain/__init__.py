@@ -1,1 +1,1 @@
-"""`bayplan explain`: gathers the inputs of a decision, asks the code that makes it, and prints the answer."""
+"""`bayplan explain`: gathers a decision's inputs, runs the real decision code on them, and prints the result."""

@@ -26,7 +26,7 @@ MOST_PODS: Final = 20  # per workload; each one requires listing the pods on its
 
 
 def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
-    """Explain where a pod may go, and why it is pending or whether it is evicted."""
+    """Explain which nodes accept a pod, and why it is pending or whether it would be evicted."""
     cluster, scheduler = inputs.find("pod", namespace, name), inputs.loaded.policy.scheduler
     pods = cluster.pods.values()
     pod = next((one for one in pods if (one.namespace, one.name) == (namespace, name)), None)
@@ -56,7 +56,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
 
 
 def explain_node(inputs: Inputs, name: str) -> Json:
-    """Explain whether a node takes pods, and which of its pods could be evicted."""
+    """Explain whether a node accepts new pods, and which of its pods could be evicted."""
     cluster = inputs.find("node", "", name)
     if name not in cluster.nodes:
         raise click.UsageError(f"there is no node {name}")
@@ -105,7 +105,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
 
 
 def explain_eviction(inputs: Inputs, uid: str) -> Json:
-    """Explain each attempt to evict a pod, given by its UID or by a record's name."""
+    """Explain each attempt to evict a pod, identified by its UID or by the name of an eviction record."""
     found = [one for one in inputs.records if uid in {one.name, one.pod_uid}]
     if RECORDS in inputs.missing:
         raise ClusterUnreachable(inputs.missing[RECORDS])
@@ -152,7 +152,7 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
 
 
 def _evictions(case: EvictionCase, pods: Sequence[Pod]) -> list[Json]:
-    """Evaluate several pods. Eviction candidates come first, in the order of their rank."""
+    """Evaluate several pods for eviction. Candidates come first, ordered by rank."""
     found = (_eviction(case, pod) for pod in pods)
     return sorted(found, key=lambda one: (min((rule["rank"] for rule in one["rules"]), default=math.inf), one["pod"]))
 
@@ -173,7 +173,10 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
 
 
 def _surge(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Json | None:
-    """Say whether a pod is detached or could surge; None where surging is off and has left no mark."""
+    """Describe whether a pod is detached or could be moved by a surge.
+
+    Return None if surges are disabled and the pod is not detached.
+    """
     if pod.detached is None and not case.context.policy.eviction.surge.enabled:
         return None
     until = None if pod.detached is None else rfc3339(pod.detached.deadline)
@@ -207,7 +210,7 @@ def _slack_series(case: EvictionCase, pod: Pod) -> Iterator[Json]:
 def _node_series(
     case: EvictionCase, node: str, *, pod: Pod | None, traces: Mapping[str, Traces | None]
 ) -> Iterator[Json]:
-    """Yield each resource's score on a node, and the pod's part of it."""
+    """Yield each resource's score on a node, and the pod's contribution to that score."""
     if case.analysis is None or node not in case.measured:
         return
     saturation, full = case.analysis.contention.saturation, 1 - case.context.policy.buoyancy.deschedule_below
@@ -226,9 +229,10 @@ def _pod_history(analysis: SignalAnalysis, traces: Traces, resource: str, pod: s
 
 
 def _last_run(inputs: Inputs, field: str, name: str, *, around: Collection[str] = ()) -> Json | None:
-    """Return the descheduler's last cycle with its decisions about one object.
+    """Return the descheduler's last cycle, keeping only its decisions about one object.
 
-    Refusals without a candidate, such as for coverage, are kept if they are about a node or workload in `around`.
+    Refusals that name no pod, such as those for low signal coverage, are kept if they concern a node or workload in
+    `around`.
     """
 
     def concerns(one: Json) -> bool:

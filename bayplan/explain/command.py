@@ -34,7 +34,7 @@ _PARALLEL_REQUESTS: Final = 16
 
 
 class _SubjectChoice(click.Choice[str]):
-    """The subjects of `explain`; for one of kubectl's spellings, the error gives the right form."""
+    """The kinds of object that `explain` accepts. For a kubectl-style spelling, the error shows the correct form."""
 
     def convert(self, value: str, param: click.Parameter | None, ctx: click.Context | None) -> str:
         word = value.lower().partition("/")[0]
@@ -58,7 +58,9 @@ class _SubjectChoice(click.Choice[str]):
     help="Policy file. Default: the ConfigMap bayplan-policy, or the built-in defaults with --snapshot.",
 )
 @click.option("--kind", help="Kind of the workload, if several workloads share the name.")
-@click.option("--all", "everything", is_flag=True, help="Show all nodes and records instead of five per group.")
+@click.option(
+    "--all", "everything", is_flag=True, help="Show all nodes and eviction records, not just five of each list."
+)
 @offline_kubeconfig_option
 @namespace_option
 @output_option
@@ -77,12 +79,12 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     """Explain Bayplan's decisions. Read-only; uses your credentials.
 
     \b
-    pod NAMESPACE/NAME       why it is kept, evicted or Pending, what would
-                             change that, and which nodes would accept it
+    pod NAMESPACE/NAME       why it is Pending, evicted or left in place, what
+                             would change that, and which nodes would accept it
     node NAME                its load, and which of its pods could be evicted
-    workload NAMESPACE/NAME  its pods, its evictions, where its next pod may go
+    workload NAMESPACE/NAME  its pods and evictions, and where a new pod may go
     eviction UID             why a pod was evicted, and whether that helped
-    plan NAME                its steps with their reasons, and how it ended
+    plan NAME                its steps, the reason for each, and the outcome
 
     Unlike in kubectl, -n is Bayplan's namespace, not the pod's.
     """  # noqa: D301  # \b keeps click from rewrapping
@@ -93,7 +95,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
             hint += f"; -n is Bayplan's namespace, not the {subject}'s"
         raise click.UsageError(f"expected `explain {subject} {_FORMS[subject]}`, got {name!r}{hint}")
     if parts[1:] and parts[0] == namespace != DEFAULT_NAMESPACE:
-        click.echo(f"warning: -n says that Bayplan is installed in {namespace}; if it is not, leave -n out", err=True)
+        click.echo(f"warning: -n is Bayplan's namespace; leave -n out unless Bayplan runs in {namespace}", err=True)
     if kind is not None and subject != "workload":
         raise click.UsageError(f"--kind applies only to `explain workload`, not `explain {subject}`")
     with _inputs(snapshot, kubeconfig, namespace=namespace, policy=policy) as inputs:

@@ -82,7 +82,7 @@ class LiveInputs:
 
     @cached_property
     def loaded(self) -> LoadedPolicy:
-        """The given policy, else the one in the cluster's ConfigMap."""
+        """The policy passed on the command line, or else the one in the cluster's ConfigMap."""
         if self._policy_file is not None:
             return policy_or_default(self._policy_file)
         where = f"ConfigMap {self.namespace}/{_POLICY_MAP}"
@@ -97,7 +97,7 @@ class LiveInputs:
 
     @cached_property
     def records(self) -> tuple[EvictionRecord, ...]:
-        """The ledger; empty if it cannot be read."""
+        """The eviction records, or an empty collection if they cannot be read."""
         try:
             return LedgerKeeper(self._api, namespace=self.namespace, writer="", clock=SystemClock()).read().records
         except LedgerUnreadable as error:
@@ -111,7 +111,7 @@ class LiveInputs:
 
     @cached_property
     def controls(self) -> Controls:
-        """The current pause and live extenders, and any policy rejection that the descheduler reported."""
+        """The pause state, the live extenders, and any policy rejection that the descheduler reported."""
         schedulers = self.loaded.policy.scope.scheduler_names
         controls = read_controls(self._api, self.namespace, schedulers=schedulers, now=SystemClock().now())
         if controls.unreadable is not None:  # for this user; the descheduler has its own rights
@@ -120,7 +120,7 @@ class LiveInputs:
         return replace(controls, unreadable=None, rejection=self.report.get("cause") if rejected else None)
 
     def find(self, kind: str, namespace: str, name: str) -> Cluster:
-        """Return a cluster that has this pod, or this node or workload with its pods, if it exists."""
+        """Read the named pod, node or workload, and return a cluster that contains it and its pods, if it exists."""
         if kind == "pod":
             self._objects.read([named(listing.PODS, name, namespace)])
         elif kind == "node":
@@ -134,7 +134,7 @@ class LiveInputs:
         return cluster
 
     def _enrolled(self, pods: Sequence[Pod]) -> Cluster:
-        """Return what has been read, and whether the namespaces of these pods are enrolled."""
+        """Return the cluster as read so far, with the enrolment state of these pods' namespaces."""
         policy = self.loaded.policy
         if policy.scope.enrolment:
             self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
@@ -158,14 +158,14 @@ class LiveInputs:
                 continue
             if "nodes" in page:
                 if page["policyHash"] != self.loaded.hash:
-                    self.missing["policy"] = f"the extender has policy {page['policyHash']}, not {self.loaded.hash}"
+                    self.missing["policy"] = f"the extender uses policy {page['policyHash']}, not {self.loaded.hash}"
                 return page | {"extender": str(replica)}
             cause = f"extender {replica}: {page.get('error', 'the response is not an explanation')}"
         self.missing["node verdicts"] = cause
         return None
 
     def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
-        """Read what the rules and rails need for some pods and their nodes."""
+        """Read the data that the eviction rules and rails need to evaluate the given pods and nodes."""
         policy, rows = self.loaded.policy, [] if placement is None else placement["nodes"]
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
@@ -186,7 +186,7 @@ class LiveInputs:
         }
         cluster = replace(cluster, nodes={**others, **cluster.nodes}, unreadable=unreadable)
         self.missing["whole-cluster checks"] = (
-            "only the descheduler checks destination, coverage, mixed clusters and load that has just left"
+            "only the descheduler checks the destination, signal coverage, mixed clusters and recently removed load"
         )
         with_series = cluster.nodes.keys() - {row["node"] for row in rows if row.get("leftOut")}
         context = _context(cluster, policy, records, self.namespace, measured=with_series)
@@ -200,8 +200,11 @@ class LiveInputs:
         return replace(case, context=replace(case.context, controls=self.controls, surge_obstacle=lambda _: obstacle))
 
     def _surge_obstacle(self, pods: Sequence[Pod]) -> str | None:
-        """Read what prevents a surge, for the pods of one ReplicaSet only: each takes several requests."""
-        unchecked = "the descheduler's right to patch pods"
+        """Return the reason why these pods cannot be moved by a surge, or None if none is found.
+
+        Only pods of a single ReplicaSet are checked, because each ReplicaSet takes several requests.
+        """
+        unchecked = "the descheduler's permission to patch pods"
         owners, found = {pod.owner for pod in pods}, None
         attached = [pod for pod in pods if pod.owner and pod.owner.kind == "ReplicaSet" and pod.detached is None]
         if len(owners) > 1:
@@ -216,7 +219,7 @@ class LiveInputs:
         return found
 
     def _read_for_cluster_stop(self) -> None:
-        """List all pods and controllers, but only if the ledger alone says that `pods-not-starting` may refuse."""
+        """List all pods and controllers, but only if the eviction records suggest that `pods-not-starting` applies."""
         policy = self.loaded.policy
         overdue = overdue_records(_context(self._objects.cluster(), policy, self.records, self.namespace, measured=()))
         if len({record.workload for record in overdue}) > policy.eviction.max_failed_workloads:
@@ -250,7 +253,7 @@ class LiveInputs:
         return replace(case, context=context, history=history, pod_use=use)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
-        """Open the policy's Prometheus, through the API server if it is a Service and we run outside a pod."""
+        """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""
         settings = self.loaded.policy.signals.prometheus
         settings = settings.model_copy(update={"timeout": max(settings.timeout, min_timeout)})
         proxied = None if in_pod() else ProxiedPrometheus.find(self._api, settings, own_namespace=self.namespace)
@@ -262,7 +265,7 @@ class LiveInputs:
         return PrometheusSource(settings)
 
     def events(self, pod: Pod) -> list[Json]:
-        """Return the newest event of each reason that the descheduler wrote about a pod."""
+        """Return the descheduler's newest event about a pod for each event reason."""
         path, select = f"/api/v1/namespaces/{pod.namespace}/events", f"involvedObject.uid={pod.uid}"
         found = self._get("events", path, fieldSelector=select).get("items") or []
         ours = [one for one in found if one.get("source", {}).get("component") == COMPONENT]
@@ -270,17 +273,17 @@ class LiveInputs:
         return [{"at": one["lastTimestamp"], "reason": why, "message": one["message"]} for why, one in newest.items()]
 
     def scheduling(self, pod: Pod) -> str | None:
-        """Return kube-scheduler's own reason for a pending pod."""
+        """Return kube-scheduler's own explanation of why a pod is pending."""
         status = self._get("pod", f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}").get("status", {})
         return next((one.get("message") for one in status.get("conditions", ()) if one["type"] == "PodScheduled"), None)
 
     def planning(self, pod: Pod) -> list[str]:
-        """Return what the descheduler's solver last found for a pending pod."""
+        """Describe the descheduler's latest solver result for a pending pod."""
         own = [f"{one['at']}: {one['message']}" for one in self.events(pod) if one["reason"] == "NoPlan"]
         if own:
             return own
         if found := self.report.get("noPlan"):
-            return [f"{found['at']}: no plan for the pods pending then: {found['reason']}"]
+            return [f"{found['at']}: no plan for the pods that were pending: {found['reason']}"]
         self.missing["plan"] = "no solver result for this pod; run `bayplan plan solve --live` to get one"
         last = self.report.get("lastPlan")
         return [f"{last['at']}: the last plan, {last['name']}, is {last['phase']}: {last['reason']}"] if last else []
@@ -298,7 +301,7 @@ class LiveInputs:
 
 
 class SavedInputs:
-    """Answers the questions of `LiveInputs` from a snapshot, which has every pod but no history."""
+    """The same inputs as `LiveInputs`, read from a snapshot. A snapshot has every pod but no history."""
 
     def __init__(self, snapshot: Snapshot, *, namespace: str, policy: Path | None) -> None:
         self.namespace, self.records, self.loaded = namespace, snapshot.records, policy_or_default(policy)
@@ -311,7 +314,7 @@ class SavedInputs:
             snapshot.cluster, self.loaded.policy, self.records, namespace, measured=snapshot.standings
         )
         if policy is None:
-            self.missing["policy"] = "a snapshot has none, so defaults are used; give yours with --policy"
+            self.missing["policy"] = "a snapshot has no policy, so defaults are used; pass one with --policy"
 
     def find(self, _kind: str, _namespace: str, _name: str) -> Cluster:
         """Return the whole cluster."""
@@ -331,7 +334,7 @@ class SavedInputs:
         return describe_placement(ask_filter(pod, nodes, view, standings.get), nodes, standings.get)
 
     def case(self, _pods: Sequence[Pod], _nodes: Sequence[str], _placement: Json | None) -> EvictionCase:
-        """Return the whole snapshot as a case."""
+        """Return the whole snapshot as an `EvictionCase`."""
         self.missing["rules and history"] = "a snapshot has no signal history, no events and no descheduler's report"
         return EvictionCase(context=self._context, standings=self._snapshot.standings or None, use=self._snapshot.use)
 
@@ -350,7 +353,7 @@ class SavedInputs:
         return f"{left.open.sum()}/{len(cluster.nodes)} nodes are available{reasons}"
 
     def planning(self, pod: Pod) -> list[str]:
-        """Solve the snapshot, and again without limits if the pod stays pending."""
+        """Compute a plan for the snapshot. If the pod would stay pending, try again without limits."""
         from bayplan.plan_solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
         from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
 
@@ -371,7 +374,7 @@ class SavedInputs:
         return [f"no plan places it: {why or 'the best plan found places other pods'}"]
 
     def plan(self, _name: str) -> Plan | None:
-        """Refuse: a snapshot has no plans."""
+        """Raise an error, because a snapshot has no plans."""
         raise click.UsageError("a snapshot holds no plans; `bayplan plan solve SNAPSHOT` computes one")
 
 

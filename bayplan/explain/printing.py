@@ -19,7 +19,7 @@ _VERDICTS: Final = {
 
 
 def render(answer: _Json, *, everything: bool) -> Iterator[str]:
-    """Yield the lines of an explanation; without `everything`, long lists are cut."""
+    """Yield the lines of an explanation. Long lists are truncated unless `everything` is set."""
     most = None if everything else _SHOWN
     yield _headline(answer)
     if "mode" in answer:
@@ -139,9 +139,10 @@ def _pods(pods: Iterable[_Json]) -> Iterator[str]:
 
 
 def sparkline(values: Sequence[float | None], *, threshold: float, bad: str) -> tuple[str, str]:
-    """Return bars on a scale that includes 0 and the threshold, and marks under the values beyond it.
+    """Return a sparkline, and a line that marks the values beyond the threshold.
 
-    An unknown value is a dot. In a long series each bar is the worst of several values.
+    The scale includes 0 and the threshold. An unknown value is drawn as a dot. In a long series, each bar shows the
+    worst of several values.
     """
     worst, size = max if bad == "above" else min, max(1, math.ceil(len(values) / _WIDTH))
     groups = ([one for one in values[at : at + size] if one is not None] for at in range(0, len(values), size))

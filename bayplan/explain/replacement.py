@@ -1,4 +1,4 @@
-"""How the pod that kube-scheduler will place differs from the one that `bayplan explain` was asked about."""
+"""Describes how a pod's replacement would differ from the pod itself, for `bayplan explain`."""
 
 from collections.abc import Iterator
 
@@ -10,7 +10,7 @@ from policies.values.resources import CPU, MEMORY, NodeSelectorTerm, Requirement
 
 
 def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) -> list[str]:
-    """Describe what a running pod's template changes, and the rules that the scheduler's profile adds."""
+    """Describe how a running pod differs from its template, and which rules its scheduler's profile adds."""
     made, placed = Replacements(cluster).of(pod), Replacements(cluster, scheduler).of(pod)
     lines = [*_from_template(pod, made), *_from_profile(made, placed)]
     if pod.node is not None and pod.owner is not None and pod.owner.kind not in BUILT_IN:

@@ -44,7 +44,7 @@ from sources.snapshots.reading import SnapshotErrors
 
 
 class _PolicyPath(click.Path):
-    """A policy file. For the name of a preset, the error says how to make a file of it."""
+    """A path to a policy file. If a preset's name is given instead, the error explains how to save it as a file."""
 
     def convert(
         self, value: str | os.PathLike[str], param: click.Parameter | None, ctx: click.Context | None
@@ -57,9 +57,15 @@ class _PolicyPath(click.Path):
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _POLICY: Final = _PolicyPath(exists=True, dir_okay=False, path_type=Path)
 _compare_option = click.option("--compare", type=_POLICY, help="A second policy to compare with the first.")
-_enforce_option = click.option("--enforce", is_flag=True, help="Run as if eviction.mode and plan.mode were enforce.")
+_enforce_option = click.option(
+    "--enforce", is_flag=True, help="Set eviction.mode and plan.mode to enforce for this run."
+)
 _seed_option = click.option(
-    "--seed", type=click.IntRange(0, 2**31 - 1), default=1, show_default=True, help="The same seed gives the same run."
+    "--seed",
+    type=click.IntRange(0, 2**31 - 1),
+    default=1,
+    show_default=True,
+    help="Random seed, for reproducible runs.",
 )
 _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 
@@ -67,12 +73,12 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 @click.command()
 @click.argument("scenario", required=False)
 @click.option(
-    "--policy", type=_POLICY, help=f"Policy file. Default: the preset {PRESET}, in enforce mode with plans on."
+    "--policy", type=_POLICY, help=f"Policy file. Default: the preset {PRESET}, in enforce mode with plans enabled."
 )
 @_compare_option
 @_enforce_option
 @_seed_option
-@click.option("--print", "print_only", is_flag=True, help="Check the scenario and print it, without running it.")
+@click.option("--print", "print_only", is_flag=True, help="Validate and print the scenario without running it.")
 @html_option
 @output_option
 def simulate(  # noqa: PLR0913  # one argument an option, as click has it

@@ -47,7 +47,10 @@ _TOTALS: Final = {
 
 @dataclass(frozen=True, kw_only=True)
 class TrialReport:
-    """One or two outcomes on the same scenario or recording. `start` is a recording's; `notes` say what is modelled."""
+    """The outcomes of one or two trials on the same scenario or recording.
+
+    `start` is the start time of the recording, if there is one. `notes` describe what is simulated.
+    """
 
     source: str
     seed: int
@@ -67,7 +70,7 @@ class TrialReport:
         return changed_settings(*policies) if len(policies) > 1 else {}
 
     def warnings(self) -> Iterator[str]:
-        """Yield the warnings of all outcomes, each with its name."""
+        """Yield the warnings of all outcomes, each labelled with the outcome's name."""
         for outcome in self.outcomes:
             yield from (f"{outcome.name}: {warning}" for warning in _warnings(outcome))
 
@@ -104,7 +107,7 @@ def _refusals_by_rail(outcome: TrialOutcome) -> Counter[str]:
 
 
 def report_as_dict(report: TrialReport) -> dict[str, Any]:
-    """Return the whole report for JSON; times within a run are seconds from its start."""
+    """Return the whole report as a JSON object. Times within a run are in seconds from its start."""
     return {
         "source": report.source,
         "start": None if report.start is None else rfc3339(report.start),
@@ -149,7 +152,7 @@ def _eviction_as_dict(record: EvictionRecord, outcome: TrialOutcome) -> dict[str
 
 
 def print_report(report: TrialReport, out: Console) -> None:
-    """Print the totals side by side, the differences, each policy's decisions, and what is modelled."""
+    """Print the totals side by side, the differences, each policy's decisions, and notes on the simulation."""
     since = "" if report.start is None else f" from {timestamp(report.start)}"
     out.print(Text(f"{report.source}: {duration_text(report.duration)}{since}, seed {report.seed}\n"))
     out.print(_totals_table(report.outcomes))
@@ -196,7 +199,7 @@ def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> Non
     first: dict[str, str] = {}
     for one in outcome.refusals.values():
         first.setdefault(one.rail, f"{format_elapsed(one.first)} {one.rail}: {one.subject}: {one.message}")
-    _section(out, f"Refusals of {outcome.name}, the first of each rail", [*first.values()])
+    _section(out, f"Refusals of {outcome.name} (first one per rail)", [*first.values()])
 
 
 def _plan_text(plan: Plan, outcome: TrialOutcome) -> str:

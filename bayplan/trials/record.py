@@ -61,7 +61,7 @@ _QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the servic
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="The policy whose queries are recorded; repeat it for several. Default: the one in the cluster.",
+    help="Policy whose queries to record. May be repeated. Default: the policy installed in the cluster.",
 )
 @kubeconfig_option
 @namespace_option
@@ -79,9 +79,10 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Record the cluster and its signals to FILE for `bayplan replay`.
 
-    Saves the current state and the past hour of signals or, with --watch, changes as they happen. Nothing in the
-    cluster is changed. With --policy, Bayplan need not be installed. The file contains no Secrets, environment
-    variables or event messages.
+    By default, saves the current state and the past hour of signals (metrics). With --watch, records changes as they
+    happen. If you pass --policy, Bayplan does not need to be installed.
+
+    Nothing in the cluster is changed. The file contains no Secrets, environment variables or event messages.
     """
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:

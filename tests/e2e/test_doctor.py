@@ -403,7 +403,7 @@ class TestBase:
 
         found = base.errors("extender")
 
-        assert found.startswith("the extender's replicas differ in policy")
+        assert found.startswith("the extender's replicas run different policies")
         assert found.endswith(f"delete pod {second.name}")
 
     def test_extender_that_does_not_answer(self, base):
@@ -422,7 +422,7 @@ def test_service_layout_needs_the_schedulers_file(cluster):
     assert healthy == []
     assert without.exit_code == 10
     assert "1. unchecked [scheduler, latency, scope] kube-scheduler's configuration" in without.stdout
-    assert "ServiceAccount bayplan-extender lacks rights that the extender needs:\nget pods" in lacking
+    assert "ServiceAccount bayplan-extender lacks permissions for the extender:\nget pods" in lacking
 
 
 def test_extender_on_a_hosts_loopback_is_reached_through_its_kubelet_or_unchecked(cluster):
