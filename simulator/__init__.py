@@ -1,6 +1,6 @@
-"""A simulated Kubernetes cluster in one process on virtual time, for tests, experiments and the demo.
+"""A simulated Kubernetes cluster for tests, experiments and the demo. It runs in one process, on virtual time.
 
-It runs the shipped extender and descheduler, which must not import it.
+It runs the real extender and descheduler, which must not import this package.
 """
 
 from policies import _compat

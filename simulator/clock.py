@@ -36,7 +36,7 @@ class ManualClock:
             return self._elapsed
 
     def call_after(self, seconds: float, action: Callable[[], None]) -> None:
-        """Run `action` once the clock has advanced by `seconds`; with 0, on the next advance."""
+        """Run `action` once the clock has advanced by `seconds`. With 0, it runs on the next advance."""
         with self._lock:
             heapq.heappush(self._timers, (self._elapsed + seconds, next(self._numbers), action))
 
@@ -46,7 +46,7 @@ class ManualClock:
             self._listeners.append(listener)
 
     def advance(self, seconds: float) -> None:
-        """Advance by `seconds`, running each timer at its due time."""
+        """Advance the clock by `seconds`, running each timer at its due time."""
         if seconds < 0:
             raise ValueError(f"cannot advance by {seconds} s: expected 0 or more (use `jump` to set the clock back)")
         end = self.monotonic() + seconds
@@ -87,7 +87,7 @@ class SteppingEvent(threading.Event):
         self._stop_at = stop_at
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Advance the clock instead of sleeping; without a timeout, advance to `stop_at`."""
+        """Advance the clock by `timeout` instead of sleeping, or to `stop_at` if there is no timeout."""
         left = max(self._stop_at - self._clock.monotonic(), 0.0)
         if not self.is_set():
             self._clock.advance(left if timeout is None else min(timeout, left))
@@ -114,7 +114,7 @@ class CooperativeThreads:
         turn.begin(self._turns)
 
     def give_way(self, seconds: float) -> None:
-        """Suspend the calling thread for `seconds`; in a thread not started here, advance the clock instead."""
+        """Suspend the calling thread for `seconds`. If it is not a cooperative thread, advance the clock instead."""
         turn = self._turns.get(threading.get_ident())
         if turn is None:
             self._clock.advance(seconds)
@@ -123,7 +123,10 @@ class CooperativeThreads:
         turn.sleep()
 
     def poll(self, ready: Callable[[], bool], *, every: float, at_most: float) -> None:
-        """Suspend one of these threads until `ready()`, which the clock checks without switching to the thread."""
+        """Suspend the calling cooperative thread until `ready()` is true.
+
+        The clock evaluates `ready` itself, which avoids switching threads for each check.
+        """
         turn = self._turns[threading.get_ident()]
         ring, ends = turn.alarm(), self._clock.monotonic() + at_most
 
@@ -178,7 +181,7 @@ class _CooperativeThread:
         self._wake()
 
     def alarm(self) -> Callable[[], None]:
-        """Return a callback that wakes the thread from its next sleep and does nothing afterwards."""
+        """Return a one-shot callback that wakes the thread from its next sleep."""
         self._naps += 1
         nap = self._naps
 

@@ -1,6 +1,7 @@
-"""A complete simulated cluster, and manifests of nodes, Deployments and PDBs to fill it with.
+"""A complete simulated cluster, with helpers that build manifests for nodes, Deployments and PDBs.
 
-A seed gives a byte-identical run on any machine: nothing reads real time, and all randomness comes from the seed.
+The same seed gives a byte-identical run on any machine, because nothing reads real time and all randomness comes from
+the seed.
 """
 
 import math
@@ -31,7 +32,7 @@ _RENEW_SECONDS: Final = 2.0
 
 
 def node(name: str, *, cores: int = 16, gigabytes: int = 64) -> Raw:
-    """Return a node that is ready."""
+    """Return the manifest of a Ready node."""
     room = {"cpu": str(cores), "memory": f"{gigabytes}Gi", "pods": "110"}
     return {
         "apiVersion": "v1",
@@ -50,7 +51,10 @@ def deployment(
     annotations: Mapping[str, str] | None = None,
     spec: Mapping[str, Any] | None = None,
 ) -> Raw:
-    """Return a Deployment whose pods are labelled `app: <name>` and request `cores`; `spec` extends the pod spec."""
+    """Return a Deployment whose pods are labelled `app: <name>` and request `cores`.
+
+    `spec` adds fields to the pod spec.
+    """
     labels = {"app": name}
     requests = {"cpu": f"{cores * 1000:.0f}m", "memory": f"{cores * 1024:.0f}Mi"}
     container = {"name": "main", "image": "registry.invalid/main", "resources": {"requests": requests}}
@@ -85,9 +89,10 @@ def spread_over_nodes(name: str, *, strictly: bool = True) -> Raw:
 
 @dataclass
 class SimulatedCluster:
-    """A cluster with a stock kube-scheduler; `install` adds Bayplan.
+    """A simulated cluster with a stock kube-scheduler. Call `install` to add Bayplan.
 
-    Faults: `throttle`, `slow_extender`, `kill_extender`, `lose_scrapes`, `lose_node`; `server.faults` for single calls.
+    Inject faults with `throttle`, `slow_extender`, `kill_extender`, `lose_scrapes` and `lose_node`. Use `server.faults`
+    to make individual API calls fail.
     """
 
     seed: int = 1
@@ -110,23 +115,26 @@ class SimulatedCluster:
         self._renewal_due = math.inf
 
     def install(self, policy: str) -> None:
-        """Start both services with the YAML text `policy`, and restart kube-scheduler with the extender.
+        """Start the extender and descheduler with `policy` (YAML text), and make kube-scheduler call the extender.
 
-        With `scope.enrolment` it also stands for the second scheduler.
+        If the policy sets `scope.enrolment`, the same kube-scheduler also acts as bayplan-scheduler.
         """
         known = policy_file(policy)
         self.install_extender(known)
         self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
 
     def install_extender(self, policy: PolicyFile) -> None:
-        """Start the extender alone, and restart kube-scheduler with it."""
+        """Start only the extender, and restart kube-scheduler so that it calls the extender."""
         self._policy = policy
         self.extender = SimulatedExtender(self.server, self.scraper, policy)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.set_second_scheduler(running=policy.current.policy.scope.enrolment)
 
     def set_second_scheduler(self, *, running: bool) -> None:
-        """Restart kube-scheduler with or without the name `bayplan-scheduler`; without it, that Lease expires."""
+        """Start or stop bayplan-scheduler. While it is stopped, its Lease is not renewed.
+
+        It is simulated by restarting kube-scheduler with or without that additional scheduler name.
+        """
         self.server.leave(self.kube_scheduler)
         self.kube_scheduler = KubeScheduler(
             self.server,
@@ -138,7 +146,7 @@ class SimulatedCluster:
         self._renewal_due = self.clock.monotonic() if running else math.inf
 
     def enrol(self, namespace: str, label: str | None = "true") -> None:
-        """Label a namespace for enrolment; None removes the label."""
+        """Set a namespace's enrolment label, or remove the label if the value is None."""
         with self.server.writing() as writer:
             writer.add_namespace(namespace)
             writer.patch(NAMESPACES, ("", namespace), {"metadata": {"labels": {ENROLL: label}}})
@@ -168,7 +176,10 @@ class SimulatedCluster:
         self.server.put({"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": spec})
 
     def throttle(self, seconds: float, *, user: str = "*", path: str = "*") -> None:
-        """Reject matching API calls with 429 for `seconds`. The services call as `descheduler` and `extender-0`."""
+        """Reject matching API calls with 429 for `seconds`.
+
+        The services' user names are `descheduler` and `extender-0`.
+        """
         fault = Fail(too_many_requests())
         self.server.faults.add(fault, user=user, path=path, times=math.inf)
         self.clock.call_after(seconds, lambda: self.server.faults.remove(fault))
@@ -196,7 +207,10 @@ class SimulatedCluster:
         self.scraper.silence(node, seconds)
 
     def lose_node(self, node: str) -> None:
-        """Power off a node for good: samples stop, it is tainted after 50 s, and its pods are deleted 300 s later."""
+        """Power off a node permanently.
+
+        Its samples stop at once, it is tainted after 50 s, and its pods are deleted 300 s later.
+        """
         with self.server.writing() as writer:
             stop_kubelet(node, writer)
         self.lose_scrapes(node, math.inf)

@@ -63,11 +63,14 @@ class NodeDemand:
 
     @property
     def misses(self) -> float:
-        """Share of loads that miss the cache."""
+        """The fraction of memory loads that miss the cache."""
         return _MISSES + _CROWDED * self.cache**2
 
     def latency(self, idle: float) -> float:
-        """Return the latency of a service that takes `idle` seconds on an idle node; it is steep near saturation."""
+        """Return the latency of a service that takes `idle` seconds on an idle node.
+
+        Latency rises steeply as the node nears saturation.
+        """
         worst = max(self.cpu, self.cache, self.bandwidth)
         return float(idle / (1.0 - min(_BUSIEST, worst)) ** _TAIL)
 
@@ -95,14 +98,14 @@ class DemandModel:
         )
 
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
-        """Return the demand of each (pod, app) on one node, with its latency under the node's contention."""
+        """Return the demand and latency of each (pod, app) pair when they all share one node."""
         demands = [self.of(pod, app, moment) for pod, app in pods]
         node = contention(demands, machine)
         return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]
 
 
 def demand_oscillation(pod: str, moment: float, *, share: float = _SWAY) -> float:
-    """Return the sinusoidal factor on a pod's demand; period and phase derive from the pod's name."""
+    """Return the sinusoidal factor applied to a pod's demand. Its period and phase depend on the pod's name."""
     seed = zlib.crc32(pod.encode())
     period = 120.0 + seed % 240
     return 1.0 + share * math.sin(2 * math.pi * (moment / period + seed / 1000 % 1))

@@ -88,7 +88,7 @@ class PageRecorder:
         yield from (f"{source}: {text}" for source, text in self._replica.errors().items())
 
     def _keep(self, frame: Json) -> None:
-        """Keep the newest frame and evenly spaced earlier ones, within the limits."""
+        """Thin out the frames to fit the limits, keeping the newest frame and evenly spaced earlier ones."""
         limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, len(frame["nodes"]))))
         while sum(number % self._stride == 0 for number in self._frames) >= limit:
             self._stride *= 2
@@ -98,7 +98,9 @@ class PageRecorder:
 
 
 def write_page(file: Path, runs: Sequence[PageRecorder], *, title: str, notes: Sequence[str] = ()) -> None:
-    """Write one run, or two to compare, with `notes` on what is modelled. The first run is shown first.
+    """Write an HTML page for one run, or for two runs to compare.
+
+    The page opens on the first run. `notes` describe what is simulated.
 
     Raises:
         OSError: the file cannot be written.
@@ -117,12 +119,12 @@ def _measuring_policy(cluster: SimulatedCluster, text: str | None) -> CompiledPo
 
 
 def _encodable(text: str) -> str:
-    """Replace the lone surrogates of a file name that is not UTF-8."""
+    """Replace the lone surrogates that come from non-UTF-8 file names, so that the text can be encoded."""
     return text.encode(errors="replace").decode()
 
 
 class _VersionedRows:
-    """Rows that rarely change. Each version is stored once, with the times `from` and `until` of its validity."""
+    """Rows that rarely change. Each version is stored once, with its validity period (`from` and `until`)."""
 
     def __init__(self) -> None:
         self.versions: list[Json] = []
@@ -139,7 +141,7 @@ class _VersionedRows:
 
 
 class _PassiveReplica:
-    """An extender's caches, filled by watches and polls, without webhooks, Lease or pod.
+    """A read-only extender replica that only fills its caches. It has no webhooks, Lease or pod.
 
     Unlike the cluster's own extender, it exists in every run and can be updated for a frame without affecting the run.
     """
@@ -175,7 +177,7 @@ class _PassiveReplica:
         }
 
     def _poll(self) -> None:
-        """Read the signals at every policy step, however rare the frames are, because averages need all samples."""
+        """Read the signals at every policy step, even between frames, because averages need all samples."""
         self.sync()
         self._poller.poll()
         self._clock.call_after(self.memory.compiled_policies.current.policy.signals.step, self._poll)

@@ -53,7 +53,7 @@ class SimulatedScrape:
     _vectors: dict[str, tuple[list[str], Floats]] = field(default_factory=dict, init=False, compare=False, repr=False)
 
     def vector(self, metric: str) -> tuple[list[str], Floats]:
-        """Return the objects and samples of a metric; cached, as each scrape is read by hundreds of queries."""
+        """Return the objects and samples of a metric. The result is cached, as hundreds of queries read each scrape."""
         if metric not in self._vectors:
             row = self.values.get(metric, {})
             self._vectors[metric] = [*row], np.fromiter(row.values(), np.float64, len(row))
@@ -82,7 +82,7 @@ class ReplaySource(Protocol):
         ...
 
     def pod_nodes(self) -> Mapping[str, str]:
-        """Return the last node of every pod, deleted ones included."""
+        """Return the last known node of every pod, including deleted pods."""
         ...
 
 
@@ -117,7 +117,7 @@ class Scraper:
         return [scrape for scrape in self.scrapes if scrape.at <= now]
 
     def table(self, metric: str, *, after: float) -> tuple[Floats, list[str], Floats]:
-        """Return the times of scrapes, the objects measured, and a row for each scrape with NaN for missing samples."""
+        """Return the scrape times, the measured objects, and one row of samples per scrape (NaN where missing)."""
         scrapes = [one for one in self.seen() if one.at > after]
         columns: dict[str, int] = {}
         blocks = []
@@ -241,7 +241,7 @@ class SimulatedPrometheus:
 
     @property
     def dated(self) -> DateHeader | None:
-        """Return None: there is no clock skew, as it shares the cluster's clock."""
+        """Return None, meaning no clock skew, because the simulated Prometheus shares the cluster's clock."""
         return None
 
     def instant(self, query: str, at: float) -> Sequence[Series]:
@@ -279,7 +279,7 @@ class SimulatedPrometheus:
         return series_of(map(what.labels, objects), times, found)
 
     def _places(self, at: float, window: float) -> Sequence[Series]:
-        """Return one series for each pod and node on which it was scraped within the window."""
+        """Return one series for each (pod, node) pair that was scraped within the window."""
         signals = self.policy.signals
         where = {
             place: None for one in self.scraper.seen() if at - window < one.at <= at for place in one.places.items()
@@ -292,7 +292,9 @@ class SimulatedPrometheus:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _QuerySpec:
-    """How to answer a named query: a metric's mean over `window` (0 for the newest sample), or its sample age.
+    """Describes how to answer a named query, with either a metric's mean over `window` or its sample age.
+
+    A `window` of 0 selects the newest sample.
 
     `labels` returns the labels by which the policy identifies a series' node, pod or workload.
     """
@@ -335,7 +337,7 @@ def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> 
 
 
 def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> Floats:
-    """Return the newest sample at each time or, with `taken` (for age queries), its timestamp."""
+    """Return the newest sample at each time. With `taken`, return its timestamp instead, for age queries."""
     if not len(moments):
         return np.full((len(times), values.shape[1]), np.nan)
     # For each scrape and object, the last scrape up to it that has a sample; -1 for none.
@@ -353,7 +355,7 @@ def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int,
 
 
 def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats) -> Sequence[Series]:
-    """Return one series for each column of `found`, without its gaps."""
+    """Return one series for each column of `found`, omitting missing samples."""
     rows = np.ascontiguousarray(found.T)
     known = np.isfinite(rows)
     moments = np.broadcast_to(times, rows.shape)[known]
@@ -384,7 +386,7 @@ def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvi
 
 
 class InProcessSlacks:
-    """The extender's SLO slacks, aggregated by the shipped code in this process instead of a child process."""
+    """Aggregates the extender's SLO slacks with the real code, but in this process instead of a child process."""
 
     def __init__(self, policy: Policy, scraper: Scraper, pods: Callable[[], Iterable[Pod]], clock: Clock) -> None:
         source = SimulatedPrometheus(policy, scraper)

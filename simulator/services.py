@@ -1,4 +1,4 @@
-"""The real extender and descheduler on virtual time, assembled as their commands do and driven step by step."""
+"""Runs the real extender and descheduler step by step on virtual time, wired up as in production."""
 
 import tempfile
 from collections.abc import Callable
@@ -36,7 +36,11 @@ _SOLVE_TIME_LIMIT: Final = 120.0  # real-time limit of a solve in seconds, enoug
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SolvePace:
-    """A solve's virtual duration and its `effort` in deterministic seconds; `resident` uses a worker process."""
+    """How long a simulated solver run takes.
+
+    `seconds` is its duration in virtual time, and `effort` is its search budget in deterministic seconds. If `resident`
+    is set, the solver runs in a worker process.
+    """
 
     seconds: float = 1.0
     effort: float = _EFFORT
@@ -77,7 +81,7 @@ class WatchPollTrigger:
 
 
 class SimulatedExtender:
-    """One replica of the extender; `service.app` is what kube-scheduler calls."""
+    """One replica of the extender. kube-scheduler calls its `service.app`."""
 
     def __init__(self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, name: str = "extender-0") -> None:
         self._scraper, self._trigger = scraper, WatchPollTrigger(server)
@@ -195,7 +199,7 @@ class SimulatedDescheduler:
 
 @dataclass(slots=True)
 class PacedSolver:
-    """A solver that searches deterministically and takes `seconds` of virtual time, or its time limit if less.
+    """A deterministic solver that takes `seconds` of virtual time, or its time limit if that is shorter.
 
     A plan and its timing are therefore the same on every machine.
     """
@@ -211,7 +215,10 @@ class PacedSolver:
         return self.solver.name
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
-        """Solve, then wait; a solver that reports its `search` time waits only for the share of the effort it used."""
+        """Solve the problem, then wait in virtual time.
+
+        If the solver reports its `search` time, the wait is proportional to the share of the effort that it used.
+        """
         share = min(1.0, options.time_limit / self.seconds) if self.seconds else 1.0
         repeatable = replace(options, deterministic=self.effort * share, time_limit=_SOLVE_TIME_LIMIT)
         solution = self.solver.solve(problem, repeatable, stop)

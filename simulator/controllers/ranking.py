@@ -21,7 +21,7 @@ def ready_since(pod: Raw) -> float | None:
 
 
 def in_deletion_order(pods: Iterable[Raw], *, related: Iterable[Raw], now: float) -> list[Raw]:
-    """Sort pods, the first to be deleted first. `related` are the active pods of all revisions."""
+    """Sort pods in the order in which they would be deleted. `related` holds the active pods of all revisions."""
     per_node = Counter(pod["spec"].get("nodeName") for pod in related)
 
     def rank(pod: Raw) -> tuple[bool, int, bool, int, int]:
@@ -30,7 +30,7 @@ def in_deletion_order(pods: Iterable[Raw], *, related: Iterable[Raw], now: float
         return bool(node), _PHASES.get(phase, 0), ready_since(pod) is not None, cost, -per_node[node]
 
     def by_age(first: Raw, second: Raw, times: list[float]) -> int:
-        """The younger pod goes first; ages within the same power of two are ordered by UID."""
+        """Compare two pods by age, younger first. Ages within the same power of two are ordered by UID."""
         if times[0] == times[1]:
             return 0
         left, right = (int(math.log2((now - at) * 1e9)) if at < now else -1 for at in times)

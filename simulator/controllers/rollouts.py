@@ -1,6 +1,6 @@
-"""The arithmetic of a Deployment's strategy: how large its ReplicaSets are after the next step of a rollout.
+"""Computes the sizes of a Deployment's ReplicaSets after the next step of a rollout.
 
-Scaling during a rollout is not spread over the revisions in proportion, as kube-controller-manager does.
+Unlike kube-controller-manager, it does not scale revisions proportionally during a rollout.
 """
 
 import math
@@ -15,7 +15,7 @@ def size_of(workload: Raw) -> int:
 
 
 def count_of(workload: Raw, name: str) -> int:
-    """Return a count from a workload's status, which omits zeros."""
+    """Return a count from a workload's status, or 0 if the field is omitted."""
     return int((workload.get("status") or {}).get(name, 0))
 
 
@@ -32,7 +32,10 @@ def grown_size(deployment: Raw, current: int, old: Sequence[Raw]) -> int:
 
 
 def shrunk_sizes(deployment: Raw, new: Raw, old: Sequence[Raw]) -> list[int]:
-    """Return the next sizes of the old ReplicaSets, given oldest first: unavailable replicas go before others."""
+    """Return the next sizes of the old ReplicaSets, which must be given oldest first.
+
+    Unavailable replicas are removed first.
+    """
     sizes = [*map(size_of, old)]
     available = [min(count_of(one, "availableReplicas"), size_of(one)) for one in old]
     spare = count_of(new, "availableReplicas") - (size_of(deployment) - _limits(deployment)[1])
@@ -46,7 +49,7 @@ def shrunk_sizes(deployment: Raw, new: Raw, old: Sequence[Raw]) -> list[int]:
 
 
 def _limits(deployment: Raw) -> tuple[int, int]:
-    """Return `maxSurge` and `maxUnavailable` in pods; if both round to 0, one pod may be unavailable."""
+    """Return `maxSurge` and `maxUnavailable` as pod counts. If both round to 0, one pod may be unavailable."""
     given = (deployment["spec"].get("strategy") or {}).get("rollingUpdate") or {}
     wanted = size_of(deployment)
     surge = math.ceil(_in_pods(given.get("maxSurge", "25%"), wanted))

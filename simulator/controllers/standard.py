@@ -29,7 +29,7 @@ _DEFAULT_TOLERATION: Final = 300.0  # added by the admission plugin DefaultToler
 
 
 class DisruptionController:
-    """Keeps `disruptionsAllowed` of every PDB of a namespace up to date with each change of its pods."""
+    """Keeps each PDB's `disruptionsAllowed` up to date as the pods in its namespace change."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Recompute the PDBs that select a changed pod, or all in the namespace if a workload or PDB changed.
@@ -167,14 +167,14 @@ class Kubelets:
 
 
 def set_ready(key: Key, writer: Writer, *, ready: bool) -> None:
-    """Let a pod's readiness probe succeed or fail."""
+    """Make a pod's readiness probe succeed or fail."""
     pod = writer.require(PODS, key)
     status = with_condition(pod["status"], "Ready", str(ready), at=writer.clock.now())
     writer.store.replace(PODS, pod | {"status": status})
 
 
 class Binder:
-    """A minimal scheduler: binds a pending pod to the node that `place` returns, or leaves it pending on None.
+    """A minimal scheduler that binds each pending pod to the node that `place` returns, if any.
 
     Pending pods are retried whenever a pod is deleted or a node changes.
     """
@@ -229,7 +229,10 @@ def _mark_unreachable(name: str, writer: Writer) -> None:
 
 
 def _tolerated_for(pod: Raw) -> float | None:
-    """Return how long a pod tolerates an unreachable node (None: forever), by its first matching toleration."""
+    """Return how long a pod tolerates an unreachable node, or None for forever.
+
+    The first matching toleration applies.
+    """
     for toleration in pod["spec"].get("tolerations") or ():
         if toleration.get("key") in {None, "", _UNREACHABLE} and toleration.get("effect") in {None, "", "NoExecute"}:
             seconds: float | None = toleration.get("tolerationSeconds")

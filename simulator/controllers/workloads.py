@@ -33,7 +33,7 @@ def owner_in(store: Store, kind: ServedKind, raw: Raw) -> Raw | None:
 
 
 def object_to_reconcile(store: Store, kind: ServedKind, change: StoreChange, *, makes: ServedKind) -> Raw | None:
-    """Return the `kind` object to reconcile: the changed one or its owner; None if absent or terminating."""
+    """Return the changed object or its owner, whichever is of `kind`. Return None if it is gone or terminating."""
     raw = change.now if change.kind is kind else None
     if change.kind is makes:
         raw = owner_in(store, kind, change.now)
@@ -42,7 +42,7 @@ def object_to_reconcile(store: Store, kind: ServedKind, change: StoreChange, *, 
 
 
 def reference_to(owner: Raw) -> Raw:
-    """Return a controller reference."""
+    """Return an owner reference that marks an object as the controller."""
     head = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "controller": True}
     return head | {name: owner["metadata"][name] for name in ("name", "uid")}
 
@@ -66,7 +66,10 @@ class GarbageCollectorController:
     """Deletes the dependents of a deleted object; pods get their grace period."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Delete the dependents of a removed object, controlled by it or not, unless another owner is left."""
+        """Delete the dependents of a removed object, unless they have another owner.
+
+        This includes dependents that the object owned but did not control.
+        """
         if change.type != "DELETED":
             return
         for kind, key in writer.store.dependents(change.now["metadata"]["uid"]):
@@ -171,7 +174,7 @@ def _hash_selected(replica_set: Raw) -> str | None:
 
 
 def _adopter(seen: Raw, writer: Writer) -> Raw | None:
-    """Let a ReplicaSet adopt a pod that it selects and that has no controller; return the ReplicaSet."""
+    """Have a ReplicaSet adopt a matching pod that has no controller, and return that ReplicaSet."""
     pod = writer.store.get(PODS, key_of(seen))
     if pod is None or controller_of(pod) is not None or not active([pod]):
         return None
@@ -204,7 +207,10 @@ def _related_pods(replica_set: Raw, store: Store) -> list[Raw]:
 
 
 class Deployments:
-    """Keeps one ReplicaSet per template, and rolls out by the strategy: `RollingUpdate` at 25% unless given."""
+    """The Deployment controller, which keeps one ReplicaSet per template and performs rollouts.
+
+    The default strategy is `RollingUpdate` with limits of 25%.
+    """
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Reconcile the affected Deployment."""
@@ -294,7 +300,10 @@ REVISION = "controller-revision-hash"
 
 
 class StatefulSets:
-    """Keeps one pod per ordinal, recreates it once its predecessor is gone, and rolls out new revisions."""
+    """The StatefulSet controller, which keeps one pod per ordinal and rolls out new revisions.
+
+    A pod is recreated only after the previous pod of that name is gone.
+    """
 
     def __init__(self) -> None:
         self._templates: dict[tuple[str, str], Raw] = {}
@@ -322,7 +331,10 @@ class StatefulSets:
         self._update_status(owner, current, update, writer)
 
     def _revision(self, owner: Raw) -> str:
-        """Return the revision of the current template; the first template seen takes the revision in the status."""
+        """Return the revision of a StatefulSet's current template.
+
+        The first template seen is assigned the revision that is already in the status.
+        """
         uid, template = owner["metadata"]["uid"], owner["spec"]["template"]
         named = (owner.get("status") or {}).get("updateRevision")
         if named and self._templates.setdefault((uid, named), template) == template:

@@ -30,7 +30,7 @@ class ApiBackend(Protocol):
 
 
 class Connection:
-    """`KubeApi` for one user, whose name identifies its calls in the call log and in fault patterns."""
+    """A `KubeApi` for one user. The user's name identifies its calls in the call log and in fault patterns."""
 
     def __init__(self, server: ApiBackend, user: str, rights: Rights | None = None) -> None:
         self._server = server
@@ -65,7 +65,7 @@ class Connection:
             raise _error(failure) from failure
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
-        """Open a watch; errors in opening it are raised at once, not on iteration."""
+        """Open a watch. Errors in opening it are raised immediately, not during iteration."""
         try:
             target = parse_path(path)
             asked = {"watch": "1", **query}
@@ -79,7 +79,7 @@ class Connection:
         return self._server.watches.events(opened, timeout)
 
     def _review(self, review: Raw) -> Raw:
-        """Return the status of a self-review by this user. Reviews are not stored and not logged."""
+        """Return the status of this user's self-review request. Reviews are neither stored nor logged."""
         if review["kind"] == "SelfSubjectReview":
             return {"userInfo": {"username": self.user}}
         return {"allowed": self._rights is None or self._rights.allow(review["spec"]["resourceAttributes"])}

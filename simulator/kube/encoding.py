@@ -1,4 +1,4 @@
-"""Encode Bayplan's values as Kubernetes objects; the inverse of decoding."""
+"""Encodes Bayplan's value types as Kubernetes objects. This is the inverse of the decoders in `sources.kube`."""
 
 from collections.abc import Iterable, Iterator
 from typing import Final
@@ -54,7 +54,10 @@ def encode_node(node: Node, *, now: float) -> Raw:
 
 
 def encode_pod(pod: Pod, *, now: float) -> Raw:
-    """Encode a pod with its requests in one container; a terminating pod's grace period starts at `now`."""
+    """Encode a pod, putting all its requests in one container.
+
+    A terminating pod's grace period starts at `now`.
+    """
     meta: Raw = {"namespace": pod.namespace, "name": pod.name, "uid": pod.uid}
     meta |= {"creationTimestamp": timestamp(pod.created_at), "labels": dict(pod.labels)}
     meta["generation"] = 1 if pod.as_created else 2
@@ -241,7 +244,7 @@ def _condition(kind: str, *, holds: bool, since: float) -> Raw:
 
 
 def encode_pod_group(group: Group) -> Raw:
-    """Encode a group as a PodGroup, either Kubernetes' own or that of scheduler-plugins."""
+    """Encode a pod group as a PodGroup of either the Kubernetes or the scheduler-plugins API."""
     raw = manifest("podgroups", namespace=group.namespace, name=group.name)
     if group.kind == pods.COSCHEDULED:
         return raw | {"apiVersion": "scheduling.x-k8s.io/v1alpha1", "spec": {"minMember": group.minimum}}

@@ -1,4 +1,7 @@
-"""What the MutatingAdmissionPolicy in `deploy/components/enrolment` does; the Enrolment stands for the component."""
+"""Simulates the MutatingAdmissionPolicy in `deploy/components/enrolment`.
+
+The component counts as installed if an Enrolment object exists.
+"""
 
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER
@@ -13,9 +16,10 @@ _NAMESPACES = kind_named("namespaces")
 
 
 def enrol(kind: ServedKind, raw: Raw, store: Store) -> Raw:
-    """Return an object as admission changes it: an enrolled pod gets the second scheduler and a mark.
+    """Apply the enrolment admission policy to a new object, and return the result.
 
-    The probe Event gets only the mark.
+    An enrolled pod is assigned to bayplan-scheduler and labelled as enrolled. The Event with which the descheduler
+    tests admission only gets the label.
     """
     metadata, is_pod = raw["metadata"], kind.plural == "pods"
     if not is_pod and (kind.plural, metadata.get("name")) != ("events", PROBE):

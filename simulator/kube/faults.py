@@ -87,7 +87,7 @@ class InjectedFault(Protocol):
     """A fault that replaces or wraps the handling of one call."""
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:
-        """Return the response or raise the error that the client sees; `serve` handles the call normally."""
+        """Apply the fault to a call, returning a response or raising an error. `serve` handles the call normally."""
         ...
 
 
@@ -104,7 +104,7 @@ class Fail:
 
 @dataclass(frozen=True, slots=True)
 class Unconnected:
-    """No connection: nothing reaches the server."""
+    """A fault in which the connection is refused, so the call never reaches the server."""
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
         """Refuse the connection."""
@@ -124,7 +124,7 @@ class LostAnswer:
 
 @dataclass(frozen=True, slots=True)
 class LostRequest:
-    """The request is lost before it takes effect; to the client this looks the same as a lost response."""
+    """The request is lost before it takes effect. The client cannot distinguish this from a lost response."""
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
         """Time out without serving the call."""
@@ -162,7 +162,7 @@ class Before:
 
 @dataclass(frozen=True, slots=True)
 class After:
-    """Runs a callback between a call's effect and its response; it may raise, to simulate a crash."""
+    """Runs a callback after a call takes effect but before it returns. The callback may raise to simulate a crash."""
 
     happen: Callable[[], object]
 
@@ -190,7 +190,7 @@ class _FaultRule:
 
 
 class Faults:
-    """A thread-safe list of pending faults; the oldest match applies."""
+    """A thread-safe list of pending faults. If several match a call, the oldest applies."""
 
     def __init__(self) -> None:
         self._rules: list[_FaultRule] = []
@@ -207,7 +207,7 @@ class Faults:
             self._rules.append(_FaultRule(fault=fault, method=method, path=path, user=user, left=times))
 
     def remove(self, fault: InjectedFault) -> None:
-        """Remove one fault by identity; an equal fault that was added separately is kept."""
+        """Remove this fault instance. An equal fault that was added separately is kept."""
         with self._lock:
             self._rules = [rule for rule in self._rules if rule.fault is not fault]
 
@@ -217,7 +217,7 @@ class Faults:
             self._rules.clear()
 
     def take(self, call: RecordedCall) -> InjectedFault | None:
-        """Return the fault for this call, if any, and use up one of its `times`."""
+        """Return the fault for this call, if any, and decrement its remaining count."""
         method = "WATCH" if call.verb == "watch" else call.method
         with self._lock:
             for rule in self._rules:

@@ -11,12 +11,12 @@ Raw: TypeAlias = dict[str, Any]
 
 
 def copied(value: Any) -> Any:  # noqa: ANN401  # any JSON value
-    """Return a deep copy by a JSON round trip, which raises on values that JSON cannot encode."""
+    """Return a deep copy made by a JSON round trip. Values that JSON cannot encode raise an error."""
     return orjson.loads(orjson.dumps(value))
 
 
 def merged(target: Any, patch: Any) -> Any:  # noqa: ANN401  # any JSON values
-    """Return `target` after a JSON merge patch (RFC 7386): null removes, objects merge, all else replaces."""
+    """Return `target` with a JSON merge patch (RFC 7386) applied."""
     if not isinstance(patch, dict):
         return patch
     result = dict(target) if isinstance(target, dict) else {}
@@ -109,10 +109,10 @@ def expired(why: str) -> Failure:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ServedKind:
-    """A resource kind.
+    """A resource kind that the server supports.
 
-    With `status` it has a status subresource, and its main endpoint ignores status changes. With `conditional` an
-    update must carry a resourceVersion (Leases, PDBs, Bayplan's custom resources).
+    If `status` is set, it has a status subresource, and its main endpoint ignores status changes. If `conditional` is
+    set, an update must carry a resourceVersion, as for Leases, PDBs and Bayplan's custom resources.
     """
 
     group: str
@@ -234,7 +234,7 @@ _BY_PLURAL = {kind.plural: kind for kind in reversed(KINDS)}
 
 
 def kind_named(plural: str) -> ServedKind:
-    """Return the kind with this plural name; if several groups use the name, the first in `KINDS`."""
+    """Return the kind with this plural name. If several API groups use the name, the first in `KINDS` wins."""
     return _BY_PLURAL[plural]
 
 

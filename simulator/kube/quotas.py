@@ -11,7 +11,7 @@ _PODS = kind_named("pods")
 
 
 def quota_use(quota: Raw, store: Store) -> dict[str, str]:
-    """Return what the pods of a quota's namespace use of each limited resource; terminating pods count."""
+    """Return a namespace's usage of each resource that a quota limits, including terminating pods."""
     pods = [*_charged(store, quota["metadata"]["namespace"])]
     return {name: _quantity(sum(_charge(pod, name) for pod in pods)) for name in _hard(quota)}
 
@@ -37,7 +37,7 @@ def _charged(store: Store, namespace: str) -> Iterable[Raw]:
 
 
 def _charge(pod: Raw, name: str) -> int:
-    """Return what a pod uses of a quota's resource, in thousandths."""
+    """Return how much of a quota's resource a pod uses, in thousandths of a unit."""
     if name in {"pods", "count/pods"}:
         return 1000
     section = "limits" if name.startswith("limits.") else "requests"

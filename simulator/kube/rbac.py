@@ -21,7 +21,9 @@ class Grant:
     namespace: str | None = None
 
     def allows(self, call: RecordedCall) -> bool:
-        """Return whether this rule allows a call; a rule with names never allows a create or a full list.
+        """Return whether this rule allows a call.
+
+        A rule with resource names never allows a create or a full list.
 
         As in kube-apiserver, a list or watch that selects `metadata.name` counts as a request for that name.
         """
@@ -46,7 +48,7 @@ class Rights:
     grants: tuple[Grant, ...]
 
     def allow(self, attributes: Raw) -> bool:
-        """Answer an access review with these `resourceAttributes`."""
+        """Return whether an access review with these `resourceAttributes` is allowed."""
         resource = "/".join(filter(None, (attributes["resource"], attributes.get("subresource"))))
         return any(
             grant.namespace in {None, attributes.get("namespace")}

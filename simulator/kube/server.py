@@ -35,7 +35,7 @@ _MERGE_PATCH = "application/merge-patch+json"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RequestRouter:
-    """Routes a call to a read or write by method, path and media type; the caller holds the server's lock."""
+    """Routes a call to a read or write by method, path and media type. The caller must hold the server's lock."""
 
     lister: Lister
     writer: Writer
@@ -125,12 +125,12 @@ class SimulatedController(Protocol):
     """A cluster component that reacts to changes with writes of its own."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Handle one change; the server's lock is held."""
+        """Handle one change. Called with the server's lock held."""
         ...
 
 
 class ApiServer:
-    """An in-memory API server. It acts as the `KubeApi` of the user `test`; `connect` returns one for another user.
+    """An in-memory API server, usable as a `KubeApi` for the user `test`. Use `connect` for other users.
 
     `controllers` see every change in order, either before the call that made it returns or `reaction_time` simulated
     seconds later. `skew` offsets the server's wall clock (Date header, creation times) from `clock`. Users in
@@ -197,7 +197,7 @@ class ApiServer:
         return self.connect("test").stream(path, query=query, timeout=timeout)
 
     def connect(self, user: str, rights: Rights | None = None) -> Connection:
-        """Return a client whose calls are logged, and matched against faults, as `user`.
+        """Return a client for `user`. Its calls are logged and matched against faults under that name.
 
         Calls that `rights` does not allow get 403; without `rights` everything is allowed.
         """
@@ -219,7 +219,7 @@ class ApiServer:
             return self._store.version
 
     def find(self, plural: str, name: str, namespace: str = "default") -> Raw | None:
-        """Return an object, or None if it does not exist; `plural` is a name such as `nodes` or `leases`."""
+        """Return an object, or None if it does not exist. `plural` is a resource name such as `nodes` or `leases`."""
         kind = kind_named(plural)
         with self._changed:
             return copied(self._store.get(kind, (namespace if kind.namespaced else "", name)))  # type: ignore[no-any-return]  # `copied` keeps the type
@@ -231,7 +231,7 @@ class ApiServer:
             return copied(list(self._store.all(kind, namespace)))  # type: ignore[no-any-return]  # `copied` keeps the type
 
     def peek(self, plural: str) -> Iterator[Raw]:
-        """Yield the stored objects of a kind without copying; do not modify them or hold them across writes."""
+        """Yield the stored objects of a kind without copying them. Do not modify them or keep them across writes."""
         return self._store.all(kind_named(plural))
 
     def changed(self, kind: ServedKind) -> int:
@@ -267,7 +267,7 @@ class ApiServer:
 
     @contextmanager
     def writing(self) -> Iterator[Writer]:
-        """Yield the writer under the server's lock; controllers and watches see the changes when the block ends."""
+        """Yield the writer with the server's lock held. Controllers and watches see the changes when the block ends."""
         with self._changed:
             yield self._writer
             self._settle()
@@ -282,7 +282,7 @@ class ApiServer:
             self._changed.notify_all()
 
     def end_watches(self, path: str = "*") -> int:
-        """End watches cleanly, as on a server-side timeout; return how many."""
+        """End watches cleanly, as a server-side timeout would, and return how many were ended."""
 
         def end(stream: Stream) -> None:
             stream.ended = True
@@ -360,7 +360,7 @@ class ApiServer:
 
 
 class NonBlockingApi:
-    """`KubeApi` for clients that are stepped manually: a watch yields pending events and ends without blocking."""
+    """A `KubeApi` for clients that are stepped manually. Watches yield pending events and end without blocking."""
 
     def __init__(self, server: ApiServer, user: str) -> None:
         self._server = server
@@ -380,7 +380,7 @@ class NonBlockingApi:
         return self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
-        """Yield the events since `resourceVersion`, then a bookmark; open no watch if the kind is unchanged."""
+        """Yield the events since `resourceVersion`, then a bookmark. No watch is opened if nothing has changed."""
         kind = parse_path(path).kind
         if self._server.changed(kind) > int(query.get("resourceVersion") or 0):
             yield from self._api.stream(path, query={**query, "timeoutSeconds": "0"}, timeout=timeout)

@@ -36,7 +36,7 @@ _FIELDS: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StoreChange:
-    """One write: its watch event `type`, and the object after (`now`) and before it."""
+    """One write to the store: its watch event `type`, the new object (`now`) and the previous one."""
 
     version: int
     kind: ServedKind
@@ -267,7 +267,7 @@ class ListContinuation:
 
 @dataclass(slots=True)
 class Lister:
-    """Serves lists with `limit` and `continue` from one consistent state; the caller holds the server's lock."""
+    """Serves paginated lists from one consistent state. The caller must hold the server's lock."""
 
     store: Store
     _open: dict[str, ListContinuation] = field(default_factory=dict)
@@ -287,7 +287,7 @@ class Lister:
         return head | {"items": items if target.kind.custom else [*map(_bare, items)]}
 
     def compact(self) -> None:
-        """Expire all continue tokens, which get 410 from now on."""
+        """Expire all continue tokens, so that requests that use them get 410."""
         self._open = dict.fromkeys(self._open, ListContinuation(0, []))
 
     def _fresh(self, target: Target, query: dict[str, str]) -> ListContinuation:
@@ -309,7 +309,7 @@ class Lister:
 
 
 def _bare(raw: Raw) -> Raw:
-    """Return an object as a list item, where built-in kinds omit `kind` and `apiVersion`."""
+    """Return an object as it appears in a list, where built-in kinds omit `kind` and `apiVersion`."""
     item = raw.copy()
     item.pop("kind", None)
     item.pop("apiVersion", None)

@@ -39,7 +39,7 @@ class Watches:
     _open: list[Stream] = field(default_factory=list)
 
     def open(self, path: str, target: Target, query: dict[str, str]) -> Stream:
-        """Open a watch; without a version (or with 0) it starts with an ADDED event for each existing object."""
+        """Open a watch. If the resource version is missing or 0, it starts with an ADDED event for each object."""
         asked = query.get("resourceVersion", "")
         stream = Stream(path=path, target=target, query=query, position=int(asked or 0))
         passes = request_predicate(query, target.kind, target.namespace)
@@ -50,7 +50,7 @@ class Watches:
         return stream
 
     def each(self, path: str, do: Callable[[Stream], None]) -> int:
-        """Apply `do` to every open watch whose path matches the pattern; return how many matched."""
+        """Call `do` on every open watch whose path matches the pattern, and return the number of matches."""
         with self.changed:
             meant = [stream for stream in self._open if fnmatchcase(stream.path, path)]
             for stream in meant:
@@ -69,7 +69,7 @@ class Watches:
         return not over and told and stream.idle_at == self.clock.monotonic()
 
     def events(self, stream: Stream, timeout: float) -> Iterator[Raw]:
-        """Yield events until the watch ends; raise `TimedOut` after `timeout` simulated seconds without an event."""
+        """Yield events until the watch ends. Raise `TimedOut` after `timeout` simulated seconds without an event."""
         opened = heard = self.clock.monotonic()
         lasts = float(stream.query.get("timeoutSeconds") or "inf")
         try:
@@ -87,7 +87,10 @@ class Watches:
                 self._open.remove(stream)
 
     def _wait(self, stream: Stream, *, until: float) -> list[Raw] | None:
-        """Wait for events; return an empty list at `until`, or None if the server ended the watch."""
+        """Wait for events and return them.
+
+        Return an empty list if none arrive by `until`, or None if the server ended the watch.
+        """
         asleep_since = self.clock.monotonic()
         with self.changed:
             while True:

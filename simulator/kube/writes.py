@@ -44,7 +44,7 @@ REFUSED = "Cannot evict pod as it would violate the pod's disruption budget."
 
 
 def admit(kind: ServedKind, raw: Raw, store: Store) -> Raw:
-    """Return a new object with defaults: a pod's scheduler, grace period, priority, and phase Pending."""
+    """Return a new object with defaults filled in, such as a pod's scheduler, grace period, priority and phase."""
     if kind.plural != "pods" or kind.group:
         return raw
     spec = _POD_DEFAULTS | (raw.get("spec") or {})
@@ -106,7 +106,7 @@ class Writer:
         return raw
 
     def put(self, raw: Raw, kind: ServedKind) -> Raw:
-        """Write an object verbatim, status included, creating its namespace if needed; for test setup."""
+        """Write an object verbatim for test setup, including its status. Its namespace is created if needed."""
         meta = raw["metadata"]
         if kind.namespaced:
             raw = raw | {"metadata": {"namespace": "default"} | meta}
@@ -194,7 +194,10 @@ class Writer:
         return self._remove_if_finalized(kind, written)
 
     def patch(self, kind: ServedKind, key: Key, patch: Raw, *, subresource: str = "", dry_run: bool = False) -> Raw:
-        """Apply a JSON merge patch; another resourceVersion in it fails with 409, another UID alone with 422."""
+        """Apply a JSON merge patch.
+
+        A mismatched resourceVersion fails with 409. If only the UID is mismatched, the patch fails with 422.
+        """
         current = self.require(kind, key)
         wanted = merged(current, patch)
         given, meta = wanted.get("metadata") or {}, current["metadata"]
@@ -203,7 +206,10 @@ class Writer:
         return self.update(kind, key, wanted, subresource=subresource, dry_run=dry_run)
 
     def delete(self, kind: ServedKind, key: Key, options: DeleteOptions) -> Raw:
-        """Delete an object: pods after their grace period, others at once or once their finalizers are gone."""
+        """Delete an object.
+
+        Pods are removed after their grace period. Other objects are removed as soon as they have no finalizers.
+        """
         current = self.require(kind, key)
         self.check_preconditions(kind, current, options)
         grace = _grace(current, options) if kind is PODS else 0
@@ -265,7 +271,7 @@ class Writer:
 
 
 def with_condition(status: Raw, kind: str, value: str, *, at: float, **more: str) -> Raw:
-    """Return `status` with one condition set; its transition time changes only if its value does."""
+    """Return `status` with one condition set. The transition time is updated only if the value changes."""
     others = [entry for entry in status.get("conditions") or () if entry["type"] != kind]
     old = next((entry for entry in status.get("conditions") or () if entry["type"] == kind), None)
     same = old is not None and old["status"] == value
@@ -287,7 +293,10 @@ def _composed(kind: ServedKind, current: Raw, raw: Raw, subresource: str) -> Raw
 
 
 def _ungated(current: Raw, wanted: Raw) -> Raw | None:
-    """Return the current pod spec minus the scheduling gates that `wanted` removes, the only change allowed."""
+    """Return the current pod spec without the scheduling gates that `wanted` removes.
+
+    Removing gates is the only change to a pod's spec that this server allows.
+    """
     spec = current.get("spec")
     if spec is None or "schedulingGates" not in spec:
         return spec
@@ -338,7 +347,7 @@ def _without(raw: Raw, *names: str) -> Raw:
 
 
 def evict(writer: Writer, key: Key, body: Raw, query: dict[str, str]) -> Raw:
-    """Evict a pod and return the success Status; evicting a terminating pod succeeds again.
+    """Evict a pod and return a success Status. Evicting a pod that is already terminating also succeeds.
 
     The order of checks and the messages are those observed on kube-apiserver 1.37.2.
     """

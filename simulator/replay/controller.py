@@ -29,7 +29,10 @@ _Manifests = dict[tuple[ServedKind, Key], Raw]
 
 @dataclass(frozen=True, slots=True)
 class DisplacedPod:
-    """A recorded pod whose counterpart has a different name or node. `node` is None while it is not running."""
+    """A recorded pod whose simulated counterpart has a different name or node.
+
+    `node` is None while the counterpart is not running.
+    """
 
     recorded: Pod
     name: str
@@ -76,7 +79,7 @@ class ReplayController:
         self._pdbs = self._sync(map(pdb_object, state.pdbs), self._pdbs)
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Track a counterpart, and replace it if it is deleted while the recorded pod still runs."""
+        """Track a recorded pod's simulated copy, and replace it if it is deleted while the original still runs."""
         meta = change.now["metadata"]
         if change.kind is not PODS or (uid := self._origins.get(meta["uid"])) is None:
             return
@@ -107,7 +110,10 @@ class ReplayController:
         return replace(_pending(made, now), name=name, uid=pod.uid + suffix, created_at=now)
 
     def _follow_surge(self, pod: Pod, raw: Raw, writer: Writer) -> None:
-        """Start a replacement for a detached counterpart; once that is given back, adopt it and delete the other."""
+        """Simulate a ReplicaSet's reaction to a surge.
+
+        When a pod is detached, start a replacement. If the pod is given back, adopt it and delete the replacement.
+        """
         if TEMPLATE_HASH in raw["metadata"]["labels"]:
             self._end_surge(pod.uid, writer)
             owners = [one | {"controller": True} for one in raw["metadata"]["ownerReferences"]]
@@ -121,12 +127,12 @@ class ReplayController:
             writer.delete(PODS, key, DeleteOptions())
 
     def _enrolled(self, writer: Writer) -> Cluster:
-        """Return the recorded cluster with the namespaces that the replayed policy enrols."""
+        """Return the recorded cluster with enrolment applied according to the replayed policy."""
         switch = writer.store.get(kind_named("enrolments"), (OWN, NAME))
         return with_enrolment(self.state, None if switch is None else decode_enrolment(switch))
 
     def gets_ready(self, raw: Raw) -> bool:
-        """Return whether a started pod becomes Ready. It does not while the recorded pod is bound but not Ready."""
+        """Return whether a started pod becomes Ready. It does not while the recorded pod is bound but unready."""
         pod = self.state.pods.get(self._origins.get(raw["metadata"]["uid"], ""))
         return pod is None or pod.node is None or pod.ready
 

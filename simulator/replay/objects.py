@@ -30,7 +30,7 @@ _HASH_LABEL: Final = "pod-template-hash"
 
 
 def recorded_states(recording: Recording) -> Iterator[Cluster]:
-    """Yield the cluster at each step of a replay; the same object is yielded again while nothing changes."""
+    """Yield the cluster at each step of a replay. If nothing has changed, the same object is yielded again."""
     snapshot, changes, step = recording.snapshot, deque(recording.changes), recording.header.step
     state = present = _with_replica_set_names(snapshot.cluster)
     for at in recording.times[recording.times >= recording.start].tolist():
@@ -46,7 +46,10 @@ def recorded_states(recording: Recording) -> Iterator[Cluster]:
 
 
 def _with_replica_set_names(cluster: Cluster) -> Cluster:
-    """Restore `<deployment>-<hash>` as the name of ReplicaSets: masking breaks it, and the extender relies on it."""
+    """Restore ReplicaSet names of the form `<deployment>-<hash>`.
+
+    The extender relies on this form, and masking destroys it.
+    """
     pods = dict(cluster.pods)
     for uid, pod in cluster.pods.items():
         ref, suffix = cluster.workload_of.get(uid), pod.labels.get(_HASH_LABEL)
@@ -74,7 +77,10 @@ def _rewound(cluster: Cluster, at: float) -> Cluster:
 
 
 def _placeholder(pod: Pod) -> Pod:
-    """Return an immovable pod that reserves a later pod's capacity, because an unknown pod may have used it."""
+    """Return an immovable pod that holds the capacity of a pod created later.
+
+    A pod that is missing from the recording may have used that capacity in the meantime.
+    """
     return Pod(
         namespace="kube-system",
         name=f"placeholder-{pod.uid}",
@@ -145,7 +151,7 @@ def _strategy(strategy: Strategy | None) -> Raw:
 
 
 def _controller(owner: Owner, workload: Workload, pods: Sequence[Pod]) -> Raw:
-    """Return the ReplicaSet or Job between a workload and its pods, which a recording does not list."""
+    """Return the ReplicaSet or Job that links a workload to its pods. Recordings do not include these objects."""
     ref = WorkloadRef(owner.kind, workload.ref.namespace, owner.name)
     wanted = sum(not pod.terminating for pod in pods)
     raw = _workload(Workload(ref=ref, uid=owner.uid, wanted=wanted, rollout=workload.rollout))
@@ -156,7 +162,7 @@ def _controller(owner: Owner, workload: Workload, pods: Sequence[Pod]) -> Raw:
 
 
 def pdb_object(pdb: Pdb) -> Raw:
-    """Return a PDB that allows the recorded number of disruptions, and none if that is unknown."""
+    """Return a PDB that allows the recorded number of disruptions, or 0 if that number is unknown."""
     spec: Raw = {
         "minAvailable": max(pdb.desired_healthy, pdb.healthy - (pdb.disruptions_allowed or 0)),
         "selector": None if pdb.selector is None else encode_selector(pdb.selector),

@@ -56,7 +56,10 @@ class _CorrectedSeries:
 
 
 class ReplayedSignals:
-    """The signals of one replay. `series` is keyed by query name; `advance` reveals one time step at a time."""
+    """The signals of one replay.
+
+    `series` is keyed by query name. Each call to `advance` makes one more time step visible.
+    """
 
     def __init__(
         self, policy: Policy, series: dict[str, RecordedSeries], *, times: Floats, step: float, pods: ReplayController
@@ -91,7 +94,10 @@ class ReplayedSignals:
         return self._unmoved[self._pods.state.workload_of.get(pod.uid)]
 
     def _move_pod_series(self, name: str, displaced: Iterable[DisplacedPod]) -> None:
-        """Move displaced pods' samples. On a new node, a pod's SLO indicator is its unmoved replicas' median."""
+        """Move the samples of displaced pods to their new names and nodes.
+
+        On a new node, a pod's SLO indicator is the median of the replicas that did not move.
+        """
         series, column = self._series[name], self._column
         for one in displaced:
             series.correct(str(one.recorded), column, math.nan)
@@ -101,7 +107,7 @@ class ReplayedSignals:
                 series.correct(one.name, column, series.median(like, column))
 
     def _move_load(self, resource: str, displaced: Iterable[DisplacedPod]) -> None:
-        """Shift usage between nodes. As with a rate, the full shift only shows after the rate window."""
+        """Shift the usage of moved pods between nodes. As with a real rate, the change takes a full window to show."""
         shift: dict[str, float] = defaultdict(float)
         for one in displaced:
             for node, sign in ((one.recorded.node, -1), (one.node, 1)):
@@ -115,7 +121,10 @@ class ReplayedSignals:
             series.correct(node, self._column, float(np.maximum(value, 0.0)))
 
     def _load(self, resource: str, pod: Pod, node: str) -> float:
-        """Return a pod's contribution to a node's raw value: from its own sample, its replicas' or its request."""
+        """Return a pod's contribution to its node's raw value.
+
+        It is taken from the pod's own sample, or else estimated from its replicas' samples or from its request.
+        """
         known = self._pods.state.nodes.get(node)
         allocatable = (known.allocatable[resource] if known else 0) or math.nan
         if (series := self._series.get(f"{resource}.pod")) is not None:
@@ -146,5 +155,5 @@ class ReplayedSignals:
         return series_of(named, times, values[rows].T)
 
     def pod_nodes(self) -> dict[str, str]:
-        """Return the last node of every pod, deleted ones included."""
+        """Return the last known node of every pod, including deleted pods."""
         return self._pods.nodes_by_pod

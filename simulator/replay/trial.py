@@ -1,4 +1,4 @@
-"""A trial of one policy on a recording: sets up the simulated cluster and reports the result's caveats."""
+"""Runs one policy against a recording on the simulated cluster, and reports the limitations of the result."""
 
 import math
 from collections.abc import Iterator, Sequence
@@ -117,7 +117,7 @@ def _adapted(policy: Policy, recording: Recording) -> Policy:
 
 
 def recording_notes(recording: Recording) -> Iterator[str]:
-    """Yield notes on what a replay of this recording simulates or cannot know."""
+    """Yield notes on which parts of a replay are simulated, and which information the recording lacks."""
     yield (
         "kube-scheduler, kubelets and controllers are simulated. An evicted pod uses its whole grace period; its "
         "replacement is Ready 2 s after binding. Services, NetworkPolicies and quotas, which can forbid a surge, are "

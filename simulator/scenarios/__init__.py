@@ -1,1 +1,1 @@
-"""Scenarios for `bayplan simulate`: their model, the shipped ones, and their trial on the simulated cluster."""
+"""Scenarios for `bayplan simulate`: the file format, the built-in scenarios, and the code that runs them."""

@@ -9,7 +9,10 @@ from simulator.kube.writes import PODS, Writer, is_ready
 
 
 class GapMeter:
-    """Follows Deployments and their pods, which are labelled `app: <name>`. A detached pod counts: it still serves."""
+    """Measures how long Deployments have too few Ready pods, matching pods by the label `app: <name>`.
+
+    A pod that is detached for a surge still serves traffic, so it counts.
+    """
 
     def __init__(self, clock: ManualClock) -> None:
         self._clock = clock
@@ -20,7 +23,7 @@ class GapMeter:
         self._seconds, self._counted_until = 0.0, clock.monotonic()
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
-        """Note a change in the wanted or Ready pods of a workload."""
+        """Record a change in a workload's number of desired or Ready pods."""
         meta = change.now["metadata"]
         if change.kind is DEPLOYMENTS:
             app = meta["name"]
@@ -35,7 +38,7 @@ class GapMeter:
         self.were_short |= self._short
 
     def take(self) -> float:
-        """Return the seconds that workloads were short since the last call, summed over workloads."""
+        """Return the total seconds that workloads had too few Ready pods since the last call."""
         self._count()
         seconds, self._seconds = self._seconds, 0.0
         return seconds

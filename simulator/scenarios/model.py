@@ -1,4 +1,4 @@
-"""The scenario model and its loading, with errors reported as for policies. docs/replay.md describes the fields."""
+"""Defines and loads scenario files, reporting errors as for policies. See docs/replay.md for the fields."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -71,7 +71,7 @@ class PodReadiness(Section):
     after: Seconds = Field(default=0.0, le=MAX_DURATION)
 
     def conflicts(self) -> Iterator[Remark]:
-        """Reject a delay without a probe."""
+        """Reject a readiness delay if there is no readiness probe."""
         if self.after and not self.probe:
             yield Remark(at=("after",), message="needs a probe: without one, a pod is Ready once it has started")
 
@@ -130,7 +130,7 @@ class ScenarioEvent(Section):
 
 
 class ScenarioSpec(Section):
-    """A simulated cluster and what happens to it."""
+    """A scenario: a simulated cluster and the events that occur in it."""
 
     api_version: Literal["bayplan.dev/v1alpha1"] = Field(examples=["bayplan.dev/v1alpha1"])
     kind: Literal["Scenario"] = Field(examples=["Scenario"])

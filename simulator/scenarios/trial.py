@@ -1,4 +1,4 @@
-"""One policy on a scenario: builds the cluster, injects the events, and measures the true load."""
+"""Runs one policy on a scenario: builds the cluster, injects the events, and measures the true load."""
 
 import math
 from collections import Counter
@@ -57,7 +57,10 @@ class _NumberingReplicaSets(ReplicaSets):
 
 
 class _ProbeBlindDeployments(Deployments):
-    """Leaves probes out of the hash, so that `readiness` changes neither the names of pods nor their noise."""
+    """A Deployment controller that leaves probes out of the template hash.
+
+    Changing a scenario's `readiness` then affects neither pod names nor the noise that is derived from them.
+    """
 
     def digest(self, template: Raw) -> str:
         containers = [merged(one, {"readinessProbe": None}) for one in template["spec"]["containers"]]
@@ -65,7 +68,7 @@ class _ProbeBlindDeployments(Deployments):
 
 
 class ScenarioTrial:
-    """A `Trial` of a policy on a scenario; unless `installed`, kube-scheduler runs alone."""
+    """A `Trial` of a policy on a scenario. If `installed` is false, kube-scheduler runs without Bayplan."""
 
     def __init__(self, scenario: ScenarioSpec, policy: Policy, *, seed: int = 1, installed: bool = True) -> None:
         self._scenario, self._given = scenario, policy
@@ -141,7 +144,7 @@ class ScenarioTrial:
             text = f"{event.lose_scrapes} is not scraped"
         elif event.throttle_api:
             self.cluster.throttle(lasts)
-            text = "the API server answers Bayplan with 429"
+            text = "the API server throttles Bayplan with 429"
         else:
             self._count_extender_outage(1)
             self.cluster.clock.call_after(lasts, partial(self._count_extender_outage, -1))
@@ -159,7 +162,10 @@ class ScenarioTrial:
             self.cluster.restart_extender()
 
     def _assign_surges(self) -> None:
-        """Keep each surge on its pods. A replacement inherits it, as evicting a busy pod does not end its work."""
+        """Assign each demand surge to its pods.
+
+        A replacement inherits the extra demand, because evicting a busy pod does not make its work go away.
+        """
         self._surges = [one for one in self._surges if one.until > self.cluster.clock.monotonic()]
         alive = active(self.cluster.server.peek("pods")) if self._surges else []
         pods = running(alive)
@@ -176,7 +182,7 @@ class ScenarioTrial:
         self.cluster.loads.surges = {name: _total(usages) for name, usages in extra.items()}
 
     def _measure(self, seconds: float) -> None:
-        """Add one step to the measures. They come from the load model, so they are free of scrape noise."""
+        """Add one step to the trial's measurements. They come from the load model, so they have no scrape noise."""
         pods = [pod for pod in running(self.cluster.server.peek("pods")) if pod.app and pod.node not in self._lost]
         now = self.cluster.clock.now()
         nodes = contentions(pods, [self.cluster.loads.of(pod.name, pod.app, now) for pod in pods], self.cluster.machine)
@@ -231,7 +237,7 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
 
 
 def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
-    """Restrict a policy to what is simulated; one without SLOs gets the scenario's objectives."""
+    """Remove the parts of a policy that are not simulated. A policy without SLOs gets those of the scenario."""
     slos = tuple(slo for slo in policy.slos if slo.per == "pod" and slo.at_most is not None)
     if not policy.slos and policy.signals.source == "prometheus":
         slos = tuple(

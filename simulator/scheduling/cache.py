@@ -75,7 +75,7 @@ class Event:
 
 
 class SchedulerOccupancy(Occupancy):
-    """A mutable `Occupancy`: the nodes and their pods, assumed ones included.
+    """A mutable `Occupancy` that tracks the nodes and their pods, including assumed pods.
 
     Unlike the base class it also frees the resources of removed pods. Aggregates are computed once and then updated pod
     by pod, like kube-scheduler's NodeInfos.
@@ -141,7 +141,7 @@ class SchedulerOccupancy(Occupancy):
         return (info.pod for info in self._residents.get(node, {}).values())
 
     def stays(self, pod: Pod) -> bool:
-        """Return whether a pod counts for other pods' constraints."""
+        """Return whether a pod is counted when other pods' constraints are evaluated."""
         return self.leaving_count or not pod.terminating
 
     def residents(self, node: str) -> list[PodInfo]:
@@ -173,7 +173,7 @@ class SchedulerOccupancy(Occupancy):
         return self._counted[resource]
 
     def carried(self) -> Iterable[tuple[PodTerm, int, Amounts]]:
-        """Yield each affinity term of bound pods with its weight and, per node, the number of pods that have it."""
+        """Yield each affinity term of the bound pods, with its weight and the number of such pods on each node."""
         if self._carried is None:
             self._carried = {}
             for name, row in self.rows.row.items():
@@ -239,7 +239,7 @@ class Cache:
         self._standing.enter(info)
 
     def unbind(self, uid: str) -> PodInfo | None:
-        """Remove a bound pod and return it; None if it is unknown."""
+        """Remove a bound pod and return it, or return None if it is unknown."""
         info = self.bound.pop(uid, None)
         if info is not None:
             del self._pods[uid]
@@ -249,7 +249,7 @@ class Cache:
     # ------------------------------------------------------------------ everything else
 
     def take(self, change: StoreChange) -> Iterator[Event]:
-        """Apply a change to any kind but pods, and yield the resulting events."""
+        """Apply a change to any object other than a pod, and yield the resulting cluster events."""
         kind, raw, gone = change.kind, change.now, change.type == "DELETED"
         if kind is NODES:
             yield from self._take_node(raw, gone=gone)
@@ -338,7 +338,7 @@ def _read_node(raw: Raw) -> Node:
 
 
 def read_bound(change: StoreChange, known: PodInfo | None) -> PodInfo | None:
-    """Decode a bound pod; return None if nothing relevant to scheduling changed."""
+    """Decode a bound pod, or return None if nothing relevant to scheduling changed."""
     now, before = change.now, change.before
     if known is not None and known.raw is now:
         return None  # the scheduler's own binding

@@ -39,7 +39,7 @@ class ExtenderError(Exception):
 
 
 class Extender(Protocol):
-    """An entry of `extenders` in KubeSchedulerConfiguration, with its calls.
+    """An entry in the `extenders` list of a KubeSchedulerConfiguration, with methods to call that extender.
 
     `verbs` lists which of filter, prioritize and preempt are configured. With `managed_resources` it is called only for
     pods that request or limit one of them. With `node_cache_capable` requests carry names and UIDs instead of whole
@@ -170,7 +170,7 @@ class ExtenderChain:
                 found.reasons[text] += 1
 
     def scores(self, info: PodInfo, chosen: FeasibleRows) -> Scores:
-        """Return the extenders' weighted scores, summed on the plugins' scale; a failed call adds nothing."""
+        """Return the sum of the extenders' weighted scores, on the plugins' scale. A failed call adds nothing."""
         rows = self._cache.standing.rows.row
         total = np.zeros(len(rows), np.int64)
         for extender in self._asked("prioritize", info):

@@ -1,7 +1,7 @@
 """Filter plugins: the predicates of `policies.feasibility`, in kube-scheduler's order and with its messages.
 
-A rejection that preemption cannot fix is `unresolvable` or `lasting` (UnschedulableAndUnresolvable). Trials filter one
-node with some pods added or removed, for preemption and nominated pods.
+A rejection that preemption cannot fix (UnschedulableAndUnresolvable) is called `unresolvable` or `lasting`. A trial
+filters one node with some pods added or removed, which is needed for preemption and nominated pods.
 """
 
 from collections import Counter
@@ -50,7 +50,7 @@ def _cordoned(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 
 
 def _pod_affinity(pod: Pod, occupancy: Occupancy) -> Iterable[RejectedNodes]:
-    """Check pod affinity as `satisfyPodAffinity` does: terminating pods count, unlike for Bayplan's moves."""
+    """Check pod affinity as `satisfyPodAffinity` does. Unlike Bayplan's own check, it counts terminating pods."""
     if not pod.constraints.affinity or not isinstance(occupancy, SchedulerOccupancy):
         return ()
     occupancy.leaving_count = True
@@ -61,7 +61,11 @@ def _pod_affinity(pod: Pod, occupancy: Occupancy) -> Iterable[RejectedNodes]:
 
 @dataclass(frozen=True, slots=True)
 class Plugin:
-    """A filter plugin. `says` maps its predicate's reason to a message, `lasting` to whether it is unresolvable."""
+    """A kube-scheduler filter plugin.
+
+    Given its predicate's reason for a rejection, `says` returns kube-scheduler's message and `lasting` returns whether
+    the rejection is unresolvable.
+    """
 
     name: str
     predicate: Predicate
@@ -178,7 +182,7 @@ def diagnose(pod: Pod, standing: SchedulerOccupancy, *, among: Mask) -> Diagnosi
 
 
 def _lacking(pod: Pod, standing: SchedulerOccupancy, found: Diagnosis) -> None:
-    """Report every insufficient resource; a request above allocatable is unresolvable (`fitsRequest`)."""
+    """Report every insufficient resource (`fitsRequest`). A request above the allocatable amount is unresolvable."""
     left = found.open.copy()
     for closure in RESOURCES.closures(pod, standing):
         closed = left & closure.rows
@@ -278,7 +282,10 @@ class AllFiltersTrial:
         self._standing.enter(info)
 
     def refusal(self) -> FilterRejection | None:
-        """Filter with the nominated pods, then without them, as pod affinity must not depend on them."""
+        """Return why the pod does not fit the node, or None.
+
+        The filters run with and then without the nominated pods, because pod affinity must not depend on them.
+        """
         for each in self._nominated:
             self._standing.enter(each)
         refused = self._ask()

@@ -29,7 +29,10 @@ class SoftConstraints:
 
 @dataclass(slots=True, eq=False)
 class PodInfo:
-    """A decoded pod with its newest object. `counted` is its requests for scoring, with defaults for missing ones."""
+    """A decoded pod and its latest API object.
+
+    `counted` holds the requests used for scoring, with defaults filled in for missing ones.
+    """
 
     pod: Pod
     raw: Raw
@@ -75,7 +78,7 @@ def _filled(container: Raw) -> Raw:
 def _read_soft_constraints(
     affinity: Raw | None, spread: list[Raw] | None, namespace: str, labels: Mapping[str, str]
 ) -> SoftConstraints:
-    """Read preferences with the decoders of the required terms, which have the same shape."""
+    """Decode a pod's preferred terms, reusing the decoders for required terms, which have the same shape."""
     affinity = affinity or {}
     soft = [
         one | {"whenUnsatisfiable": "DoNotSchedule"}
@@ -111,7 +114,10 @@ _SOFT_CONSTRAINTS: Final = DecodeCache(_read_soft_constraints)
 
 @dataclass(frozen=True, slots=True)
 class PreemptionPdb:
-    """A PodDisruptionBudget, which preemption avoids violating if it can; `disrupted` pods are already charged."""
+    """A PodDisruptionBudget, which preemption tries not to violate.
+
+    The pods in `disrupted` have already been counted against the budget.
+    """
 
     namespace: str
     selector: LabelSelector
@@ -119,7 +125,7 @@ class PreemptionPdb:
     disrupted: frozenset[str]
 
     def covers(self, info: PodInfo) -> bool:
-        """Return whether deleting a pod is charged to this budget; an empty selector matches no pod here."""
+        """Return whether deleting a pod counts against this budget. In preemption, an empty selector matches no pod."""
         pod, selector = info.pod, self.selector
         selects = selector.requirements and pod.labels and selector.matches(pod.labels)
         return pod.namespace == self.namespace and bool(selects) and pod.name not in self.disrupted
@@ -149,7 +155,7 @@ def split_by_pdb_violation(
 
 
 def _breaks(info: PodInfo, budgets: Sequence[PreemptionPdb], allowed: list[int]) -> bool:
-    """Charge a pod to its budgets; return True at the first one that is exhausted."""
+    """Count a pod against its PDBs, and return True as soon as one of them is exceeded."""
     for place, budget in enumerate(budgets):
         if budget.covers(info):
             allowed[place] -= 1
@@ -160,7 +166,10 @@ def _breaks(info: PodInfo, budgets: Sequence[PreemptionPdb], allowed: list[int])
 
 @dataclass(slots=True)
 class Nominations:
-    """The nominated nodes of pending pods (`nominator`), which reserve room against equal or lower priorities."""
+    """The nominated nodes of pending pods (`nominator`).
+
+    A nomination reserves capacity that pods of equal or lower priority cannot use.
+    """
 
     _on: dict[str, dict[str, PodInfo]] = field(default_factory=dict)
     _node_of: dict[str, str] = field(default_factory=dict)
@@ -187,10 +196,10 @@ class Nominations:
         return (node for node, pods in self._on.items() if pods)
 
     def before(self, info: PodInfo, node: str) -> list[PodInfo]:
-        """Return the other pods nominated for a node with equal or higher priority (`addGENominatedPods`)."""
+        """Return the other pods of equal or higher priority that are nominated for a node (`addGENominatedPods`)."""
         pods = self._on.get(node, {}).values()
         return [each for each in pods if each.pod.priority >= info.pod.priority and each.uid != info.uid]
 
     def after(self, info: PodInfo, node: str) -> list[PodInfo]:
-        """Return the pods nominated for a node with lower priority (`getLowerPriorityNominatedPods`)."""
+        """Return the lower-priority pods that are nominated for a node (`getLowerPriorityNominatedPods`)."""
         return [each for each in self._on.get(node, {}).values() if each.pod.priority < info.pod.priority]

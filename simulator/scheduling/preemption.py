@@ -37,7 +37,10 @@ class DryRunCandidate:
 
 @dataclass(frozen=True, slots=True)
 class PostFilterResult:
-    """A status message and the victims. `nominate` is the node to nominate; "" clears it, None keeps it."""
+    """The result of a preemption attempt: a status message and the victims.
+
+    `nominate` is the node to nominate. An empty string clears the nomination, and None leaves it unchanged.
+    """
 
     says: str
     nominate: str | None = None
@@ -74,7 +77,10 @@ class Preemption:
         return PostFilterResult(says, best.node, best.victims)
 
     def _ineligible(self, info: PodInfo, unresolvable: Mask) -> str | None:
-        """Return why a pod may not preempt, such as its earlier victims terminating (`PodEligibleToPreemptOthers`)."""
+        """Return why a pod may not preempt others (`PodEligibleToPreemptOthers`).
+
+        For example, its earlier victims may still be terminating.
+        """
         if not info.pod.preempts:
             return "not eligible due to preemptionPolicy=Never."
         node = info.pod.nominated_node or ""
@@ -105,7 +111,7 @@ class Preemption:
         return [*good, *bad], reasons + Counter({_NOT_HELPFUL: silent})
 
     def _victims(self, info: PodInfo, node: str) -> DryRunCandidate | tuple[str, ...]:
-        """Remove all lower-priority pods, then reprieve those that still fit (`SelectVictimsOnNode`)."""
+        """Remove all lower-priority pods from a node, then add back those that still fit (`SelectVictimsOnNode`)."""
         lower = [each for each in self.standing.residents(node) if each.pod.priority < info.pod.priority]
         if not lower:
             return (_NO_VICTIMS,)

@@ -37,7 +37,7 @@ def _yes(_pod: Pod, _event: Event) -> bool:
 
 
 def _opened(allows: Callable[[Pod, Node], bool]) -> Hint:
-    """Return a hint that fires when a new or changed node passes `allows` and did not before."""
+    """Return a queueing hint that fires when a node is added or changed so that it newly passes `allows`."""
 
     def hint(pod: Pod, event: Event) -> bool:
         now, before = event.node, event.old_node
@@ -63,7 +63,7 @@ def _wanted(pod: Pod, node: Node) -> bool:
 
 
 def _roomier(pod: Pod, event: Event) -> bool:
-    """Return whether a new or grown node could hold the pod if empty (`isSchedulableAfterNodeChange`)."""
+    """Return whether a new or enlarged node, if empty, could hold the pod (`isSchedulableAfterNodeChange`)."""
     now, before = event.node, event.old_node
     if now is None or pod.requests.lacking(now.allocatable):
         return False
@@ -175,7 +175,7 @@ def worth_requeuing(event: Event, pod: Pod, refused_by: frozenset[str]) -> bool:
 
 
 class Pool(Enum):
-    """The sub-queue that holds a pod. ERRORS is the back-off after an error, which is never cut short."""
+    """The sub-queue that holds a pod. ERRORS holds pods that back off after an error and never leave early."""
 
     ACTIVE = auto()
     BACKOFF = auto()
@@ -208,7 +208,7 @@ class QueuedPodInfo:
 
     @property
     def sleep_ends(self) -> float:
-        """Return the time of the first 30 s flush at which the pod has been unschedulable for over 5 min."""
+        """Return when the periodic flush (every 30 s) will requeue the pod for being unschedulable for over 5 min."""
         return (math.floor((self.since + LONGEST_SLEEP) / _FLUSH_EVERY) + 1) * _FLUSH_EVERY
 
 
@@ -243,7 +243,7 @@ class Queue:
             self._leave(waiting)
 
     def put_back(self, waiting: QueuedPodInfo, refused_by: frozenset[str], now: float) -> None:
-        """Re-add a pod after a failed attempt; an empty `refused_by` means that it failed with an error."""
+        """Requeue a pod after a failed attempt. An empty `refused_by` means that the attempt ended in an error."""
         if waiting.info.uid not in self._all:
             return
         waiting.errors = 0 if refused_by else waiting.errors + 1
@@ -255,7 +255,7 @@ class Queue:
             self._push(waiting, Pool.ERRORS, waiting.backoff_ends)
 
     def update(self, info: PodInfo) -> None:
-        """Replace a queued pod's state without requeuing it; `happened_to` does that."""
+        """Replace a queued pod's state without requeuing it. Use `happened_to` to requeue it."""
         self._all[info.uid].info = info
 
     def happened(self, event: Event, now: float) -> None:
@@ -355,5 +355,5 @@ class Queue:
 
 
 def _backoff_expired(backoff_ends: float, now: float) -> bool:
-    """Return whether a back-off is over; it lasts until the end of its last second (`isEntityBackingoff`)."""
+    """Return whether a pod's back-off is over, rounding up to a whole second (`isEntityBackingoff`)."""
     return backoff_ends < math.floor(now / _WINDOW) * _WINDOW

@@ -25,7 +25,9 @@ _ERROR: Final = "SchedulerError"
 
 
 class KubeScheduler:
-    """A kube-scheduler with one profile, `name`, on a server's clock; `percentageOfNodesToScore` is 100.
+    """A simulated kube-scheduler that runs on the API server's clock.
+
+    It has one profile, `name`, and its `percentageOfNodesToScore` is 100.
 
     It tracks changes by itself but schedules only in `step`: call that after any change, and when the clock reaches
     `next_at`. Only extender calls take virtual time. All randomness comes from `seed`.
@@ -137,7 +139,7 @@ class KubeScheduler:
         return self._queue.next_at()
 
     def busy_for(self) -> float:
-        """Return the seconds that the scheduler still waits for extenders before it tries the next pod."""
+        """Return how many more seconds the scheduler is blocked on extender calls."""
         return max(self._free_at - self._now, 0.0)
 
     def step(self) -> int:
@@ -176,7 +178,7 @@ class KubeScheduler:
     # ------------------------------------------------------------------ looking for a node
 
     def best_nodes(self, pod: str, namespace: str = "default") -> Sequence[str]:
-        """Return the top-scoring nodes for a pending pod, of which one would be picked; this calls the extenders."""
+        """Return the nodes that tie for a pending pod's highest score. This calls the extenders."""
         raw = self._server.find("pods", pod, namespace)
         waiting = None if raw is None else self._queue.get(raw["metadata"]["uid"])
         if waiting is None:
@@ -185,7 +187,7 @@ class KubeScheduler:
         return [nodes[row].name for row in self._find(waiting.info)[0].tolist()]
 
     def _find(self, info: PodInfo) -> tuple[FeasibleRows, Diagnosis]:
-        """Return the top-scoring nodes, none if no node is feasible, and the diagnosis (`schedulePod`)."""
+        """Return the top-scoring feasible nodes, if any, and the filters' diagnosis (`schedulePod`)."""
         rows, nominated = self._cache.standing.rows, info.pod.nominated_node
         if nominated in rows.row:  # evaluateNominatedNode
             found = self._filter(info, rows.named([nominated or ""]))
@@ -275,7 +277,7 @@ class KubeScheduler:
 
 
 def _nominated(status: Raw, node: str | None) -> Raw:
-    """Return a status with `node` as the nominated node; "" clears it and None leaves it unchanged."""
+    """Return a status with `node` as the nominated node. An empty string clears it, and None leaves it as is."""
     if node is None:
         return status
     rest = {name: value for name, value in status.items() if name != "nominatedNodeName"}

@@ -59,7 +59,7 @@ def _defaults(siblings: LabelSelector | None) -> tuple[SpreadConstraint, ...]:
 
 
 def _near(pod: Pod, constraint: SpreadConstraint, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Count the matching pods that are not terminating in each chosen node's domain."""
+    """Count the matching, non-terminating pods in the topology domain of each chosen node."""
     term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
     staying = [standing.row_of(other) for other in standing.crowd.matching(term) if not other.terminating]
     rows, codes = np.array(staying, np.intp), standing.rows.codes(constraint.topology_key)
@@ -103,7 +103,7 @@ def _shared(pods: Scores, term: PodTerm, standing: SchedulerOccupancy, chosen: F
 
 
 def score(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows, siblings: LabelSelector | None) -> Scores:
-    """Return the weighted sum of all plugins for the chosen rows (weights: getDefaultPlugins).
+    """Return the weighted sum of all plugins' scores for the chosen nodes, with weights from `getDefaultPlugins`.
 
     `siblings` is the default spread selector, used if the pod has no spread constraints.
     """
@@ -144,7 +144,7 @@ def _balance(used: list[Scores], room: list[Scores]) -> Scores:
 
 
 def taint_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Score nodes higher the fewer untolerated PreferNoSchedule taints they have (TaintToleration)."""
+    """Score nodes by their untolerated PreferNoSchedule taints, where fewer is better (TaintToleration)."""
     counts = np.zeros(len(chosen), np.int64)
     for taint, rows in standing.rows.tainted.items():
         if taint.effect == _SOFT and not _tolerates(info.pod.constraints.tolerations, taint):

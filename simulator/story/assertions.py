@@ -17,14 +17,14 @@ class ScenarioAssertion:
 
 
 def check_vetoes(vetoed: set[RunningPod], *, running: Collection[RunningPod], refused: bool) -> ScenarioAssertion:
-    """Check that the veto rail `refused` an eviction, and that every vetoed pod is still on its node."""
+    """Check that the veto rail refused an eviction, and that every pod that opts out is still on its node."""
     return ScenarioAssertion(
         f"{len(vetoed)} pods that opt out of eviction were not moved", refused and vetoed <= {*running}
     )
 
 
 def check_evictions(granted: Collection[str], *, moves: Sequence[RecordedMove], lost: int) -> ScenarioAssertion:
-    """Check that the evicted pods are exactly the recorded ones, that each moved, and that no pod is missing."""
+    """Check that the evictions match their records, that each evicted pod moved, and that no pod is missing."""
     recorded = sorted(granted) == sorted(move.pod for move in moves)
     return ScenarioAssertion(
         f"{len(granted)} pods were evicted, each with a recorded reason, and all were replaced",

@@ -57,7 +57,7 @@ def decisions(report: Mapping[str, Any]) -> tuple[ReportedDecision, ...]:
 
 
 def move(record: Mapping[str, Any]) -> RecordedMove:
-    """Return an eviction record as a move."""
+    """Convert an eviction record to a `RecordedMove`."""
     spec, status = record["spec"], record.get("status", {})
     return RecordedMove(
         pod=spec["pod"]["name"],
@@ -75,11 +75,11 @@ def move(record: Mapping[str, Any]) -> RecordedMove:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GroundTruth:
-    """The cluster's true state `at` seconds into the scenario.
+    """The cluster's true state, `at` seconds into the scenario.
 
-    `demand` is each node's CPU demand as a fraction of capacity, `pods` its number of running pods. `slowest` is the
-    highest p99 latency of a frontend pod, `slow_on` that pod's node. `free` is the cluster's total of unrequested
-    cores.
+    `demand` is each node's CPU demand as a fraction of capacity, and `pods` is its number of running pods. `slowest` is
+    the highest p99 latency of a frontend pod, and `slow_on` is that pod's node. `free` is the total number of
+    unrequested cores.
     """
 
     at: float

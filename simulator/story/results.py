@@ -12,7 +12,7 @@ from simulator.story.scenario import ENCODER, IMPORTER, INITIAL_WORKLOADS, OBJEC
 
 
 def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertion]:
-    """Yield the assertions about a run without Bayplan and one with it."""
+    """Yield the assertions that compare a run without Bayplan to a run with it."""
     yield ScenarioAssertion(
         f"both runs start with the same {len(ours.beginning)} pods on the same nodes",
         alone.beginning == ours.beginning != (),
@@ -49,7 +49,7 @@ def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertio
 
 
 def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
-    """Check that single replicas moved, and that no surge cost a workload a Ready pod."""
+    """Check that single-replica workloads were moved, and that no surge left a workload short of Ready pods."""
     singles = {one.name for one in INITIAL_WORKLOADS if one.replicas == 1}
     surged = [one.workload for one in ours.moves if one.surge]
     alone = sum(name in singles for name in surged)
@@ -88,7 +88,7 @@ _ALONE, _OURS, _INK, _FAINT, _GREY = "#d1495b", "#2e6f95", "#333", "#bbb", "#777
 
 @dataclass(frozen=True, slots=True)
 class _Panel:
-    """One chart panel: `most` is the top of the y axis, `limit` a threshold drawn as a dashed line."""
+    """One panel of the chart. `most` is the top of the y axis, and `limit` is a threshold drawn as a dashed line."""
 
     title: str
     value: Callable[[GroundTruth], float]

@@ -77,7 +77,10 @@ class ScenarioRun:
         return self.frames[-1].moment
 
     def tell(self) -> Iterator[ScenarioFrame]:
-        """Run the scenario and yield a frame per step; at negative times, a warm-up ages the pods."""
+        """Run the scenario and yield one frame per step.
+
+        A warm-up period, with negative times, comes first so that the pods are old enough to be evicted.
+        """
         while (at := self.cluster.clock.monotonic() - SCENARIO_WARM_UP) < 0:
             self.cluster.run(min(STEP, -at))
             yield ScenarioFrame(moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP), news=())
@@ -104,7 +107,7 @@ class ScenarioRun:
         self.granted = len(self.granted_pods())
 
     def short_workloads(self) -> set[str]:
-        """Return the workloads that had fewer Ready pods than they want at any moment after the warm-up."""
+        """Return the workloads that had fewer Ready pods than desired at any time after the warm-up."""
         return self._gaps.were_short
 
     def granted_pods(self) -> list[str]:

@@ -32,7 +32,10 @@ _CONTAINER: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ScenarioWorkload:
-    """A Deployment whose pods each `request` cores; `beside` names an app that they must share a node with."""
+    """A Deployment in the demo.
+
+    Each pod requests `request` cores. `beside` names an app that the pods must share a node with.
+    """
 
     name: str
     replicas: int
@@ -95,14 +98,17 @@ PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INI
 
 
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose the load that makes a frontend slow: its node becomes busy but not oversubscribed."""
+    """Choose a load surge that slows a frontend pod by making its node busy, but not oversubscribed."""
     here = tuple(pods)
     pod = next(one for one in here if one.app == IMPORTER.name)
     return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose the load that oversubscribes a node without a frontend, by less than its largest movable pod uses."""
+    """Choose a load surge that oversubscribes a node that has no frontend pod.
+
+    The excess is smaller than the usage of the node's largest movable pod, so one eviction can remove it.
+    """
     here = tuple(pods)
     served = {one.node for one in here if one.app in {FRONTEND.name, IMPORTER.name}}
     pod = next(one for one in here if one.app == ENCODER.name and one.node not in served)

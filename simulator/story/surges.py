@@ -1,4 +1,4 @@
-"""Load surges, which both demos use to put a node under pressure."""
+"""Load surges, which the simulated and the real-cluster demos use to put a node under pressure."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

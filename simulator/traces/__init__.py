@@ -1,4 +1,4 @@
-"""Workload traces: their generator, their file format, and playing one on the simulated cluster.
+"""Generates and stores workload traces, and plays them on the simulated cluster.
 
 Nothing here talks to a real cluster.
 """

@@ -22,7 +22,7 @@ _STRICT: Final = ConfigDict(
 
 
 class TraceWorkload(BaseModel):
-    """A ReplicaSet that exists from `arrival` to `departure`, in seconds; the requests are those of each replica."""
+    """A ReplicaSet that exists from `arrival` to `departure` (in seconds). Its requests are per replica."""
 
     model_config = _STRICT
 

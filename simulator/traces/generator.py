@@ -71,7 +71,7 @@ class Pareto:
         return self._moment(2.0) / self._moment(0.0)
 
     def length_biased(self) -> "Pareto":
-        """Return the length-biased distribution: that of the lifetimes in progress at a random time."""
+        """Return the length-biased distribution, which describes the lifetimes of workloads running at one time."""
         return Pareto(self.low, self.high, self.exponent - 1)
 
     def _moment(self, power: float) -> float:
@@ -117,7 +117,7 @@ def geometric(count: int, *, ratio: float = _RATIO) -> list[float]:
 
 
 class WorkloadGenerator:
-    """Draws workloads one after the other; the most important tier is the rarest."""
+    """Draws random workloads one at a time. The highest priority tier is the rarest."""
 
     def __init__(self, chance: np.random.Generator, *, tiers: int) -> None:
         self._chance = chance
@@ -142,7 +142,10 @@ class WorkloadGenerator:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Shape:
-    """The parameters of a trace; `gap` is the mean time between arrivals and `lasts` the duration, in seconds."""
+    """The parameters of a trace.
+
+    `gap` is the mean time between arrivals and `lasts` is the trace's duration, both in seconds.
+    """
 
     nodes: int = 32
     tiers: int = 4
@@ -167,7 +170,10 @@ class WorkloadLifetime:
 
 @dataclass(frozen=True, slots=True)
 class _Draws:
-    """A trace's random draws as uniform numbers, so that changing the mean lifetime rescales the same trace."""
+    """The uniform random numbers behind a trace.
+
+    They are kept so that changing the mean lifetime rescales the same trace instead of drawing a new one.
+    """
 
     gaps: Sequence[float]
     lives: Sequence[float]
@@ -192,7 +198,7 @@ def trace(shape: Shape, seed: int) -> tuple[WorkloadLifetime, ...]:
 
 
 def average_demand(stays: Sequence[WorkloadLifetime], shape: Shape) -> float:
-    """Return the time average of the requested share of the cluster's CPU or memory, whichever is larger."""
+    """Return the requested share of the cluster's CPU or memory, whichever is larger, averaged over time."""
     moments = sorted({0.0, shape.lasts, *(at for stay in stays for at in (stay.comes, stay.goes) if at < shape.lasts)})
     at = {moment: index for index, moment in enumerate(moments)}
     changes = np.zeros((len(moments), 2))

@@ -1,4 +1,4 @@
-"""Measures a run of a trace from the API server's writes alone: usage, latency, deletions and plans."""
+"""Measures usage, latency, deletions and plans during a trace, using only the API server's writes."""
 
 import math
 from collections import Counter
@@ -107,12 +107,12 @@ class TraceMonitor:
         )
 
     def usage_if_started_within(self, seconds: float) -> float:
-        """Return the usage if no pod had waited longer than `seconds`, whether or not there was room for it."""
+        """Return what the usage would be if every pod had started within `seconds`, regardless of free capacity."""
         pods = self.pods.values()
         return self._mean_share([(min(pod.started, pod.created + seconds), pod.deleted, pod.workload) for pod in pods])
 
     def _mean_share(self, spans: list[tuple[float, float, TraceWorkload]]) -> float:
-        """Return the time average of min(1, max(CPU, memory) / capacity), counting each pod during its span."""
+        """Return the time average of min(1, max(CPU, memory) / capacity), counting each pod for its own time span."""
         end = self.trace.seconds
         changes = sorted(
             (min(at, end), sign * one.milli_cpu, sign * one.memory_bytes)

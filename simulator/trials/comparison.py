@@ -1,4 +1,4 @@
-"""How two trials differ: in their settings, and pod by pod with the reason on each side."""
+"""Compares two trials: which settings differ, and which pods were treated differently and why."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -31,7 +31,7 @@ def format_elapsed(seconds: float) -> str:
 
 
 def changed_settings(first: Policy, second: Policy) -> dict[str, tuple[object, object]]:
-    """Return both values of each setting that differs, by YAML path; a missing setting is None."""
+    """Return the two values of each setting that differs, keyed by YAML path. A missing setting is None."""
     return dict(_changed(policy_to_dict(first), policy_to_dict(second), ()))
 
 
@@ -51,7 +51,7 @@ def pod_differences(outcomes: Sequence[TrialOutcome]) -> list[PodDifference]:
 
 
 def landing_node(record: EvictionRecord) -> str | None:
-    """Return where the replacement was bound or, for an observed eviction, where it was expected."""
+    """Return the node of an evicted pod's replacement. In observe mode, return the expected node."""
     return record.destination if record.state is RecordState.OBSERVED else record.verification.node
 
 

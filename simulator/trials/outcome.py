@@ -1,4 +1,4 @@
-"""The `Trial` interface, and the outcome of a trial as observed on its cluster. Times are seconds from its start."""
+"""The `Trial` interface, and the observed outcome of a trial. Times are in seconds from the trial's start."""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -30,7 +30,7 @@ class Trial(Protocol):
     missing_queries: list[str]
 
     def steps(self) -> Iterator[Sequence[str]]:
-        """Run the cluster, yielding after each step the events that were injected in it."""
+        """Run the cluster step by step, yielding the events that were injected during each step."""
         ...
 
     def warnings(self) -> Iterator[str]:
@@ -40,7 +40,10 @@ class Trial(Protocol):
 
 @dataclass(slots=True, kw_only=True)
 class RefusalSpan:
-    """One rail's refusals of one pod, node or workload over time; `message` is that of the first refusal."""
+    """A period in which one rail kept refusing evictions for the same pod, node or workload.
+
+    `message` comes from the first refusal.
+    """
 
     subject: str
     rail: str
@@ -118,7 +121,7 @@ class OutcomeCollector:
             outcome.plans[uid] = plan
 
     def finish(self) -> TrialOutcome:
-        """Stop collecting and return the outcome. Call it before the cluster is closed, which aborts a plan."""
+        """Stop collecting and return the outcome. Call this before closing the cluster, which aborts any plan."""
         outcome, trial = self._outcome, self._trial
         trial.cluster.server.leave(self)
         for wait in outcome.waits.values():
@@ -161,7 +164,10 @@ class OutcomeCollector:
 
 
 def selection_warnings(policy: Policy, pods: Sequence[Pod]) -> Iterator[str]:
-    """Warn if the policy's scope or an SLO misses the trial's pods, which would look like a healthy cluster."""
+    """Warn if the policy's scope or one of its SLOs does not select the trial's pods.
+
+    Without a warning, the result would look like that of a healthy cluster.
+    """
     scope = PodScope.of(policy.scope, OWN)
     others = [pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod)]
     if others:
