@@ -159,7 +159,7 @@ def check_rights(installation: InstallationReader, *, service: str) -> Iterator[
             answers = list(pool.map(partial(is_allowed, installation, account), needed))
         missing = _merged([right for right, allowed in zip(needed, answers, strict=True) if not allowed])
         if missing:
-            seen = (f"ServiceAccount {account} lacks permissions for the {service}:", *map(_describe, missing))
+            seen = (f"ServiceAccount {account} lacks permissions that the {service} needs:", *map(_describe, missing))
             grants = _grants(missing, container, installation.namespace)
             yield error("\n".join(seen), "\n".join(("add them to your manifests, or grant them now:", *grants)))
         # A review only looks at the name, so it succeeds even for a deleted account.

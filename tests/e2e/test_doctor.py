@@ -422,7 +422,7 @@ def test_service_layout_needs_the_schedulers_file(cluster):
     assert healthy == []
     assert without.exit_code == 10
     assert "1. unchecked [scheduler, latency, scope] kube-scheduler's configuration" in without.stdout
-    assert "ServiceAccount bayplan-extender lacks permissions for the extender:\nget pods" in lacking
+    assert "ServiceAccount bayplan-extender lacks permissions that the extender needs:\nget pods" in lacking
 
 
 def test_extender_on_a_hosts_loopback_is_reached_through_its_kubelet_or_unchecked(cluster):
