@@ -21,10 +21,13 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
 
     A failed surge leaves the old pod running, so it blocks only plain evictions.
     """
-    ref, view, times = context.ref(candidate), context.view, LandingTimes.of(context.policy)
+    ref, view = context.ref(candidate), context.view
+    if not (records := view.workload_records(ref)):
+        return None
+    times = LandingTimes.of(context.policy)
 
     def find() -> EvictionRecord | None:
-        return next((one for one in reversed(view.workload_records(ref)) if has_failed(one, view, times)), None)
+        return next((one for one in reversed(records) if has_failed(one, view, times)), None)
 
     record = view.memo((FAILED_REPLACEMENT, ref, times), find)
     if record is None and not candidate.surge:

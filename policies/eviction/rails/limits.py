@@ -31,9 +31,12 @@ def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionCon
     These are the records that `EvictionContext.counts` accepts, from any writer, and this cycle's unrecorded victims,
     dated now.
     """
+    records = _records(candidate, limit.scope, context)
+    if not records and not context.victims:
+        return []
     key = limit_key_of(candidate, limit, context)
     begin = context.now - limit.window
-    recent = takewhile(lambda record: record.at > begin, reversed(_records(candidate, limit.scope, context)))
+    recent = takewhile(lambda record: record.at > begin, reversed(records))
     at = limit_usage(limit, filter(context.uses_limits, recent), now=context.now).get(key, [])
     chosen = (victim.candidate for victim in context.unrecorded_victims())
     at += [context.now for other in chosen if limit_key_of(other, limit, context) == key]

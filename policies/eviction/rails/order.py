@@ -130,7 +130,8 @@ class Rail:
 
 
 def _rail(name: str, check: Callable[[Candidate, EvictionContext], Refusal | None]) -> Rail:
-    return Rail(name, check, inspect.cleandoc(check.__doc__ or ""))
+    # Checks run for every pod of a plan, by position, so they skip the wrapper that accepts old keywords.
+    return Rail(name, inspect.unwrap(check), inspect.cleandoc(check.__doc__ or ""))
 
 
 # Cluster-wide stops. The report's state shows whichever of them holds, with or without a candidate.
