@@ -65,9 +65,7 @@ COMMANDS: Final = {
     "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
     "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
     "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."),
-    "give-back": LazyCommand(
-        "bayplan.give_back", "give_back", "Return pods detached during a move to their ReplicaSets."
-    ),
+    "give-back": LazyCommand("bayplan.give_back", "give_back", "Return detached pods to their ReplicaSets."),
     "explain": LazyCommand(
         "bayplan.explain.command", "explain", "Explain why a pod is Pending, evicted or left in place."
     ),

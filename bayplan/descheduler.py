@@ -101,8 +101,8 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     --once is given.
 
     In enforce mode, --once exits with status 4 if another process holds the leader Lease, and with 5 if Bayplan's CRDs
-    are missing. In observe mode it still runs, but writes only events if it lacks the Lease, and nothing if the CRDs
-    are missing.
+    are missing. In observe mode it runs in both cases: without the Lease it writes only events, and without the CRDs
+    it writes nothing.
     """
     set_up_logging(process.log_level, process.log_format)
     keep_freed_memory()

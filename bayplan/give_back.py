@@ -18,7 +18,7 @@ from sources.runtime import SystemClock
 @kubeconfig_option
 @namespace_option
 def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str) -> None:
-    """Return pods that were detached during a move to their ReplicaSets.
+    """Return detached pods to their ReplicaSets.
 
     In a surge move, Bayplan detaches a pod from its ReplicaSet so that a replacement starts before the pod is evicted.
     This command undoes all such moves, and each ReplicaSet then deletes its surplus pods.

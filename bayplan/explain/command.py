@@ -58,9 +58,7 @@ class _SubjectChoice(click.Choice[str]):
     help="Policy file. Default: the ConfigMap bayplan-policy, or the built-in defaults with --snapshot.",
 )
 @click.option("--kind", help="Kind of the workload, if several workloads share the name.")
-@click.option(
-    "--all", "everything", is_flag=True, help="Show all nodes and eviction records, not just five of each list."
-)
+@click.option("--all", "everything", is_flag=True, help="Show all nodes and eviction records, not just five per list.")
 @offline_kubeconfig_option
 @namespace_option
 @output_option

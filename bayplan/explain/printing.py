@@ -108,7 +108,8 @@ def _some(names: Sequence[str]) -> str:
 def _rules(eviction: _Json) -> list[str]:
     lines = [f"{one['rule']} wants it moved (candidate {one['rank']}): {one['reason']}" for one in eviction["rules"]]
     lines += [
-        f"{one['rule']} sees {one['trouble']}, but does not propose it ({one['why']})" for one in eviction["declined"]
+        f"{one['rule']} sees {one['trouble']}, but does not propose moving it ({one['why']})"
+        for one in eviction["declined"]
     ]
     return lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
 

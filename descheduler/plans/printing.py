@@ -231,7 +231,7 @@ def print_room(room: RoomDryRun, console: Console) -> None:
     console.print()
     for entry, now, after in zip(room.now.entries, room.now.places, room.after.places, strict=True):
         where = f" on {', '.join(dict.fromkeys(now))}" if now else ""
-        then = f"; {len(after)} after the plan for room" if len(after) != len(now) else ""
+        then = f"; {len(after)} once the plan has made room" if len(after) != len(now) else ""
         console.print(Text(f"room for {entry.size}: {len(now)} of {entry.count}{where}{then}"))
     for line in (_room_answer(room), *_unsuitable(room.computed.built)):
         console.print(Text(line))

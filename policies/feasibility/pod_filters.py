@@ -247,7 +247,7 @@ def filter_spread(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 def _spread_counts(
     pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy, *, eligible: Mask
 ) -> np.ndarray[tuple[int], np.dtype[np.intp]]:
-    """Return how many matching pods stay in each domain, on eligible nodes."""
+    """Count the other matching pods in each topology domain, ignoring departing pods and ineligible nodes."""
     term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
     others = (other for other in occupancy.crowd.matching(term) if other.uid != pod.uid and occupancy.stays(other))
     rows = np.fromiter((occupancy.row_of(other) for other in others), np.intp)

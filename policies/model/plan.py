@@ -238,13 +238,13 @@ class Plan(Section):
     )
     order: Literal["placement-first", "frozen"] = Field(
         default="placement-first",
-        description="`placement-first` places as many pods as possible. `frozen`, as in the paper, never moves the "
-        "pods of an already solved priority for those of a lower one. Default `placement-first`.",
+        description="`placement-first` places as many pods as possible. `frozen` solves one priority at a time "
+        "and never moves a pod to make room for one of lower priority. Default `placement-first`.",
     )
     evict_for_count: Flag = Field(
         default=False,
-        description="Whether a pod may be displaced by more pods of equal or lower priority. Default false: only by a "
-        "higher priority, as in Kubernetes.",
+        description="Whether a pod may be displaced to fit a larger number of pods of equal or lower priority. "
+        "Default false: as in Kubernetes, only a higher-priority pod can displace it.",
     )
     for_negative_priority: Flag = Field(
         default=False,
@@ -280,9 +280,9 @@ class Plan(Section):
     )
     before_preemption: Seconds = Field(
         default=0.0,
-        description="How long to delay a pod's preemption so that a plan can come first; not for system-critical "
-        "pods, or while planning is impossible. Without a plan, kube-scheduler retries at the next cluster event, or "
-        "after 5.5 minutes. Default 0s.",
+        description="How long to delay a pod's preemption to give a plan time to place it. There is no delay for "
+        "system-critical pods, or while planning is impossible. If no plan is made, kube-scheduler retries at the "
+        "next cluster event, or after 5.5 minutes. Default 0s.",
     )
     realise_within: Seconds = Field(
         default=30.0,

@@ -95,7 +95,7 @@ def _parts(path: str, schema: dict[str, Any], definitions: dict[str, Any]) -> It
 
 
 def _inner(field: dict[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield the path suffix and the name of the section that a field contains, if any."""
+    """Yield (path suffix, section name) for each section nested in a field. The suffix is `[]` for a list."""
     if "$ref" in field:
         yield "", field["$ref"].rpartition("/")[2]
     for member in field.get("anyOf", ()):

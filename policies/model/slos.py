@@ -57,13 +57,13 @@ class Slo(Section):
     )
     at_most: Objective | None = Field(
         default=None,
-        description="The objective if lower is better (latency): a number in the indicator's unit, or a duration, "
-        "compared in seconds. Default none.",
+        description="The highest acceptable value, for indicators such as latency. Give a number in the indicator's "
+        "unit, or a duration if that unit is seconds. Default none.",
         examples=["250ms"],
     )
     at_least: Objective | None = Field(
         default=None,
-        description="The objective if higher is better (throughput, availability). Default none.",
+        description="The lowest acceptable value, for indicators such as throughput or availability. Default none.",
     )
     window: Seconds = Field(
         default=60.0,

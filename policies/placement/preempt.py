@@ -23,7 +23,7 @@ PASSING: Final = "vetoed: the pod was refused only because of a plan or claims t
 PLAN_FIRST: Final = "vetoed: waiting for a plan until plan.beforePreemption has passed"
 PROMISED: Final = "dropped: the active plan reserves the node's room, or keeps pods like this one off the node"
 UNEXPECTED: Final = "dropped: the pod may preempt only placeholders, on the nodes that its eviction record names"
-SUNK: Final = "dropped: buoyancy stays below the threshold without the victims"
+SUNK: Final = "dropped: buoyancy would stay below the threshold even with the victims removed"
 # Ranks last: an unknown victim may be the most important one.
 _UNKNOWN: Final = math.inf
 # Added per victim, as in kube-scheduler: more victims would free more, but fewer are preferred.

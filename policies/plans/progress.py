@@ -38,8 +38,8 @@ _NAMED: Final = 3  # outstanding items that a reason lists by name; the rest are
 def broken_reservation(plan: Plan, before: Cluster, now: Cluster) -> str | None:
     """Return why a node no longer has room for the pods it expects, or None if all nodes do.
 
-    A pod can take reserved capacity by bypassing the extender or by higher priority. Only when too little is left is
-    the cause sought in what changed since `before`, the state the plan was validated on.
+    A pod can take reserved capacity by bypassing the extender or by having a higher priority. If too little is left,
+    the cause is found by comparing `now` with `before`, the state that the plan was validated on.
     """
     left = remaining_counts(plan, now.pods.values())
     # A planned pod that was bound and is now terminating takes no room from its expected successor.

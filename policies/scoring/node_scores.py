@@ -92,8 +92,8 @@ class WorkloadSlack(TypedDict):
     """A summary of how well one workload meets one SLO.
 
     `slack` is the lowest average slack, or None if unknown, and `pods` gives the slack of the worst pods by name.
-    `subjects` counts the pods (or the workload itself), `measured` those with an average, and `below` those under
-    `evictBelow`.
+    `subjects` is the number of pods, or 1 if the SLO measures the whole workload. Of these, `measured` have an average
+    slack and `below` are under `evictBelow`.
     """
 
     name: str

@@ -60,7 +60,7 @@ def check_evictions(judged: ResolvedAssignment) -> Iterator[Violation]:
                 rule=ViolationKind.EVICTION,
                 where=f"tier {tier}",
                 seen=str(planned.evicted[tier]),
-                allowed="no evictions unless a higher tier gains a pod",
+                allowed="no evictions unless more pods of a higher tier are placed",
             )
         gaining = gaining or planned.unplaced[tier] < today.unplaced[tier]
 
@@ -84,7 +84,7 @@ def check_gains(judged: ResolvedAssignment) -> Iterator[Violation]:
             rule=ViolationKind.USAGE,
             where="the cluster",
             seen=f"{float(after):.4%}",
-            allowed=f"at least {float(before):.4%} unless a higher tier gains a pod",
+            allowed=f"at least {float(before):.4%} usage unless more pods of a higher tier are placed",
         )
 
 

@@ -132,8 +132,8 @@ class UndecidedItems:
 
     The most decisive pod classes come first. `forced` items are always taken.
 
-    `first` marks a kind's first undecided item: to break symmetry, a later copy is only taken after the previous one.
-    `rest` is the total share of the items from a step on, by node, step and resource.
+    To break symmetry, identical items are taken in order; `first` marks the first undecided one of each kind.
+    `rest[node, step, resource]` is the total share of the items at that step and all later steps.
     """
 
     forced: Bools

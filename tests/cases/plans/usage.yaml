@@ -1,7 +1,7 @@
 - name: a large pod for two small ones of its tier
   items: [{node: 0, to: null, requests: [500, 500, 1]}, {to: 0, requests: [200, 200, 1]}, {to: 0, requests: [200, 200, 1]}]
   options: {evict_for_count: true}
-  refused: "the cluster: expected at least 25.0000% unless a higher tier gains a pod, got 20.0000%"
+  refused: "the cluster: expected at least 25.0000% usage unless more pods of a higher tier are placed, got 20.0000%"
 - name: a small pod for two larger ones
   items: [{node: 0, to: null}, {to: 0, requests: [200, 200, 1]}, {to: 0}]
   options: {evict_for_count: true}
@@ -14,7 +14,7 @@
     - {to: 0, tier: 0}
     - {to: 0, tier: 1}
   options: {evict_for_count: true}
-  refused: "the cluster: expected at least 25.0000% unless a higher tier gains a pod, got 15.0000%"
+  refused: "the cluster: expected at least 25.0000% usage unless more pods of a higher tier are placed, got 15.0000%"
 - name: a smaller share of memory where CPU is what counts
   items: [{node: 0, to: null, requests: [200, 300, 1]}, {to: 0, requests: [200, 100, 1]}, {to: 0, requests: [200, 100, 1]}]
   options: {evict_for_count: true}

@@ -223,6 +223,6 @@ def test_plan_solve_tells_of_room(tmp_path):
     text = CliRunner().invoke(main, command).stdout
     room = json.loads(CliRunner().invoke(main, [*command, "--output", "json"]).stdout)["room"]
 
-    assert "room for cpu=4: 0 of 1; 1 after the plan for room" in text
+    assert "room for cpu=4: 0 of 1; 1 once the plan has made room" in text
     assert "the plan would wait: default/fixed was bound to b 10 s ago" in text
     assert room["entries"] == [{"requests": {"cpu": "4"}, "count": 1, "nodes": [], "nodesAfter": ["a"]}]
