@@ -1,7 +1,7 @@
 """HTTP connection pools that enforce a deadline on the whole request.
 
 urllib3's timeouts bound only the wait for the *next* byte, so a server that sends one byte a second keeps a call open
-for ever. Here the time left when the request is sent bounds the response's headers and body together. A DNS lookup
+for ever. These pools require the headers and body to arrive within what remains of the timeout. A DNS lookup
 cannot be bounded, but the request is not sent if the lookup used up the time.
 """
 

@@ -111,7 +111,7 @@ class PolicyFile:
         self.rejected += 1
         more = f" and {len(errors.problems) - 1} more" if len(errors.problems) > 1 else ""
         self._trouble = (
-            f"policy {self._current.hash} kept since {_time(self._clock.now())}, the file is invalid: "
+            f"keeping policy {self._current.hash} because the file is invalid (as of {_time(self._clock.now())}): "
             f"{errors.problems[0]}{more}"
         )
         for problem in errors.problems[:_LOGGED]:

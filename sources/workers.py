@@ -1,6 +1,6 @@
 """Worker processes: run a module in a child process and exchange pickled messages with it.
 
-Workers do what would hold this process's GIL for too long. They keep no state that matters, so any may be killed.
+Workers run tasks that would hold this process's GIL for too long. They keep no essential state and are safe to kill.
 """
 
 import os

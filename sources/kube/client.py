@@ -237,7 +237,7 @@ def _json_object(payload: bytes, *, trim: bool = False) -> dict[str, Any]:
 
 
 def _parse_list(payload: bytes) -> object:
-    """Parse a list without its items' `managedFields`, which nothing reads and which take half of the time.
+    """Parse a list without its items' `managedFields`, which are unused and double the parsing time.
 
     `managedFields` contains no nested array, so it ends at the first `]`. If that bracket is inside a string, the
     result is invalid JSON and the original payload is parsed instead.

@@ -28,7 +28,7 @@ _LISTS: Final = ("clusters", "contexts", "users")
 logging.getLogger("kubernetes").setLevel(logging.WARNING)
 
 _NO_FILE: Final = (
-    "no --kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG is given, and this is not a pod with a ServiceAccount"
+    "no kubeconfig (--kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG), and not running in a pod with a ServiceAccount"
 )
 
 
@@ -49,7 +49,7 @@ def apply_kubeconfig(given: Path, configuration: Configuration) -> None:
     This may run a credential plugin.
 
     Raises:
-        ConfigException, yaml.YAMLError, OSError, ValueError, TypeError, KeyError, AttributeError: it is unusable.
+        ConfigException, yaml.YAMLError, OSError, ValueError, TypeError, KeyError, AttributeError: invalid kubeconfig.
     """
     merged = _KubectlMerger(os.pathsep.join(map(str, kubeconfig_files(given))))
     if merged.config is None:
@@ -137,7 +137,7 @@ def authorization(configuration: Configuration) -> str | None:
     A ServiceAccount's token file is reread once a minute.
 
     Raises:
-        Misconfigured: the token cannot be read now (a rotation may be half done: try again).
+        Misconfigured: the token cannot be read. It may be in the middle of a rotation, so a retry can succeed.
     """
     try:
         settings = configuration.auth_settings()

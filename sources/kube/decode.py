@@ -295,7 +295,7 @@ def groups_of(
 ) -> tuple[Group, ...]:
     """Return the groups that a pod belongs to, except those labelled as needing only one member.
 
-    Supported are Kubernetes' own (`spec.schedulingGroup` since 1.36, `spec.workloadRef` in 1.35), LeaderWorkerSet,
+    This supports native groups (`spec.schedulingGroup` since 1.36, `spec.workloadRef` in 1.35), LeaderWorkerSet,
     JobSet, Kueue's groups of plain pods, scheduler-plugins, Volcano and Koordinator.
 
     Raises:

@@ -482,9 +482,9 @@ def _grace(metadata: _Raw, spec: _Raw) -> float:
 
 
 def _is_left_behind(volume: _Raw) -> bool:
-    """Return whether the data in a volume is lost to the pod's replacement.
+    """Return whether a volume's data would be unavailable to the pod's replacement.
 
-    Inline CSI volumes end with the pod too, but read-only ones, such as secrets and certificates, lose nothing.
+    Inline CSI volumes are deleted with the pod, but read-only ones (secrets, certificates) have no data to lose.
     """
     if "csi" in volume:
         return not volume["csi"].get("readOnly")

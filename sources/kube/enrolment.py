@@ -143,7 +143,7 @@ def stranded_pods(api: KubeApi) -> Iterator[Pod]:
 
 @dataclass(slots=True)
 class EnrolmentReader:
-    """Adds the enrolled namespaces to snapshots, as last recorded by the descheduler. It reads at most every 5 s."""
+    """Adds the enrolled namespaces to snapshots, reading the Enrolment object at most once every 5 s."""
 
     api: KubeApi
     namespace: str

@@ -114,7 +114,7 @@ def get_page(
     Each of the two attempts may take `timeout` seconds.
 
     Raises:
-        Unreachable: no route reached the extender; the message has the error of each.
+        Unreachable: both attempts failed; the message includes both errors.
     """
     target = path + (f"?{urlencode(query)}" if query else "")
     routes = ({} if replica.loopback else {"pods/proxy": _proxied}) | {"pods/portforward": _forwarded}
@@ -125,7 +125,7 @@ def get_page(
         except ApiError as error:
             errors.append(f"{name}: {error}")
             if route is _forwarded and isinstance(error, Forbidden):
-                errors.append(f"ask for `get` and `create` on pods/portforward in namespace {replica.namespace}")
+                errors.append(f"you need `get` and `create` on pods/portforward in namespace {replica.namespace}")
     raise Unreachable(f"extender {replica} cannot be reached through the API server: {'; '.join(errors)}")
 
 

@@ -198,7 +198,7 @@ class Reflector(Generic[T]):
             raise status_error(code if isinstance(code, int) else 500, raw)
         version = _version_of(raw) or self._version
         if _went_back(self._version, version):
-            text = f"versions of {self.kind.path} went back from {self._version} to {version}"
+            text = f"the resourceVersion of {self.kind.path} went backwards from {self._version} to {version}"
             raise status_error(410, {"reason": "Expired", "message": text})
         if kind in {"ADDED", "MODIFIED"}:
             self._take(raw)
@@ -350,7 +350,7 @@ class ClusterWatch:
     def synced(self) -> bool:
         """Whether the initial lists are complete.
 
-        Nodes and pods must have been listed. Any other kind may have failed instead.
+        Nodes and pods must have been listed. For other kinds, a failed attempt is enough.
         """
         needed = {cluster.NODES, cluster.PODS}
         return all(one.synced or (name not in needed and one.problem) for name, one in self._reflectors.items())

@@ -48,7 +48,7 @@ def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], 
 
     A failure is reported in the result's `unreadable` field.
 
-    A replica of an older release does not name its schedulers, and is taken to serve `schedulers`. `now` stands in for
+    A replica of an older release does not name its schedulers, and is assumed to serve `schedulers`. `now` is used as
     the server's time if the response has none.
     """
     try:

@@ -75,7 +75,7 @@ class WatchedKind(Generic[T]):
     """How to list and decode one kind. `page` is the page size; `key` identifies an object within the kind.
 
     `select` holds selectors (`fieldSelector`) for lists and watches. `older` are paths of older API versions, tried if
-    `path` is not served. An `optional` kind that is not served or is forbidden lists as empty, so callers must treat
+    `path` is not served. An `optional` kind that is not served or is forbidden appears empty, so callers must treat
     references to its objects as unknown.
     """
 
@@ -273,9 +273,9 @@ class DecodedList(Generic[T]):
 def raw_pages(
     api: KubeApi, path: str, *, limit: int = 500, select: Mapping[str, str] | None = None
 ) -> Iterator[RawList]:
-    """Yield the pages of one list. No resourceVersion is sent, so that the list is as new as the request.
+    """Yield the pages of one list. No resourceVersion is sent, so the server returns current data.
 
-    `select` are selectors (`labelSelector`, `fieldSelector`) of the query.
+    `select` holds the query's `labelSelector` and `fieldSelector`.
 
     Raises:
         Gone: the continue token expired between two pages; begin again.
@@ -289,7 +289,7 @@ def raw_pages(
         items = answer.body.get("items", False)
         if not isinstance(metadata, dict) or not (items is None or isinstance(items, list)):
             raise Undecodable(
-                f"GET {path}: the response is not a list (it has {', '.join(sorted(answer.body)) or 'nothing'})"
+                f"GET {path}: the response is not a list (fields: {', '.join(sorted(answer.body)) or 'none'})"
             )
         yield RawList(items or [], answer.date, str(metadata.get("resourceVersion") or ""))
         token = metadata.get("continue")
@@ -330,7 +330,7 @@ def list_kind(
 ) -> DecodedList[T]:
     """Return every object of a kind, decoded page by page so that few raw objects are in memory at a time.
 
-    `path` (of one namespace) and `select` narrow it down.
+    Pass `path` to list a single namespace, and `select` to filter by label or field.
 
     Raises:
         ApiError: a request failed; `Gone` after three attempts.

@@ -28,7 +28,9 @@ def quota_shortfall(quota: _Raw, pod: _Raw) -> str | None:
         name, used = key.removeprefix(prefix), (status.get("used") or {}).get(key, "0")
         needed = needs[_PREFIXES.get(prefix, "requests")][name]
         if needed and resources({name: used})[name] + needed > resources({name: hard})[name]:
-            return f"ResourceQuota {quota['metadata']['name']} has no room for another pod: {key} {used} of {hard} used"
+            return (
+                f"ResourceQuota {quota['metadata']['name']} has no room for another pod: {key} is at {used} of {hard}"
+            )
     return None
 
 

@@ -1,4 +1,4 @@
-"""List the objects that one eviction depends on again, and overlay them on the watch caches.
+"""Re-list the objects that an eviction depends on, and overlay the results on the watch caches.
 
 A dead watch can go unnoticed for a minute, but whatever protects a pod must be current when it is evicted: its
 controllers, its namespace's PDBs, its siblings, the source and destination nodes, the pods on the destination and, for
@@ -73,7 +73,7 @@ class _PartialList:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Refreshed:
-    """The refreshed stores, and the malformed objects that were skipped."""
+    """The refreshed objects by kind, and the malformed objects that were skipped."""
 
     stores: Stores
     skipped: Mapping[str, Mapping[str, str]]

@@ -42,7 +42,7 @@ def named(kind: WatchedKind[Any], name: str, namespace: str = "") -> ObjectQuery
 
 
 class RelatedObjects:
-    """A partial cluster that grows with each read. A list that is refused marks its kind as unreadable."""
+    """Collects the objects read so far. If a list request is refused, its kind is marked as unreadable."""
 
     def __init__(self, api: KubeApi, pool: Executor) -> None:
         self._clock = ServerTime()

@@ -1,6 +1,6 @@
 """Distinguish a workload's replicas from pods that only name it as their controller.
 
-An owner reference is a claim that any creator of a pod can make. A replica is a pod that its controller would recreate.
+Anyone who creates a pod can set its owner reference. A pod is a replica only if its controller would recreate it.
 """
 
 from collections.abc import Callable

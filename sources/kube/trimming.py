@@ -1,4 +1,4 @@
-"""Parses the long lists (pods, nodes, controllers) down to the fields that the decoders read.
+"""Parse large lists (pods, nodes, controllers), keeping only the fields that the decoders read.
 
 Nine tenths of such a list are `managedFields`, environments, probes and images. msgspec skips them without making an
 object. A decoder that reads another field needs it here too, which `test_trimming.py` checks.

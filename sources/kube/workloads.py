@@ -429,8 +429,8 @@ class _ScaleRequests:
         if problem is None and before is not None:
             return replace(before, wanted=0, rollout="it has been deleted")
         return problem or (
-            f"{_scale_path(kinds[0], ref)} is not found: the owner is gone, its kind has no scale subresource, or "
-            "eviction.scalableOwners has a wrong apiVersion or resource"
+            f"{_scale_path(kinds[0], ref)} not found: the owner was deleted, its kind has no scale subresource, or "
+            "eviction.scalableOwners has the wrong apiVersion or resource"
         )
 
 

@@ -214,7 +214,7 @@ def _missing(answer: object) -> str | None:
     warnings = responses.without_annotations(map(str, answer.get("warnings") or ()))
     if warnings:
         return "; ".join(warnings)[:_SHOWN]
-    return "the response has isPartial set" if answer.get("isPartial") is True else None
+    return "the server set isPartial in its response" if answer.get("isPartial") is True else None
 
 
 class _TokenFile(AuthBase):
@@ -278,7 +278,7 @@ def _session(settings: Prometheus) -> requests.Session:
     session.trust_env = False  # proxy variables and ~/.netrc would override the policy
     session.verify = settings.ca_file or _system_authorities()
     if settings.insecure_skip_verify:
-        _LOG.warning("certificates of %s are not checked, as the policy says insecureSkipVerify", settings.url)
+        _LOG.warning("TLS certificates of %s are not checked because insecureSkipVerify is set", settings.url)
         urllib3.disable_warnings(InsecureRequestWarning)
         session.verify = False
     return session

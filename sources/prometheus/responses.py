@@ -65,7 +65,7 @@ class Series(NamedTuple):
 
     If the samples could not be decoded, `fault` says why.
 
-    Times and values are flat: a pair for each of 60 samples of 1,000 nodes would cost more than all the arithmetic.
+    Times and values are kept in separate sequences, because creating a pair per sample would be too slow.
     This is a tuple because one pod query creates 20,000 of them.
     """
 
@@ -109,7 +109,7 @@ def vector(result: object) -> list[Series]:
     """Read the result of an instant query.
 
     Raises:
-        AnswerMalformed: it is not a vector but a scalar, a string or something that we do not know.
+        AnswerMalformed: the result is a scalar, a string or an unknown type.
     """
     return [_instant_series(raw) for raw in _entries(result)]
 

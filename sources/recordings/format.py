@@ -82,7 +82,7 @@ class ClusterChange:
 
 
 def exceeded_limit(*, nodes: int = 0, pods: int = 0, samples: int = 0, size: int = 0) -> str | None:
-    """Describe the first size limit of recordings that is exceeded, or return None."""
+    """Describe the first size limit that a recording exceeds, or return None."""
     limits = (nodes, MAX_NODES, "nodes"), (pods, MAX_PODS, "pods"), (samples, MAX_SAMPLES, "samples")
     for seen, most, what in (*limits, (size, MAX_BYTES, "bytes")):
         if seen > most:

@@ -120,7 +120,7 @@ def _from_snapshot(content: bytes, file: str) -> Recording:
     try:
         snapshot = for_recording(_with_checked_times(parse_snapshot(content, file=file), file))
     except SnapshotErrors as errors:
-        first = SnapshotProblem(file, "", "does not begin with the header of a recording, and is not a valid snapshot")
+        first = SnapshotProblem(file, "", "neither a recording (no header line) nor a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors
     header = _validated(RecordingHeader, {"start": snapshot.cluster.now, "step": _SNAPSHOT_STEP}, file)
     times = header.start + np.arange(0, SNAPSHOT_DURATION + 1, header.step, dtype=np.float64)
@@ -156,7 +156,7 @@ class _RecordingParser:
         if problems:
             raise SnapshotErrors(problems)
         if self._snapshot is None or not self._spans:
-            _refuse(self._file, "lacks its Snapshot or Samples line; expected a complete file from `bayplan record`")
+            _refuse(self._file, "no Snapshot line or no Samples line; expected a complete file from `bayplan record`")
         times = self._times(header)
         return Recording(
             header=header,
@@ -183,7 +183,9 @@ class _RecordingParser:
             case "Samples":
                 self._add_samples(_validated(SamplesLine, raw, place), place)
             case other:
-                _refuse(place, f"expected one Snapshot, then Change and Samples, got {shown(other)}", path="kind")
+                _refuse(
+                    place, f"expected one Snapshot line, then Change or Samples lines, got {shown(other)}", path="kind"
+                )
 
     def _add_samples(self, line: SamplesLine, place: str) -> None:
         self._spans.append((line.start, line.count))

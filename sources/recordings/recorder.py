@@ -151,7 +151,7 @@ class ClusterRecorder:
 
     @property
     def without_samples(self) -> list[str]:
-        """The names of the queries that have given no sample."""
+        """The names of the queries that have returned no samples."""
         return [self._queries[digest][0] for digest, objects in self._series.items() if not objects]
 
     def begin(self, cluster: Cluster, *, past: float) -> None:
@@ -162,7 +162,8 @@ class ClusterRecorder:
         Samples are fetched newest first, so that an interruption loses only the oldest ones.
 
         Raises:
-            NoSignalsError, RecordingTooLargeError, OSError: an existing file is replaced only after the first samples.
+            NoSignalsError, RecordingTooLargeError, OSError: recording failed. An existing file is replaced only once
+                the first samples have been read.
         """
         self.state = self._snapshot(cluster)
         self.start = self.end = align_to_step(cluster.now, self._step)
@@ -180,7 +181,7 @@ class ClusterRecorder:
                 return
 
     def watch(self, clusters: Callable[[], Cluster], *, seconds: float) -> None:
-        """Append changes and samples once a step, for `seconds` or until `stop` is set.
+        """Append changes and samples at every step, for `seconds` or until `stop` is set.
 
         Raises:
             RecordingTooLargeError, OSError: the file is usable up to the last step.

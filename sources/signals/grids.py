@@ -360,13 +360,13 @@ def _trouble(rows: _Rows) -> str | None:
     what, labels = rows.resolver.what, ", ".join(rows.resolver.labels)
     if rows.nameless:
         problems.append(
-            f"{len(rows.nameless)} of {rows.total} series do not identify their {what}, such as {rows.nameless[0]} "
-            f"(labels checked: {labels})"
+            f"{len(rows.nameless)} of {rows.total} series do not identify their {what} "
+            f"(example: {rows.nameless[0]}; labels checked: {labels})"
         )
     elif what == "node" and rows.foreign and not rows.of:
         problems.append(
-            f"none of {rows.total} series matches a node of this cluster, such as {rows.foreign[0]} "
-            f"(labels checked: {labels})"
+            f"none of {rows.total} series matches a node of this cluster "
+            f"(example: {rows.foreign[0]}; labels checked: {labels})"
         )
     return "; ".join(problems) or None
 

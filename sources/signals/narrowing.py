@@ -48,7 +48,7 @@ _KEEP: Final = "bayplan_keep"
 def narrow(query: str, labels: Collection[str], pattern: str) -> str:
     """Restrict a query to the series in which one of `labels` matches the regular expression `pattern`.
 
-    Where that cannot change their values, the matcher goes into the selectors, so that Prometheus reads only these
+    If it cannot affect the results, the matcher is added to the selectors, so that Prometheus reads only these
     series. Otherwise it evaluates the whole query and filters the result.
     """
     quoted = json.dumps(pattern)
@@ -99,7 +99,7 @@ def _batches(
 class NarrowingReader(PrometheusReader):
     """A Prometheus reader that, in large clusters, queries only the nodes and pods that the caller needs.
 
-    It keeps no sample from one read to the next, so late and corrected ones count as soon as Prometheus has them.
+    Samples are not cached between reads, so late or corrected samples are used as soon as Prometheus has them.
     """
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:

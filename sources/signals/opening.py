@@ -23,5 +23,5 @@ def open_signals(
         source = PrometheusSource(policy.signals.prometheus, clock=clock)
         return NarrowingReader(policy, source, inventory, clock=clock)
     if api is None:
-        raise ValueError("the source metrics-server requires a Kubernetes API client")
+        raise ValueError("the metrics-server source requires a Kubernetes API client")
     return MetricsServerReader(policy, api, inventory)

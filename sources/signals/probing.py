@@ -37,7 +37,7 @@ _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh s
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Targets:
-    """The objects that query results are checked against: all that exist at `at`, and those that need series.
+    """The objects that exist at time `at`, and the subset for which the queries should return series.
 
     `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO. Nothing is expected of the nodes
     in `left_out`, nor of their pods.
@@ -110,7 +110,7 @@ class Probe:
 class Report:
     """The probes of all queries, and the policy adjusted to the measured scrape intervals.
 
-    `lost` is why the source answers no query at all; `troubles` are other errors of the source as a whole. `left_out`
+    `lost` is the error if the source answers no query at all, and `troubles` lists other source-wide errors. `left_out`
     has the reason for each node that is not counted.
     """
 
@@ -245,7 +245,7 @@ class _Probing:
         if table.objects or table.trouble or (expected is not None and not expected):
             return found
         why = (
-            f"no series matches a {resolver.what} of this cluster, such as {answer[0]}"
+            f"no series matches a {resolver.what} of this cluster (example: {answer[0]})"
             if answer
             else self._empty(query)
         )

@@ -333,7 +333,7 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
 
 
 def _expected(name: str, inventory: Inventory) -> bool:
-    """Return whether a query should have series. An SLO without traffic and departed pods may have none.
+    """Return whether a query should have series. Idle SLOs and pods that have left may have none.
 
     If the inventory does not list pods, they are assumed to exist whenever nodes do.
     """

@@ -176,8 +176,8 @@ def describe_mixed_clusters(found: Iterable[Series], resolver: NameResolver) -> 
             first, second, *_ = sorted(values)
             return (
                 f'{resolver.what} {name} has series with {label}="{first}" and with {label}="{second}", '
-                "which are added "
-                f"up; match the label {label} in signals.prometheus.selector, and use $selector in each query"
+                "so their values are summed; "
+                f"match the label {label} in signals.prometheus.selector, and use $selector in each query"
             )
     return None
 
@@ -224,7 +224,8 @@ class ThreadedQueryRunner:
         wait(asked.values(), timeout=rounds * self._timeout + _GRACE)
         answers = {text: self._answer(future) for text, future in asked.items()}
         answers |= {
-            text: QueryFailure(f"timed out earlier; retrying in {left:.0f} s") for text, left in resting.items()
+            text: QueryFailure(f"the last attempt timed out; retrying in {left:.0f} s")
+            for text, left in resting.items()
         }
         return {name: answers[text] for name, text in queries.items()}
 
@@ -308,7 +309,7 @@ class ScrapeIntervals:
         return [one for one in selectors(query) if self._absent.get(one)]
 
     def _measure(self, due: Sequence[str], at: float) -> None:
-        """Measure the selectors in parallel, because reading the signals waits for this."""
+        """Measure the selectors' scrape intervals, in parallel because this blocks the reading of signals."""
         with ThreadPoolExecutor(_MEASURE_WORKERS, thread_name_prefix="sampling") as pool:
             answers = dict(zip(due, pool.map(lambda one: self._of_jobs(one, at), due), strict=True))
         now = self._clock.monotonic()
@@ -334,7 +335,7 @@ class ScrapeIntervals:
     def _of_jobs(self, selector: str, at: float) -> dict[str, float | None] | QueryError:
         """Return the scrape interval of each job that a selector matches, or None for a job with too few samples.
 
-        One series of each job is measured. If its samples are rare, its target may be losing scrapes, so others of the
+        One series of each job is measured. If its samples are sparse, scrapes may be failing, so other series of the
         job are measured too.
         """
         try:

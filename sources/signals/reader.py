@@ -33,7 +33,7 @@ class SignalReader(Protocol):
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
         """Return pods' usage of one resource over a span that ends at `at`, or None if it could not be read.
 
-        The inventory's `pods` selects the pods, here those that may have left their nodes.
+        Only the inventory's `pods` are read. For this call, they are the pods that may have left their nodes.
         """
         ...
 
@@ -109,7 +109,7 @@ class QueryErrorLog:
     def tell_all(self, found: Mapping[str, str | None], *, said: bool = False) -> None:
         """Record or clear the errors of several queries.
 
-        Identical errors share one log line. With `said`, they have been reported before and are logged at debug level.
+        Identical errors share one log line. Pass `said` for errors already reported, to log them at debug level.
         """
         with self._lock:
             before = dict(self._words)

@@ -169,7 +169,7 @@ class SlackColumns:
 
 
 def pod_slos(policy: Policy) -> tuple[Slo, ...]:
-    """Return the objectives that are measured by pod."""
+    """Return the SLOs that are measured per pod."""
     return tuple(slo for slo in policy.slos if slo.per == "pod")
 
 

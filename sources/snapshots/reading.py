@@ -39,9 +39,9 @@ _ALLOWED: Final[Mapping[str, str]] = {
 LARGEST_AMOUNT: Final = 2**62  # two of them still add up in 64 bits
 _WHOLE: Final = "expected a complete file from `bayplan snapshot save`"
 _BEGINNINGS: Final[Mapping[bytes, str]] = {
-    b"\x1f\x8b": "a gzip file; expected JSON: unpack it first",
-    b"\x28\xb5\x2f\xfd": "a zstd file; expected JSON: unpack it first",
-    b"PK\x03\x04": "a zip file; expected JSON: unpack it first",
+    b"\x1f\x8b": "a gzip file instead of JSON; decompress it first",
+    b"\x28\xb5\x2f\xfd": "a zstd file instead of JSON; decompress it first",
+    b"PK\x03\x04": "a zip file instead of JSON; extract it first",
     b"\xef\xbb\xbf": "a byte order mark; expected UTF-8 without one",
     b"\xff\xfe": "UTF-16 or UTF-32; expected UTF-8",
     b"\xfe\xff": "UTF-16; expected UTF-8",
@@ -142,7 +142,8 @@ def _sole(kind: Any) -> Any:  # noqa: ANN401  # types as typing gives them
 def shown(value: object) -> str:
     """Format a value for an error message, truncated if it is long."""
     if isinstance(value, dict | list):
-        return f"{'an object' if isinstance(value, dict) else 'a list'} of {len(value)}"
+        kind, part = ("an object", "field") if isinstance(value, dict) else ("a list", "item")
+        return f"{kind} with {len(value)} {part}{'' if len(value) == 1 else 's'}"
     text = repr(value)
     return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…"
 

@@ -280,7 +280,7 @@ class TestBase:
         ("metric", "seen", "fix"),
         [
             ("nothing", "gave 0 series", "scrape the exporter"),
-            ("foreign", "none of 2 series is of a node of this cluster", "signals.nodeLabel"),
+            ("foreign", "none of 2 series matches a node of this cluster", "signals.nodeLabel"),
             ("old", "no fresh sample for 2 of 2 nodes", "signals.staleAfter"),
         ],
     )
@@ -330,8 +330,8 @@ class TestBase:
             base.api.create("/api/v1/namespaces/default/services", service)
             wait_until(lambda: "s behind the API server's" in base.errors("clocks"), "the clock behind the Service")
 
-            assert "none of 2 series is of a node" in base.errors("signals")
-            assert "none of 2 series is of a node" in CliRunner().invoke(main, check).stdout
+            assert "none of 2 series matches a node" in base.errors("signals")
+            assert "none of 2 series matches a node" in CliRunner().invoke(main, check).stdout
 
     @pytest.mark.parametrize(
         ("change", "reason"),

@@ -135,7 +135,7 @@ def test_invalid_change_keeps_the_old_policy_and_says_so_once(path: Path, caplog
 
     assert (polls, file.current, file.rejected, hearer.hashes) == ([False] * 3, old, 1, [])
     assert file.trouble == (
-        f"policy {old.hash} kept since 1970-01-01T00:16:40Z, the file is invalid: "
+        f"keeping policy {old.hash} because the file is invalid (as of 1970-01-01T00:16:40Z): "
         f"{path}:3: buoyancy.filterBelow: expected a number, got 'high' (a string) and 1 more"
     )
     assert [record.getMessage() for record in caplog.records] == [

@@ -220,7 +220,7 @@ def test_error_event_raises_its_status() -> None:
 
 @pytest.mark.parametrize("kind", ["BOOKMARK", "MODIFIED"])
 def test_a_server_whose_versions_went_back_is_listed_anew(kind: str) -> None:
-    with pytest.raises(Gone, match="versions of /api/v1/nodes went back from 1 to 0"):
+    with pytest.raises(Gone, match="the resourceVersion of /api/v1/nodes went backwards from 1 to 0"):
         _watch_once({"type": kind, "object": {"metadata": {"resourceVersion": "0"}}})
 
 

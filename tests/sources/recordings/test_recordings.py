@@ -162,12 +162,12 @@ def test_an_incomplete_last_line_is_skipped(file):
         ),
         (lambda old: old.replace(b"[1.2]", b"[1,2]"), [":4: values.", "expected 1 values (the line's count), got 2"]),
         (lambda old: old + b'{"kind":"Samples","start":%d,"count":1}' % (NOW + 2 * 86400), ["lasts 2d"]),
-        (lambda old: old.splitlines()[0], ["lacks its Snapshot or Samples line"]),
+        (lambda old: old.splitlines()[0], ["no Snapshot line or no Samples line"]),
         (
             lambda old: old.replace(b'"created_at":0.0', b'"created_at":1e15'),
             [":2: nodes[2].created_at: expected Unix seconds, got 1e+15"],
         ),
-        (gzip.compress, ["unpack it first"]),
+        (gzip.compress, ["decompress it first"]),
         (lambda _: b"", ["an empty file"]),
     ],
 )

@@ -129,7 +129,7 @@ def test_series_with_the_wrong_labels_are_named_with_what_was_looked_for() -> No
 
     assert (
         found.trouble
-        == '1 of 2 series do not identify their node, such as {host="n1"} (labels checked: node, instance)'
+        == '1 of 2 series do not identify their node (example: {host="n1"}; labels checked: node, instance)'
     )
     assert found.objects == ("n2",)
 
@@ -139,7 +139,7 @@ def test_foreign_nodes_among_ours_are_no_trouble() -> None:
 
 
 def test_foreign_nodes_alone_are_a_trouble() -> None:
-    expected = 'none of 1 series matches a node of this cluster, such as {node="vm"} (labels checked: node, instance)'
+    expected = 'none of 1 series matches a node of this cluster (example: {node="vm"}; labels checked: node, instance)'
 
     assert table(series("vm", 1.0)).trouble == expected
 

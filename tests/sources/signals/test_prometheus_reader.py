@@ -367,7 +367,7 @@ def test_a_pod_that_two_clusters_have_is_named_with_the_label_that_tells_them_ap
 
     assert (words is None) == (told is None)
     assert told is None or (words or "").startswith(
-        f"cpu.pod: pod shop/web-0 has series with {told}, which are added up"
+        f"cpu.pod: pod shop/web-0 has series with {told}, so their values are summed"
     )
 
 

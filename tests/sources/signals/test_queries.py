@@ -116,7 +116,7 @@ def test_rest_is_told_and_ends_with_an_answer(asker: ThreadedQueryRunner, clock:
 
     asker.ask({"a": "q"}, slow)
     asker.ask({"a": "q"}, slow)
-    assert asker.ask({"a": "q"}, give) == {"a": QueryFailure("timed out earlier; retrying in 10 s")}
+    assert asker.ask({"a": "q"}, give) == {"a": QueryFailure("the last attempt timed out; retrying in 10 s")}
     clock.advance(10)
     assert asker.ask({"a": "q"}, give) == {"a": give("q")}
     assert asker.ask({"a": "q"}, slow) == {"a": QueryFailure("no whole answer")}

@@ -142,7 +142,7 @@ def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
                 "expected a complete file from `bayplan snapshot save`"
             ),
         ),
-        (gzip.compress(b"", mtime=0), "cluster.json: found a gzip file; expected JSON: unpack it first"),
+        (gzip.compress(b"", mtime=0), "cluster.json: found a gzip file instead of JSON; decompress it first"),
         ("{}".encode("utf-8-sig"), "cluster.json: found a byte order mark; expected UTF-8 without one"),
         ("{}".encode("utf-16"), "cluster.json: found UTF-16 or UTF-32; expected UTF-8"),
         (b"{}\xe9", "cluster.json: byte 0xe9 at offset 2 is not UTF-8; expected JSON"),
@@ -161,7 +161,7 @@ def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
             b'{"kind": "Snapshot", "version": 1, "now": 1' + b"0" * 5000 + b"}",
             f"cluster.json: expected {-(2**62)} to {2**62}, got a number with over 4300 digits",
         ),
-        (b"[]", "cluster.json: expected a snapshot (a JSON object), got a list of 0"),
+        (b"[]", "cluster.json: expected a snapshot (a JSON object), got a list with 0 items"),
         (b"{}", "cluster.json: kind: expected 'Snapshot', got nothing"),
         (b'{"kind": "List"}', "cluster.json: kind: expected 'Snapshot', got 'List'"),
         (b'{"kind": "Snapshot", "version": 2}', "cluster.json: version: expected 1, got 2"),
