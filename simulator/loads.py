@@ -98,7 +98,7 @@ class DemandModel:
         )
 
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
-        """Return the demand and latency of each (pod, app) pair when they all share one node."""
+        """Return each pod's demand and latency, assuming that all the given (pod, app) pairs run on one node."""
         demands = [self.of(pod, app, moment) for pod, app in pods]
         node = contention(demands, machine)
         return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]

@@ -88,7 +88,7 @@ class PageRecorder:
         yield from (f"{source}: {text}" for source, text in self._replica.errors().items())
 
     def _keep(self, frame: Json) -> None:
-        """Thin out the frames to fit the limits, keeping the newest frame and evenly spaced earlier ones."""
+        """Drop frames to stay within the limits, keeping the newest frame and evenly spaced earlier ones."""
         limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, len(frame["nodes"]))))
         while sum(number % self._stride == 0 for number in self._frames) >= limit:
             self._stride *= 2
@@ -177,7 +177,7 @@ class _PassiveReplica:
         }
 
     def _poll(self) -> None:
-        """Read the signals at every policy step, even between frames, because averages need all samples."""
+        """Read the signals at every `signals.step`, even between frames, because averages need all samples."""
         self.sync()
         self._poller.poll()
         self._clock.call_after(self.memory.compiled_policies.current.policy.signals.step, self._poll)

@@ -112,7 +112,7 @@ class Scraper:
         self._scrape()
 
     def seen(self) -> list[SimulatedScrape]:
-        """Return the scrapes that are visible by now, oldest first."""
+        """Return the scrapes that queries can already see, oldest first."""
         now = self.server.clock.now() - self.lag
         return [scrape for scrape in self.scrapes if scrape.at <= now]
 
@@ -349,7 +349,7 @@ def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> F
 
 
 def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int, slice]]:
-    """Return each scrape's index with the slice of evaluation times whose window contains it."""
+    """For each scrape, return its index and the slice of evaluation times whose window includes that scrape."""
     first, last = np.searchsorted(times, moments), np.searchsorted(times - window, moments)
     return enumerate(map(slice, first.tolist(), last.tolist()))
 
@@ -386,7 +386,7 @@ def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvi
 
 
 class InProcessSlacks:
-    """Aggregates the extender's SLO slacks with the real code, but in this process instead of a child process."""
+    """Computes SLO slack with the extender's real code, but in this process instead of a child process."""
 
     def __init__(self, policy: Policy, scraper: Scraper, pods: Callable[[], Iterable[Pod]], clock: Clock) -> None:
         source = SimulatedPrometheus(policy, scraper)
@@ -395,7 +395,7 @@ class InProcessSlacks:
         )
 
     def newest(self) -> Any:  # noqa: ANN401  # the poller's result type
-        """Aggregate the slacks synchronously and return them."""
+        """Compute the slack values synchronously and return them."""
         self._poller.fold()
         return self._poller.newest()
 

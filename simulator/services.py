@@ -100,7 +100,7 @@ class SimulatedExtender:
         )
 
     def step(self) -> None:
-        """Step the service if a poll is due."""
+        """Run one step of the service if it is time to poll its watches."""
         if self._trigger.any():
             self.service.step()
 

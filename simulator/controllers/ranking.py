@@ -30,7 +30,7 @@ def in_deletion_order(pods: Iterable[Raw], *, related: Iterable[Raw], now: float
         return bool(node), _PHASES.get(phase, 0), ready_since(pod) is not None, cost, -per_node[node]
 
     def by_age(first: Raw, second: Raw, times: list[float]) -> int:
-        """Compare two pods by age, younger first. Ages within the same power of two are ordered by UID."""
+        """Compare two pods by age on a log2 scale, younger first. Ties are broken by UID."""
         if times[0] == times[1]:
             return 0
         left, right = (int(math.log2((now - at) * 1e9)) if at < now else -1 for at in times)

@@ -15,7 +15,7 @@ def size_of(workload: Raw) -> int:
 
 
 def count_of(workload: Raw, name: str) -> int:
-    """Return a count from a workload's status, or 0 if the field is omitted."""
+    """Return a replica count from a workload's status, or 0 if the field is omitted."""
     return int((workload.get("status") or {}).get(name, 0))
 
 

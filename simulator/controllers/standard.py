@@ -206,7 +206,7 @@ class Binder:
 def stop_kubelet(node: str, writer: Writer) -> None:
     """Stop a node's kubelet permanently; the control plane notices after its grace period."""
     if writer.store.get(NODES, ("", node)) is None:
-        raise ValueError(f"cannot lose node {node!r}: the cluster has no such node")
+        raise ValueError(f"cannot simulate the loss of node {node!r}: node not found")
     if node not in writer.lost_nodes:
         writer.lost_nodes.add(node)
         writer.later(_MONITOR_GRACE, partial(_mark_unreachable, node, writer))

@@ -111,7 +111,7 @@ class ReplicaSets:
                 self._reconcile(affected, writer)
 
     def naming(self, replica_set: str) -> dict[str, str]:
-        """Return the metadata that names a ReplicaSet's next pod."""
+        """Return the metadata fields that determine the name of a ReplicaSet's next pod."""
         return {"generateName": f"{replica_set}-"}
 
     def _reconcile(self, seen: Raw, writer: Writer) -> None:

@@ -122,7 +122,7 @@ def _require_merge_patch(content_type: str) -> None:
 
 
 class SimulatedController(Protocol):
-    """A cluster component that reacts to changes with writes of its own."""
+    """A cluster component that watches for changes and may write objects in response."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Handle one change. Called with the server's lock held."""
@@ -262,7 +262,7 @@ class ApiServer:
         self._controllers = tuple(one for one in self._controllers if one is not controller)
 
     def replace_controllers(self, *controllers: SimulatedController) -> None:
-        """Register these controllers in place of all others."""
+        """Replace all registered controllers with the given ones."""
         self._controllers = controllers
 
     @contextmanager
@@ -360,7 +360,7 @@ class ApiServer:
 
 
 class NonBlockingApi:
-    """A `KubeApi` for clients that are stepped manually. Watches yield pending events and end without blocking."""
+    """A `KubeApi` for clients without background threads. Watches yield pending events and end without blocking."""
 
     def __init__(self, server: ApiServer, user: str) -> None:
         self._server = server

@@ -143,7 +143,7 @@ class Store:
         """Return the changes to objects of `kind` after `version`.
 
         Raises:
-            Failure: 410, the version was compacted away.
+            Failure: 410 if the version has been compacted.
         """
         if version < self.compacted:
             raise expired(f"too old resource version: {version} ({self.compacted})")

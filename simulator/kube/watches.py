@@ -1,4 +1,4 @@
-"""Watches: events since a resource version, bookmarks, 410, and broken or stalled streams."""
+"""Implements watches, including bookmarks, expired resource versions (410 Gone), and broken or stalled streams."""
 
 import threading
 from collections.abc import Callable, Iterator

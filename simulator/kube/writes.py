@@ -1,4 +1,4 @@
-"""Writes of the in-memory API server: create, update, patch, delete, bind and evict.
+"""Write operations of the in-memory API server: create, update, patch, delete, bind and evict.
 
 Defaults are filled in only for fields that Bayplan reads.
 """
@@ -293,7 +293,7 @@ def _composed(kind: ServedKind, current: Raw, raw: Raw, subresource: str) -> Raw
 
 
 def _ungated(current: Raw, wanted: Raw) -> Raw | None:
-    """Return the current pod spec without the scheduling gates that `wanted` removes.
+    """Return the current pod spec, keeping only the scheduling gates that are still in `wanted`.
 
     Removing gates is the only change to a pod's spec that this server allows.
     """
@@ -402,7 +402,7 @@ def _unhealthy_and_free(pod: Raw, pdb: Raw) -> bool:
 
 
 def _charge_pdb(writer: Writer, pdb: Raw, pod: str, *, dry_run: bool) -> None:
-    """Charge one disruption to the PDB, or fail if it allows none."""
+    """Count one disruption against the PDB, or fail if it allows no more disruptions."""
     status, name = pdb.get("status") or {}, pdb["metadata"]["name"]
     allowed = status.get("disruptionsAllowed", 0)
     if status.get("observedGeneration", 0) < pdb["metadata"].get("generation", 0):

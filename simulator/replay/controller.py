@@ -127,12 +127,12 @@ class ReplayController:
             writer.delete(PODS, key, DeleteOptions())
 
     def _enrolled(self, writer: Writer) -> Cluster:
-        """Return the recorded cluster with enrolment applied according to the replayed policy."""
+        """Return the recorded cluster as it would be with the replayed policy's `scope.enrolment` setting."""
         switch = writer.store.get(kind_named("enrolments"), (OWN, NAME))
         return with_enrolment(self.state, None if switch is None else decode_enrolment(switch))
 
     def gets_ready(self, raw: Raw) -> bool:
-        """Return whether a started pod becomes Ready. It does not while the recorded pod is bound but unready."""
+        """Return whether a started pod becomes Ready. This is False while the recorded pod is bound but not Ready."""
         pod = self.state.pods.get(self._origins.get(raw["metadata"]["uid"], ""))
         return pod is None or pod.node is None or pod.ready
 
@@ -160,7 +160,7 @@ class ReplayController:
         return wanted
 
     def _remove_pods_on(self, node: str, writer: Writer) -> None:
-        """Delete the pods that the replay placed on a node that the recording has since removed."""
+        """Delete the simulated pods on a node that no longer exists in the recording."""
         for uid, raw in self._counterparts.items():
             if raw["spec"].get("nodeName") == node and uid in self.state.pods and self.state.pods[uid].node != node:
                 writer.store.remove(PODS, key_of(raw))

@@ -77,7 +77,7 @@ def _rewound(cluster: Cluster, at: float) -> Cluster:
 
 
 def _placeholder(pod: Pod) -> Pod:
-    """Return an immovable pod that holds the capacity of a pod created later.
+    """Return an immovable placeholder pod that reserves capacity for a pod that is created later.
 
     A pod that is missing from the recording may have used that capacity in the meantime.
     """
@@ -128,7 +128,7 @@ def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:
 
 
 def _workload(workload: Workload) -> Raw:
-    """Encode a workload. Any rollout is represented by a status that lags behind the spec."""
+    """Encode a workload. If a rollout is in progress, its status lags behind its spec."""
     ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
     plural = f"{ref.kind.lower()}s" if ref.kind in _LISTED_KINDS else SCALABLE_KIND.plural
     generation = max(1, workload.strategy.generation) if workload.strategy else 1

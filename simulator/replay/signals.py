@@ -1,6 +1,6 @@
 """A `ReplaySource` that answers a policy's queries from a recording, corrected for the pods that the replay moved.
 
-A query that was not recorded fails, and a value that can be neither read nor estimated is missing.
+Queries that were not recorded fail. Values that cannot be read or estimated are reported as missing.
 """
 
 import math

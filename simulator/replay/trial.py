@@ -67,8 +67,8 @@ class ReplayTrial:
         recording = self._recording
         if self.missing_queries:
             yield (
-                f"not recorded: {', '.join(self.missing_queries)}. These signals count as missing, so they trigger "
-                "no evictions; run `bayplan record` with this policy"
+                f"not recorded: {', '.join(self.missing_queries)}. These signals are treated as missing and trigger "
+                "no evictions. To include them, run `bayplan record` with this policy"
             )
         if empty := [name for name, one in self._series.items() if not one.row]:
             yield f"recorded, but with no samples: {', '.join(empty)}"
@@ -88,7 +88,9 @@ class ReplayTrial:
         server.replace_controllers(self._controller, kubelets, DisruptionController())
         for kind in DESCHEDULER_KINDS:
             if kind.name in snapshot.cluster.unreadable:
-                refusal = Failure(HTTPStatus.FORBIDDEN, "Forbidden", "unreadable when it was recorded")
+                refusal = Failure(
+                    HTTPStatus.FORBIDDEN, "Forbidden", "this resource could not be read during the recording"
+                )
                 server.faults.add(Fail(refusal), path=kind.path, times=math.inf)
         for record in snapshot.records:
             if record.at < self._recording.start:
@@ -124,23 +126,28 @@ def recording_notes(recording: Recording) -> Iterator[str]:
         "not recorded."
     )
     if recording.from_snapshot:
-        yield "A snapshot has no signals and no changes: only scheduling and plans are replayed."
+        yield "A snapshot contains no metrics or history, so only scheduling and plans are replayed."
     else:
         yield (
-            "A moved pod keeps its recorded usage, and its SLO indicator becomes the median of its unmoved "
-            "replicas. Pressure, non-additive resources and its neighbours' indicators stay as recorded."
+            "A moved pod keeps its recorded usage, and its SLO metric is set to the median of the replicas that did "
+            "not move. Moves do not change the recorded pressure, the SLO metrics of other pods, or resources whose "
+            "usage is not a sum over pods."
         )
     if recording.start + recording.header.step <= recording.snapshot.cluster.now:
         yield (
-            "Pods that ended before recording began are unknown, though their load is in the nodes' signals. A "
-            "newer pod appears at the time and on the node it was bound; until then its capacity counts as used."
+            "Pods that ended before the recording began are missing, but their load still shows in the node metrics. "
+            "A pod created during the replayed period appears on its node at the time it was bound. Until then, the "
+            "resources it requests are reserved."
         )
     snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
     if real := {record.name for one in snapshots for record in one.records if record.at >= recording.start}:
-        yield f"Real evictions by Bayplan during the recording: {len(real)}. They are replayed under every policy."
+        yield f"Bayplan evicted {len(real)} pod(s) during the recording. Every replay includes these evictions."
     if unreadable := sorted(set(chain.from_iterable(one.cluster.unreadable for one in snapshots))):
-        yield f"Unreadable for all or part of the recording: {', '.join(unreadable)}."
+        yield f"These resources could not be read during all or part of the recording: {', '.join(unreadable)}."
     if recording.header.masked:
-        yield "Names are masked: a policy matches namespaces and labels only by the tokens that `record` printed."
+        yield (
+            "Names are masked. To match namespaces or labels in a policy, use the masked names that "
+            "`bayplan record` printed."
+        )
     if recording.truncated:
         yield "The last line of the file is incomplete and was skipped."

@@ -1,4 +1,4 @@
-"""Defines and loads scenario files, reporting errors as for policies. See docs/replay.md for the fields."""
+"""Defines and loads scenario files (see docs/replay.md). Errors are reported in the same format as policy errors."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -73,7 +73,7 @@ class PodReadiness(Section):
     def conflicts(self) -> Iterator[Remark]:
         """Reject a readiness delay if there is no readiness probe."""
         if self.after and not self.probe:
-            yield Remark(at=("after",), message="needs a probe: without one, a pod is Ready once it has started")
+            yield Remark(at=("after",), message="requires `probe: true`; without a probe, pods are Ready at startup")
 
 
 class WorkloadSpec(Section):
@@ -126,7 +126,7 @@ class ScenarioEvent(Section):
             message = f"expected exactly one of {', '.join(_ACTIONS)}, got {' and '.join(given) or 'no action'}"
             yield Remark(at=(), message=message, about=tuple((key,) for key in _ACTIONS))
         elif self.lasts is not None and (self.scale or self.lose_node):
-            yield Remark(at=("for",), message=f"cannot be used with {given[0]}, which is permanent")
+            yield Remark(at=("for",), message=f"cannot be used with {given[0]}, which cannot be undone")
 
 
 class ScenarioSpec(Section):
@@ -157,7 +157,8 @@ class ScenarioSpec(Section):
     def _event_conflicts(self, event: ScenarioEvent, index: int) -> Iterator[Remark]:
         here, names = ("events", index), [one.name for one in self.workloads]
         if event.at >= self.duration:
-            message = f"expected less than duration ({duration_text(self.duration)}), got {duration_text(event.at)}"
+            end = duration_text(self.duration)
+            message = f"expected a time before the scenario ends ({end}), got {duration_text(event.at)}"
             yield Remark(at=(*here, "at"), message=message, about=((*here, "at"), ("duration",)))
         for key, action in (("scale", event.scale), ("surge", event.surge)):
             if action is not None and action.workload not in names:

@@ -134,7 +134,7 @@ class ScenarioTrial:
         elif event.surge is not None:
             self._surges.append(_ActiveSurge(event.surge, until=self.cluster.clock.monotonic() + lasts))
             self._assign_surges()
-            text = f"demand surges in {event.surge.pods} of the pods of {event.surge.workload}"
+            text = f"demand surges in {event.surge.pods} pod(s) of {event.surge.workload}"
         elif event.lose_node is not None:
             self.cluster.lose_node(event.lose_node)
             self._lost.add(event.lose_node)
@@ -144,7 +144,7 @@ class ScenarioTrial:
             text = f"{event.lose_scrapes} is not scraped"
         elif event.throttle_api:
             self.cluster.throttle(lasts)
-            text = "the API server throttles Bayplan with 429"
+            text = "the API server throttles Bayplan (HTTP 429)"
         else:
             self._count_extender_outage(1)
             self.cluster.clock.call_after(lasts, partial(self._count_extender_outage, -1))

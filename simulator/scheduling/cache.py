@@ -155,7 +155,7 @@ class SchedulerOccupancy(Occupancy):
         return self._free[resource]
 
     def planned(self, resource: str) -> Amounts:  # noqa: ARG002  # the base class's signature
-        """Return zeros: the scheduler has no planned moves."""
+        """Return zero for every node, because kube-scheduler does not know about planned moves."""
         return np.zeros(len(self.rows.nodes), np.int64)
 
     # ------------------------------------------------------------------ queries for scores
@@ -173,7 +173,7 @@ class SchedulerOccupancy(Occupancy):
         return self._counted[resource]
 
     def carried(self) -> Iterable[tuple[PodTerm, int, Amounts]]:
-        """Yield each affinity term of the bound pods, with its weight and the number of such pods on each node."""
+        """Yield each affinity term of the bound pods, its weight, and how many pods on each node have that term."""
         if self._carried is None:
             self._carried = {}
             for name, row in self.rows.row.items():

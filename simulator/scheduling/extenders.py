@@ -297,5 +297,5 @@ def _victims(candidate: DryRunCandidate, *, whole: bool) -> Raw:
 
 
 def _plain(raw: Raw) -> Raw:
-    """Return an object as kube-scheduler's cache holds it."""
+    """Return an object in the form in which kube-scheduler caches it."""
     return {name: value for name, value in raw.items() if name not in _HEAD}

@@ -150,7 +150,7 @@ class Diagnosis:
     plugins: set[str] = field(default_factory=set)
 
     def close(self, rows: Mask, plugin: str, *, lasting: bool) -> None:
-        """Reject the nodes in a mask."""
+        """Reject the nodes selected by a boolean mask."""
         self.open &= ~rows
         self.plugins.add(plugin)
         if lasting:
@@ -220,7 +220,7 @@ class NodeTrial(Protocol):
 
 
 def node_trial(info: PodInfo, node: str, standing: SchedulerOccupancy, nominated: Sequence[PodInfo]) -> NodeTrial:
-    """Return a trial of a pod on a node, counting the `nominated` pods as already there."""
+    """Return a `NodeTrial` for a pod and a node, treating the `nominated` pods as already running there."""
     if _needs_only_room(info, standing) and not any(each.pod.constraints.anti_affinity for each in nominated):
         return ResourcesTrial(info, node, standing, nominated)
     return AllFiltersTrial(info, node, standing, nominated)

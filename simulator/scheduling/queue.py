@@ -175,7 +175,7 @@ def worth_requeuing(event: Event, pod: Pod, refused_by: frozenset[str]) -> bool:
 
 
 class Pool(Enum):
-    """The sub-queue that holds a pod. ERRORS holds pods that back off after an error and never leave early."""
+    """The sub-queue that holds a pod. Pods in ERRORS failed with an error and must wait out their full back-off."""
 
     ACTIVE = auto()
     BACKOFF = auto()
@@ -208,7 +208,7 @@ class QueuedPodInfo:
 
     @property
     def sleep_ends(self) -> float:
-        """Return when the periodic flush (every 30 s) will requeue the pod for being unschedulable for over 5 min."""
+        """Return when the pod is retried anyway: at the first flush (every 30 s) after 5 min as unschedulable."""
         return (math.floor((self.since + LONGEST_SLEEP) / _FLUSH_EVERY) + 1) * _FLUSH_EVERY
 
 

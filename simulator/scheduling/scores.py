@@ -34,7 +34,7 @@ def spread_scores(
 ) -> Scores:
     """Score by topology spread, like PodTopologySpread's PreScore, Score and NormalizeScore.
 
-    A pod without constraints is spread from its `siblings` over hosts and zones.
+    By default, a pod without constraints is spread over hosts and zones, away from pods that match `siblings`.
     """
     explicit = info.spreads_explicitly
     constraints = info.wishes.spread if explicit else _defaults(siblings)

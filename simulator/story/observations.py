@@ -41,7 +41,7 @@ class RecordedMove:
 
 
 def decisions(report: Mapping[str, Any]) -> tuple[ReportedDecision, ...]:
-    """Return the decisions of the last run in a report's status."""
+    """Return the descheduler's most recent decisions, read from the status of its report."""
     lines = report.get("lastRun", {}).get("decisions", ())
     return tuple(
         ReportedDecision(

@@ -34,7 +34,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
 
 
 def minutes(story: ScenarioRun, what: str) -> float:
-    """Return for how many minutes of a run the attribute `what` of the cluster's state was truthy."""
+    """Return the number of minutes during which the cluster state's attribute named `what` was truthy."""
     return sum(bool(getattr(frame.moment, what)) for frame in story.frames) * STEP / 60
 
 
@@ -54,7 +54,7 @@ def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
     surged = [one.workload for one in ours.moves if one.surge]
     alone = sum(name in singles for name in surged)
     return ScenarioAssertion(
-        f"{len(surged)} pods moved by a surge, {alone} of them without a second replica; "
+        f"{len(surged)} pods were moved by starting the replacement first ({alone} from single-replica workloads); "
         "their workloads never lacked a Ready pod",
         alone > 0 and ours.short_workloads().isdisjoint(surged),
     )

@@ -111,7 +111,7 @@ class ScenarioRun:
         return self._gaps.were_short
 
     def granted_pods(self) -> list[str]:
-        """Return the names of the pods whose eviction was requested from the API server."""
+        """Return the names of the pods that the API server was asked to evict."""
         return [call.target.name or "" for call in self.cluster.server.calls.of("create", "pods/eviction")]
 
     def close(self) -> None:

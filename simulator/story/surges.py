@@ -9,7 +9,7 @@ from simulator.prometheus import RunningPod
 
 @dataclass(frozen=True, slots=True)
 class PodSurge:
-    """Extra demand of `cores` on a pod, which brings its node's CPU demand to `ratio` of its capacity."""
+    """A load spike: a pod uses `cores` extra cores, which raises its node's CPU demand to `ratio` of capacity."""
 
     pod: RunningPod
     cores: float

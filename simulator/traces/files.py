@@ -60,7 +60,7 @@ class TraceFileError(ValueError):
 
 
 def generate_trace(shape: Shape, seed: int) -> WorkloadTrace:
-    """Return a calibrated trace. Times are rounded to microseconds, which hides differences between math libraries."""
+    """Generate a trace. Times are rounded to microseconds so that the result is the same with any math library."""
     workloads = (
         TraceWorkload(
             name=one.workload.name,

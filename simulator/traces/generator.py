@@ -57,7 +57,7 @@ class Pareto:
         return np.asarray(np.clip(drawn, self.low, self.high))
 
     def draw(self, chance: np.random.Generator, count: int) -> NDArray[np.float64]:
-        """Draw values."""
+        """Draw random samples."""
         return self.at(chance.random(count))
 
     @property
@@ -82,7 +82,7 @@ class Pareto:
 
 
 def pareto_with_mean(low: float, high: float, mean: float) -> Pareto:
-    """Return the distribution on these bounds that has this mean.
+    """Return the truncated Pareto distribution with the given bounds and mean.
 
     Raises:
         ValueError: no supported exponent gives this mean.
@@ -90,7 +90,7 @@ def pareto_with_mean(low: float, high: float, mean: float) -> Pareto:
     most = _WIDEST / math.log(high / low)
     least = -most  # the mean decreases as the exponent grows
     if not Pareto(low, high, most).mean <= mean <= Pareto(low, high, least).mean:
-        raise ValueError(f"expected a mean well between {low:g} and {high:g}, got {mean:g}")
+        raise ValueError(f"expected a mean between {low:g} and {high:g} and not close to either, got {mean:g}")
     for _ in range(_EXPONENT_BISECTIONS):
         middle = (least + most) / 2
         least, most = (middle, most) if Pareto(low, high, middle).mean > mean else (least, middle)
@@ -102,7 +102,7 @@ REQUEST: Final = Pareto(0.05, 0.5, 1.057142)  # as a share of a node; the mean i
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FleetWorkload:
-    """A set of identical replicas in one tier."""
+    """A set of identical replicas with the same priority."""
 
     name: str
     requests: tuple[int, int]
@@ -184,7 +184,7 @@ class _Draws:
 
 
 def trace(shape: Shape, seed: int) -> tuple[WorkloadLifetime, ...]:
-    """Return a trace in order of arrival; its average demand is within 1 % of the target."""
+    """Return the workloads of a trace in order of arrival. Their average demand is within 1% of the target."""
     draws = _drawn(shape, seed)
     least, most = shape.mean_life / _LONGEST_LIVES, shape.mean_life * _LONGEST_LIVES
     for _ in range(_BISECTIONS):
@@ -231,7 +231,7 @@ def _drawn(shape: Shape, seed: int) -> _Draws:
 
 
 def _stays(shape: Shape, draws: _Draws, lives: Pareto) -> tuple[WorkloadLifetime, ...]:
-    """Return the trace for a distribution of lifetimes.
+    """Build the trace, taking workload lifetimes from the given distribution.
 
     To start in steady state, the initial workloads get length-biased lifetimes and a uniformly random age.
     """

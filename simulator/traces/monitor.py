@@ -15,7 +15,7 @@ from sources.kube.custom_resources import decode_plan
 
 @dataclass(slots=True, kw_only=True)
 class PodHistory:
-    """When a pod was created, started and deleted (seconds); `disruption` is its DisruptionTarget reason."""
+    """A pod's creation, start and deletion times in seconds. `disruption` is its DisruptionTarget reason."""
 
     workload: TraceWorkload
     created: float
@@ -32,7 +32,7 @@ class PodHistory:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TraceMetrics:
-    """The metrics of a run, as defined in docs/reference/traces.md. A mean over no pods is None."""
+    """The metrics of a run, as defined in docs/reference/traces.md. A mean is None if there are no pods."""
 
     usage: float
     usage_bound: float

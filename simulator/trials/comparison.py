@@ -17,7 +17,7 @@ _SAME_TIME = 5.0  # seconds within which two events count as the same
 
 @dataclass(frozen=True, slots=True)
 class PodDifference:
-    """A pod that two trials treated differently. `kind` is `eviction` or `waiting`; `sides` describes each trial."""
+    """A pod that two trials treated differently. `kind` is `eviction` or `waiting`; `sides` has one text per trial."""
 
     at: float
     pod: str
@@ -108,7 +108,7 @@ def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
         ):
             return f"{other.namespace}/{other.pod} was chosen on {record.node} instead"
     missing = f"; no data for {', '.join(outcome.missing_queries)}" if outcome.missing_queries else ""
-    return f"no rule proposed it at {format_elapsed(at)}{missing}"
+    return f"no rule proposed this eviction at {format_elapsed(at)}{missing}"
 
 
 def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
@@ -116,13 +116,17 @@ def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
         return "plans are off (plan.trigger)"
     if not policy.carries_out_plans:
         return "plans are only observed (eviction.mode, plan.mode)"
-    return "no plan moved it at that time" if outcome.plans else f"no plan: {outcome.no_plan or 'none was triggered'}"
+    return (
+        "no plan moved this pod at that time"
+        if outcome.plans
+        else f"no plan: {outcome.no_plan or 'none was triggered'}"
+    )
 
 
 def wait_text(wait: PodWait | None) -> str:
     """Describe a pod's wait for a node in one sentence."""
     if wait is None:
-        return "did not wait, or did not exist"
+        return "was scheduled at once, or did not exist in this run"
     end = "still pending" if wait.pending else f"bound to {wait.node}" if wait.node else "deleted"
     return f"{end} after {format_elapsed(wait.seconds)}: {wait.message.partition(' preemption:')[0]}"
 

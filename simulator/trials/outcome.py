@@ -90,11 +90,11 @@ class TrialOutcome:
 
     @property
     def evictions(self) -> list[EvictionRecord]:
-        """The evictions that were carried out or observed, oldest first."""
+        """The evictions, oldest first, including those only recorded in observe mode."""
         return [one for one in self.records.values() if one.state is not RecordState.REFUSED]
 
     def elapsed(self, at: float) -> int:
-        """Return a Unix time as whole seconds from the start."""
+        """Convert a Unix time to whole seconds since the start of the trial."""
         return max(0, round(at - self.start))
 
 

@@ -76,7 +76,7 @@ def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
     text = bayplan("replay --policy new.yaml", RELEASED / "snapshot.json").stdout
 
     assert "still pending after 0:15" in text
-    assert "A snapshot has no signals" in text
+    assert "A snapshot contains no metrics" in text
 
 
 def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():

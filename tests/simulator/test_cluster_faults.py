@@ -131,7 +131,7 @@ def test_a_pod_bound_before_the_loss_is_noticed_never_starts_and_stays_as_it_tol
 
 
 def test_a_fault_of_something_that_does_not_exist_is_an_error():
-    with pytest.raises(ValueError, match="no such node"):
+    with pytest.raises(ValueError, match="node not found"):
         SimulatedCluster().lose_node("n9")
     with pytest.raises(ValueError, match="call install"):
         SimulatedCluster().slow_extender(1)

@@ -91,5 +91,5 @@ def test_the_exponents_at_which_the_formula_has_a_pole_are_no_exception(exponent
 def test_bounds_and_means_out_of_reach_are_refused() -> None:
     with pytest.raises(ValueError, match=r"expected bounds with 0 < low < high, got 2 and 1"):
         Pareto(2.0, 1.0, 1.0)
-    with pytest.raises(ValueError, match=r"expected a mean well between 1 and 2, got 9"):
+    with pytest.raises(ValueError, match=r"expected a mean between 1 and 2 and not close to either, got 9"):
         pareto_with_mean(1.0, 2.0, 9.0)

@@ -23,7 +23,7 @@ def outcome(*records, refused=None, **changes):
     ("eviction", "other", "reason"),
     [
         (EVICTION, outcome(refused=600), "stays: refused by limits: used up"),
-        (EVICTION, outcome(refused=60), "stays: no rule proposed it at 10:00"),
+        (EVICTION, outcome(refused=60), "stays: no rule proposed this eviction at 10:00"),
         (EVICTION, outcome(replace(EVICTION, at=900), refused=885), "Not sooner: refused by limits: used up"),
         (EVICTION, outcome(replace(EVICTION, pod="web-1")), "web-1 was chosen on n1 instead"),
         (PLANNED, outcome(), "plans are off"),
