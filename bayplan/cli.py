@@ -19,7 +19,7 @@ from sources.runtime import COLLECTOR
 
 @dataclass(frozen=True, slots=True)
 class LazyCommand:
-    """The location from which a subcommand is imported, and its one-line help."""
+    """A subcommand's import path and one-line help."""
 
     module: str
     attribute: str

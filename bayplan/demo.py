@@ -104,7 +104,7 @@ def _rows(*stories: ScenarioRun) -> Iterable[tuple[str, ...]]:
     for name, what in (
         ("minutes with pending pods", "waiting"),
         ("minutes with an oversubscribed node", "oversubscribed"),
-        ("minutes with the SLO missed", "missed"),
+        ("minutes in breach of the SLO", "missed"),
     ):
         yield name, *(f"{minutes(story, what):.1f}" for story in stories)
     yield "pods moved", *(str(story.granted) for story in stories)

@@ -121,7 +121,10 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
                 result = _once(made)
             _print(result, made.planned, output)
             if not made.installed:
-                click.echo("Bayplan's CRDs are not installed: assumed no past evictions and wrote nothing", err=True)
+                click.echo(
+                    "Bayplan's CRDs are not installed, so this run assumed no past evictions and wrote nothing",
+                    err=True,
+                )
             _require_listings(result)
             _require_signals(result)
         else:

@@ -63,7 +63,7 @@ def start(*, kubeconfig: Path | None, namespace: str) -> None:
     with cluster_connection(kubeconfig) as api:
         if not _set_stopped(api, namespace, stopped=False):
             raise click.UsageError(f"enrolment is not installed in {namespace}; set --namespace to Bayplan's namespace")
-        click.echo("Enrolment may resume with the descheduler's next run")
+        click.echo("Enrolment can resume after the descheduler's next run")
 
 
 def _set_stopped(api: KubeApi, namespace: str, *, stopped: bool) -> bool:

@@ -91,8 +91,8 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
 @click.option(
     "--order",
     type=click.Choice(["placement-first", "frozen"], case_sensitive=False),
-    help="`placement-first` places as many pods as possible. `frozen` never moves a pod for one of lower priority. "
-    "Default: the policy's `plan.order`.",
+    help="`placement-first` places as many pods as possible. `frozen` never moves a pod to make room for one "
+    "of lower priority. Default: the policy's `plan.order`.",
 )
 @click.option(
     "--price",

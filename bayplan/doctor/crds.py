@@ -58,7 +58,7 @@ def check_crds(installation: InstallationReader) -> Iterator[Finding]:
         elif _VERSION not in (served := _served(crd)):
             yield error(f"CRD {name} serves {', '.join(served) or 'no version'}; Bayplan uses {_VERSION}", _APPLY)
         elif missing := sorted(set(expected) - set(outline(served[_VERSION]))):
-            lacks = f"it lacks {first_and_count(missing)}, which the API server then drops or rejects"
+            lacks = f"it lacks {first_and_count(missing)}, so the API server drops or rejects such values"
             yield error(f"CRD {name} is of another release: {lacks}", _APPLY)
         elif extra := sorted(set(outline(served[_VERSION])) - set(expected)):
             yield warning(

@@ -46,7 +46,7 @@ def _obstacles(installation: InstallationReader) -> Iterator[tuple[str, str]]:
     scope = installation.policy.scope
     if SECOND_SCHEDULER not in scope.scheduler_names:
         if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without the label
-            yield f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add it, or remove the label"
+            yield f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or remove the label"
         return
     if installation.find(_POLICIES) is None:
         yield (
@@ -65,7 +65,7 @@ def _obstacles(installation: InstallationReader) -> Iterator[tuple[str, str]]:
 
 def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[tuple[str, str]]:
     if enrolment.stopped:
-        yield "enrolment was stopped by hand", f"bayplan enrolment start --namespace {installation.namespace}"
+        yield "enrolment was stopped manually", f"bayplan enrolment start --namespace {installation.namespace}"
     elif not scheduler_is_live(installation.api, installation.namespace, now=installation.clock.now()):
         yield (
             f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler turns enrolment off",
@@ -74,7 +74,10 @@ def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Ite
     elif not (enrolment.admits and enrolment.working):
         yield (
             f"the descheduler has not verified the admission policy: {enrolment.message or 'it has not run yet'}",
-            "wait for its next run, then see the check `descheduler` and kube-apiserver's --disable-admission-plugins",
+            (
+                "wait for its next run; if this persists, see the check `descheduler` "
+                "and review kube-apiserver's --disable-admission-plugins flag"
+            ),
         )
 
 
@@ -103,7 +106,7 @@ def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str
     """Return the instruction for enrolling the namespaces of these pods."""
     unlabelled = sorted({pod.namespace for pod in pods} - set(labelled_namespaces(installation.cluster())))
     if not unlabelled:
-        return "get enrolment to work: see the check `scope`"
+        return "fix enrolment first: see the check `scope`"
     if not installation.policy.scope.enrolment:
         return f"turn enrolment on (docs/enrolment.md), then: {_label(unlabelled)}"
     return _label(unlabelled)

@@ -30,7 +30,7 @@ REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm up
 _NEEDS_LOOP: Final = "with --once no pod is evicted"
 _OTHER_SCHEDULERS: Final = "pods of default-scheduler"
 _RUN_AS_LOOP: Final = (
-    "run the descheduler as a loop: with Helm, set `descheduler.kind: Deployment`\n"
+    "run the descheduler continuously: with Helm, set `descheduler.kind: Deployment`\n"
     "with Kustomize, add deploy/components/descheduler-deployment, then: {kubectl} delete cronjob/bayplan-descheduler"
 )
 _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob": "batch/v1"}
@@ -235,7 +235,7 @@ def check_installed(installation: InstallationReader) -> Iterator[Finding]:
         elif len(names) > 1:
             yield warning(
                 f"the {service} is installed more than once: {', '.join(names)}",
-                f"delete the leftovers of the earlier layout: {installation.kubectl} delete KIND/NAME",
+                f"delete the leftovers of the previous installation: {installation.kubectl} delete KIND/NAME",
             )
 
 

@@ -39,7 +39,7 @@ _FIXES: Final = {
     SOURCE_NODE: "narrow `scope.excludeNodes`",
     READY_FLOOR: "run more replicas, or lower `{section}.minReadyReplicas`",
     MIN_AGE: "lower `{section}.minPodAge`",
-    PDB: "let the budgets allow a disruption: kubectl get pdb --all-namespaces",
+    PDB: "let the budgets allow at least one disruption; to list them: kubectl get pdb --all-namespaces",
     order.MAX_GRACE: "raise `plan.maxGrace`",
 }
 
@@ -82,7 +82,7 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
     explicit = wanted.namespaces.include or scope.selector.requirements
     if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
         yield warning(
-            f"another scheduler places {_named(others)}, despite a match with the scope's namespaces and podSelector",
+            f"another scheduler places {_named(others)}, although the scope's namespaces and podSelector match",
             "\n".join(scheduler_steps(installation, others)),
         )
 
@@ -210,7 +210,8 @@ def _none_evictable(
     hidden = [f"{kind}: {why}" for kind, why in context.cluster.unreadable.items() if kind.endswith(SCALE)]
     if hidden := hidden or [one.message for one in by_rail.get(READABLE, ())]:
         return unchecked(
-            f"whether any pod could be {what} is unknown: {hidden[0]}", "run as a user who may read these resources"
+            f"cannot determine whether any pod could be {what}: {hidden[0]}",
+            "run as a user who may read these resources",
         )
     # The pods that passed most rails come first: they show the smallest change that helps.
     rails = sorted(by_rail, key=lambda name: -_RANK.get(name, len(_RANK)))[:_REASONS_SHOWN]

@@ -145,7 +145,7 @@ def check_entries(installation: InstallationReader) -> Iterator[Finding]:
         if not entries:
             urls = ", ".join(one.url_prefix for one in configuration.extenders) or "no extender"
             port = installation.running(EXTENDER)[0].option("--port", "8888")
-            change = f"add your layout's entry to `extenders`; its urlPrefix ends in :{port}/v1"
+            change = f"add an entry for Bayplan to `extenders`, with a urlPrefix that ends in :{port}/v1"
             yield error(f"kube-scheduler does not call Bayplan: it calls {urls}", configuration.fix(change))
         for entry in entries:
             for seen, change in _entry_faults(entry):
@@ -179,12 +179,12 @@ def check_timeout(installation: InstallationReader) -> Iterator[Finding]:
                 yield from _late_calls(replica, entry.http_timeout, configuration)
     if not installation.replicas or any(replica.samples is None for replica in installation.replicas):
         yield unchecked(
-            "httpTimeout was not compared with the latency of every replica: metrics could not be read",
+            "cannot compare httpTimeout with the extender's latency: not every replica's metrics could be read",
             "see the check `extender`",
         )
     elif not any(replica.total("request_seconds_bucket", le="+Inf") for replica in installation.replicas):
         yield unchecked(
-            "the extender has had no call since it started, so there is no latency to compare with httpTimeout",
+            "the extender has received no calls since it started, so there is no latency to compare with httpTimeout",
             "run `bayplan doctor` again after a pod in scope has been scheduled",
         )
 
@@ -235,7 +235,7 @@ def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
                 change = "set `percentageOfNodesToScore: 100`" + ("" if own is None else f" in the profile {name}")
                 yield error(
                     f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes} "
-                    "nodes, so it may miss a plan's nodes and the plan times out",
+                    "nodes, so it may miss a plan's target nodes, causing the plan to time out",
                     f"{configuration.fix(change)}\n{_NOMINATE}",
                 )
 

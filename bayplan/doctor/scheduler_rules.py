@@ -27,7 +27,7 @@ def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
     for name, (profile, origin) in found.items():
         actual, known = _rules(profile), _rules(stated[name]) if name in stated else {}
         if unknown := [field for field in actual if actual[field] != known.get(field)]:
-            how = "states differently" if known.keys() >= set(unknown) else "does not state"
+            how = "defines differently" if known.keys() >= set(unknown) else "does not define"
             yield error(
                 f"the profile {name} in {origin} has {' and '.join(unknown)} that the policy {how}: "
                 "an evicted pod may come back to its node or stay Pending",
@@ -35,7 +35,7 @@ def check_profiles(installation: InstallationReader) -> Iterator[Finding]:
             )
         elif needless := [field for field in known if field not in actual]:
             yield warning(
-                f"the policy states {' and '.join(needless)} that the profile {name} in {origin} does not have: "
+                f"the policy defines {' and '.join(needless)} that the profile {name} in {origin} does not have: "
                 "valid destination nodes are rejected",
                 fix,
             )

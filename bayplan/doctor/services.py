@@ -76,7 +76,9 @@ def _check_pods(installation: InstallationReader, container: InstalledContainer)
     for pod in pods:
         name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
         if _on_lost_node(pod):
-            yield error(f"pod {name} is not Ready because its node {node} is not", f"kubectl describe node {node}")
+            yield error(
+                f"pod {name} is not Ready because its node {node} is not Ready", f"kubectl describe node {node}"
+            )
         elif not _condition(pod, "Ready"):
             yield error(
                 "\n".join((f"pod {name} is {pod['status'].get('phase')} and not Ready", *_pod_troubles(pod))),
@@ -137,11 +139,13 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
         head = "the extender's replicas run different policies" if differ else "the extender runs a different policy"
         lines = (f"{name} has {digest}" for name, digest in hashes.items())
         release = (
-            "" if differ else "\nif this persists, run the installed release's doctor, as the hash depends on defaults"
+            ""
+            if differ
+            else "\nif this persists, use the installed release of `bayplan`: the policy hash includes defaults"
         )
         yield error(
             "\n".join((f"{head}; {installation.policy_file} has {installation.loaded.hash}", *lines)),
-            "a change may take two minutes to arrive; if it does not: "
+            "a policy change can take two minutes to reach the pods; if it takes longer: "
             f"{installation.kubectl} delete pod {' '.join(behind)}{release}",
         )
     remarks = {text: one for one in answered for text in one.remarks if not about_signals(text, installation.policy)}

@@ -23,12 +23,12 @@ from sources.signals.reader import first_and_count
 _MAX_OFFSET: Final = 10.0
 _CLOCK: Final = "the clock of Prometheus"
 _NODE_LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
-_SYNCHRONISE: Final = "synchronise that host and the control plane: timedatectl set-ntp true"
+_SYNCHRONISE: Final = "synchronise the clocks of that host and the control plane: timedatectl set-ntp true"
 _FORWARD: Final = "forward Prometheus' port, then: bayplan doctor --prometheus-url http://127.0.0.1:PORT"
 _FIXES: Final = {
     "gave 0 series": "scrape the exporter of this metric, or correct the query's metric name and labels",
     "of this cluster": "label the series with this cluster's object names; set `signals.nodeLabel` to the node label",
-    "no fresh sample": "repair the scrape of these targets, or raise `signals.staleAfter`",
+    "no fresh sample": "fix scraping for these targets, or raise `signals.staleAfter`",
     "no series for": "run and scrape the exporter for the missing objects too",
 }
 
@@ -128,7 +128,7 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
     policy = _from_here(installation)
     if policy.signals.source != "prometheus" or not queries.all_queries(policy):
         return
-    why = "its answer has no Date header"
+    why = "its response has no Date header"
     source, not_proxied = open_prometheus(
         policy.signals.prometheus,
         installation.untimed_api,
@@ -180,6 +180,6 @@ def check_node_clocks(installation: InstallationReader) -> Iterator[Finding]:
     known = offsets.keys() | left_out_nodes(nodes, installation.policy).keys()  # a virtual node may have no Lease
     if unknown := sorted(name for name, node in nodes.items() if node.ready and name not in known):
         yield unchecked(
-            f"no Lease shows the clock of node {first_and_count(unknown)}",
+            f"found no Lease from which to read the clock of node {first_and_count(unknown)}",
             "compare `date` on those nodes and on the control plane, then use --skip clocks",
         )

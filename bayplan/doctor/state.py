@@ -26,7 +26,7 @@ def check_pause(reader: InstallationReader) -> Iterator[Finding]:
 
 
 def check_state(reader: InstallationReader) -> Iterator[Finding]:
-    """Report a descheduler that is running but can neither evict nor observe.
+    """Report a descheduler that is running but is unable to evict or observe pods.
 
     This is only a warning, because the descheduler's report may be out of date.
     """

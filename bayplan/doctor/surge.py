@@ -29,7 +29,8 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         if missing and policy.eviction.surge.enabled:
             finding = error if policy.eviction.mode == "enforce" else warning
             yield finding(
-                f"eviction.surge is on, but single replicas cannot move: {account} may not {', '.join(missing)}",
+                f"eviction.surge is on, but single replicas cannot move: "
+                f"{account} is not allowed to {', '.join(missing)}",
                 _INSTALL,
             )
         if any(right.verb == "patch" for right in granted) and (why := _why_unfenced(installation, account)):

@@ -91,7 +91,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
     headroom = {row["node"]: row["headroom"] for row in rows if row.get("headroom") is not None}
     bound = sorted((pod for pod in pods if pod.node), key=lambda pod: (headroom.get(pod.node, math.inf), pod.name))
     if len(bound) > MOST_PODS:
-        inputs.missing["pods"] = f"only the {MOST_PODS} of {len(bound)} pods on the busiest nodes were evaluated"
+        inputs.missing["pods"] = f"only {MOST_PODS} of {len(bound)} pods were evaluated (those on the busiest nodes)"
     bound = bound[:MOST_PODS]
     case = inputs.case(bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
     return _policy(inputs) | {
@@ -145,7 +145,7 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
         if inputs.controls.pause is not None:
             plans.append(f"plans are {inputs.controls.pause}")
         if policy.plan.trigger == "off":
-            plans.append("plan.trigger is off, so pending pods start no plan")
+            plans.append("plan.trigger is off, so pending pods do not trigger a plan")
         if not policy.carries_out_plans:
             plans.append("plans are carried out only if plan.mode and eviction.mode are both enforce")
     return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}

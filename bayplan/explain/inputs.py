@@ -90,7 +90,7 @@ class LiveInputs:
         text = found.get("data", {}).get("policy.yaml")
         if text is None:
             cause = self.missing.get("policy", "it has no policy.yaml")
-            hint = "give Bayplan's namespace (not the pod's) with --namespace, or its policy with --policy"
+            hint = "specify Bayplan's namespace (not the pod's) with --namespace, or its policy with --policy"
             raise click.UsageError(f"the policy cannot be read from {where}: {cause}; {hint}")
         with exit_on_bad_policy():
             return load(text, file=where)
@@ -325,7 +325,9 @@ class SavedInputs:
         self.missing["extender state"] = "a snapshot has no active plan and no holds"
         standings, nodes = self._snapshot.standings, self._snapshot.cluster.nodes
         if not standings:
-            self.missing["node scores"] = "none were saved, so no destination is searched; save with --policy"
+            self.missing["node scores"] = (
+                "none were saved, so destinations are not evaluated; save the snapshot with --policy"
+            )
         if pod is not None:
             pod = replace(pod, scheduler_name=next_scheduler(pod, self._snapshot.cluster))
         view = view_of_snapshot(pod, self._context, standings)
@@ -335,7 +337,7 @@ class SavedInputs:
 
     def case(self, _pods: Sequence[Pod], _nodes: Sequence[str], _placement: Json | None) -> EvictionCase:
         """Return the whole snapshot as an `EvictionCase`."""
-        self.missing["rules and history"] = "a snapshot has no signal history, no events and no descheduler's report"
+        self.missing["rules and history"] = "a snapshot has no signal history, events or descheduler report"
         return EvictionCase(context=self._context, standings=self._snapshot.standings or None, use=self._snapshot.use)
 
     def events(self, _pod: Pod) -> list[Json]:

@@ -36,14 +36,16 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         yield from _section("Rules", _rules(eviction))
         yield from _section("Rails that protect it", _rails(eviction) or ["none"])
         yield from _section("Surge", _surge(eviction.get("surge")))
-        yield from _section("What would change that", [*_what_if(eviction["whatIf"])] or ["none of the changes tried"])
+        yield from _section(
+            "What would change that", [*_what_if(eviction["whatIf"])] or ["none of the changes that were tested"]
+        )
         yield from _section("Its replacement", answer.get("replacement", ()))
     if answer.get("standing"):
         yield from _section("Scores", _columns([_node_cells(answer["standing"])]))
     yield from _section("Signals (^ marks values beyond the threshold)", _sparklines(answer.get("series", ())))
     yield from _section("Pods", _pods(answer.get("pods", ())))
     if placement:
-        title = "Nodes by Bayplan's filter (kube-scheduler's own filters come first)"
+        title = "Nodes according to Bayplan's filter (kube-scheduler's own filters run first)"
         yield from _section(title, _nodes(placement, answer.get("node"), most))
         opened = (f"if {one['change']}: {_some(one['opens'])}" for one in placement.get("whatIf", ()))
         yield from _section("What would open more nodes", opened)
@@ -56,7 +58,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
 
 def _node_state(answer: _Json) -> str | None:
     if why := answer.get("leftOut"):
-        return f"left out ({why}); Bayplan moves no pod from or to it"
+        return f"left out ({why}); Bayplan does not move pods to or from it"
     if row := answer.get("standing"):
         usual = "not measured" if row["confidence"] == "unknown" else "open to new pods"
         return str(row["unusable"] or ("below buoyancy.filterBelow" if row["congested"] else usual))

@@ -14,7 +14,7 @@ def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) ->
     made, placed = Replacements(cluster).of(pod), Replacements(cluster, scheduler).of(pod)
     lines = [*_from_template(pod, made), *_from_profile(made, placed)]
     if pod.node is not None and pod.owner is not None and pod.owner.kind not in BUILT_IN:
-        lines.append(f"the template of a {pod.owner.kind} is not read; it is inferred from the pod and its siblings")
+        lines.append(f"the {pod.owner.kind}'s pod template is inferred from the pod and its siblings")
     return lines
 
 
@@ -27,7 +27,7 @@ def _from_template(pod: Pod, made: Pod) -> Iterator[str]:
     yield from (f"needs the PVC {claim}" for claim in made.claims if claim not in pod.claims)
     for toleration in pod.constraints.tolerations:
         if toleration not in made.constraints.tolerations:
-            yield f"may not tolerate {toleration.key or 'every taint'}: the template does not"
+            yield f"may not tolerate {toleration.key or 'every taint'}: the template lacks this toleration"
     before = set(_demands(pod.constraints))
     yield from (f"needs {demand}" for demand in _demands(made.constraints) if demand not in before)
 

@@ -86,7 +86,7 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
     """
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:
-        raise click.UsageError(f"--past and --watch may add up to {duration_text(MAX_DURATION)} at most")
+        raise click.UsageError(f"--past and --watch together must not exceed {duration_text(MAX_DURATION)}")
     if not file.resolve().parent.is_dir():
         raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
     refuse_overwriting(file, inputs=(*policies, kubeconfig))
@@ -166,7 +166,7 @@ def _print_summary(recorder: ClusterRecorder, output: str) -> None:
     names = (name for sampler in recorder.samplers for name in _names_in(sampler.policy))
     tokens = {name: token for name in names if (token := recorder.name_in_file(name)) != name}
     if recorder.without_samples:
-        _warn(f"no samples of {', '.join(recorder.without_samples)}; `bayplan policy check --live` says why")
+        _warn(f"no samples of {', '.join(recorder.without_samples)}; run `bayplan policy check --live` to find out why")
     if output == "json":
         summary = {
             "file": str(recorder.path),

@@ -161,7 +161,7 @@ def test_wrong_namespace_is_the_first_finding_and_passes_only_the_crds():
         ("ServiceAccount", "bayplan-descheduler", "rights", "of cronjob/bayplan-descheduler does not exist"),
         ("Pod", "e", "extender", "deployment/bayplan-scheduler has no pods"),
         ("DeschedulerReport", "descheduler", "descheduler", "has never reported a run"),
-        ("Lease", "n1", "clocks", "unchecked [clocks] no Lease shows the clock of node n1"),
+        ("Lease", "n1", "clocks", "unchecked [clocks] found no Lease from which to read the clock of node n1"),
     ],
 )
 def test_missing_object_is_named(kind, name, check, seen):
@@ -287,7 +287,7 @@ def test_pod_that_no_scheduler_tries():
 
 
 def test_latency_is_unchecked_before_the_first_call():
-    assert FakeInstallation().report("latency").startswith("1. unchecked [latency] the extender has had no call")
+    assert FakeInstallation().report("latency").startswith("1. unchecked [latency] the extender has received no calls")
 
 
 @pytest.mark.parametrize(("calls", "seen"), [(0, "were placed while it ran: default/past\n"), (1, "No problems")])

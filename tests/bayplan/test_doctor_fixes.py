@@ -114,11 +114,11 @@ STEPS = {
     r"let the budgets allow": lambda it: it.named("PodDisruptionBudget", "web").update(raw_pdb()),
     r"config.yaml, set `(\w+): ([^`]+)`": Operator.set_scheduler,
     r"config.yaml, remove `(\w+)`": lambda it, key: it.set_scheduler(key, "null"),
-    r"its urlPrefix ends in (\S+);": lambda it, end: it.set_scheduler("urlPrefix", f"http://127.0.0.1{end}"),
+    r"a urlPrefix that ends in (\S+);": lambda it, end: it.set_scheduler("urlPrefix", f"http://127.0.0.1{end}"),
     r"restart the extender": lambda it: setattr(it, "metrics", FRESH + QUICK_CALL),
     r"apply the manifests|apply -f deploy/common/crds": lambda it: it.apply(rendered(it.layout)),
     r"add deploy/components/plan-nominate": lambda it: it.apply(rendered("components/plan-nominate")),
-    r"as a loop": Operator.add_loop,
+    r"descheduler continuously": Operator.add_loop,
     r"delete (cronjob)/(\S+)": Operator.delete,
     r"scale deployment/(\S+) --replicas=2": lambda it, name: it.named("Deployment", name)["spec"].update(replicas=2),
     r"patch cronjob/(\S+) -p '(.*)'": lambda it, name, patch: it.named("CronJob", name)["spec"].update(

@@ -39,15 +39,15 @@ def test_the_printed_lines_end_the_finding():
     lines = textwrap.dedent(text.partition("in the policy, set\n")[2].partition("\n\n")[0])
 
     assert "error [scheduler] the profile bayplan-scheduler" in text
-    assert "defaultConstraints and addedAffinity that the policy does not state" in text
+    assert "defaultConstraints and addedAffinity that the policy does not define" in text
     assert "No problems found" in report(*config, **yaml.safe_load(lines))
 
 
 @pytest.mark.parametrize(
     ("config", "profile", "expected"),
     [
-        ([spread(HARD)], NAME | {"defaultConstraints": [HARD | {"maxSkew": 2}]}, "that the policy states differently"),
-        ([], NAME | {"addedAffinity": POOL}, "warning [scheduler] the policy states addedAffinity"),
+        ([spread(HARD)], NAME | {"defaultConstraints": [HARD | {"maxSkew": 2}]}, "that the policy defines differently"),
+        ([], NAME | {"addedAffinity": POOL}, "warning [scheduler] the policy defines addedAffinity"),
         ([], {"schedulerName": "batch"}, "has batch, but kube-scheduler has no such profile"),
         ([spread(HARD | {"maxSkew": "one"})], NAME, "unchecked [scheduler] the pluginConfig of bayplan-scheduler"),
         (["PodTopologySpread"], NAME, "unchecked [scheduler] the pluginConfig of bayplan-scheduler"),

@@ -20,7 +20,7 @@ def test_the_replacement_has_a_section(tmp_path, monkeypatch):
 
     assert text.partition("Its replacement\n")[2].splitlines()[:4] == [
         "  requests cpu 4, now 1",
-        "  may not tolerate spot: the template does not",
+        "  may not tolerate spot: the template lacks this toleration",
         "  needs a node with pool=a",
         "  defaultConstraints of default-scheduler: maxSkew 1 by kubernetes.io/hostname, among pods with app In (web)",
     ]
