@@ -91,7 +91,7 @@ class ActivePlan:
         """Yield a warning for `/readyz` if the PlanSlot still names a plan that this replica has dropped."""
         heard = self._heard
         if heard is not None and heard.slot.plan is not None and heard.slot.plan_uid in self.dropped:
-            yield f"plan {heard.slot.plan} was dropped: its slot was not renewed for over {SILENT_FOR:.0f} s"
+            yield f"plan {heard.slot.plan} was dropped: the PlanSlot was not renewed for over {SILENT_FOR:.0f} s"
 
     def lease_annotations(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
         """Return the plan annotations for this replica's Lease.
@@ -126,13 +126,13 @@ class ActivePlan:
         plan = self.obeyed.plan
         if plan.uid in self.dropped:
             return
-        _LOG.warning("dropping plan %s: its slot was not renewed in time", plan.name)
+        _LOG.warning("dropping plan %s: the descheduler did not renew the PlanSlot in time", plan.name)
         self.dropped = dict([*self.dropped.items(), (plan.uid, plan.version)][-_MOST_DROPPED:])
         self.drops += 1
 
 
 class ClaimTracker:
-    """Tracks the room that pods have claimed under the active plan but are not yet bound to.
+    """Tracks the capacity claimed under the active plan by pods that are not yet bound.
 
     The `nudged` event is set when a claim that kept other pods waiting ends.
     """
@@ -144,7 +144,7 @@ class ClaimTracker:
         self._nudged = nudged
 
     def put(self, uid: str, claim: PlacementClaim | None) -> None:
-        """Replace a pod's claim, and wake the pods waiting for nodes that it no longer covers."""
+        """Replace a pod's claim, and trigger a retry of pods waiting for the nodes that this releases."""
         before = self.claims.drop(uid)
         if claim is not None:
             self.claims.put(replace(claim, behind=self._is_behind(claim)))
@@ -217,7 +217,7 @@ class OmissionTracker:
         self.last = omission
 
     def lease_annotations(self, plan: str | None) -> Mapping[str, str | None]:
-        """Return the Lease annotation that names the node last omitted under this plan, if any."""
+        """Return a Lease annotation naming the last planned node that kube-scheduler did not offer, if any."""
         return {LEFT_OUT: self.last.node if self.last is not None and self.last.plan == plan else None}
 
     def remarks(self, now: float) -> Iterator[str]:
@@ -225,6 +225,7 @@ class OmissionTracker:
         last = self.last
         if last is not None and now - last.at < _REPORT_OMISSION_FOR:
             yield (
-                f"kube-scheduler did not offer {last.node} to {last.pod}, which plan {last.plan} puts there; if "
-                "it samples nodes, set percentageOfNodesToScore: 100 in its configuration, or plan.nominate"
+                f"kube-scheduler did not offer {last.node} to {last.pod}, the pod's target node in plan {last.plan}; "
+                "if kube-scheduler samples nodes, set percentageOfNodesToScore: 100 in its configuration "
+                "or enable plan.nominate in the policy"
             )

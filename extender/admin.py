@@ -25,7 +25,8 @@ _LOG = logging.getLogger(__name__)
 _SLOWEST_CLIENT: Final = 10.0
 _DIAGNOSTICS: Final = frozenset({"/explain", "/nodes"})
 _LOOPBACK_ONLY: Final = (
-    "is served only on loopback (--diagnostics-access); use `kubectl port-forward` or this release's `bayplan explain`"
+    "is served only on loopback (see --diagnostics-access); use `kubectl port-forward`, "
+    "or `bayplan explain` from the same release as the extender"
 )
 # Names go into an API path that is requested with our credentials, so path traversal must be impossible.
 _NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]*[a-z0-9])?")

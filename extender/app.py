@@ -107,7 +107,9 @@ def _note_whole(call: VerbCall, verb: str, *, whole: bool) -> None:
     if whole:
         call.metrics.whole_nodes.labels(verb).inc()
         if call.metrics.first("whole objects"):
-            _LOG.warning("kube-scheduler sends whole objects: set nodeCacheCapable: true for this extender")
+            _LOG.warning(
+                "kube-scheduler is sending full objects instead of names; set nodeCacheCapable: true for this extender"
+            )
 
 
 def _note_pod(call: VerbCall, verb: str) -> None:
@@ -196,7 +198,7 @@ def answer(verb: Verb, call: VerbCall, *, now: float) -> bytes:
     except Exception as problem:  # noqa: BLE001  # an internal error must never stop scheduling
         if call.metrics.due(f"{verb.name}: {type(problem).__name__}", now=now):  # hundreds of calls a second may fail
             _APP_LOG.exception(
-                "a %s call failed and got the fallback reply; similar errors are not logged for the next minute",
+                "a %s call failed; sending the fallback reply and suppressing similar errors for one minute",
                 verb.name,
             )
         call.metrics.fault(verb.name, RequestFault.INTERNAL)

@@ -235,7 +235,7 @@ def _pod(raw: object) -> Pod | None:
 
 
 def _part(raw: object, key: str) -> Mapping[str, Any]:
-    """Return the JSON object under a key, or an empty one."""
+    """Return the JSON object stored under a key, or an empty object if there is none."""
     inner = raw.get(key) if isinstance(raw, dict) else None
     return inner if isinstance(inner, dict) else {}
 

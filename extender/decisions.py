@@ -52,7 +52,7 @@ class NodeScoreSource(Protocol):
 
     @property
     def lines(self) -> Mapping[str, str]:
-        """Return the encoded prioritize entries of fully measured nodes."""
+        """Return pre-encoded prioritize reply entries for the nodes that have all their signals."""
         ...
 
     @property

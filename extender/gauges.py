@@ -49,10 +49,14 @@ class Gauges(Collector):
 
     def _signals(self) -> Iterator[Metric]:
         states = GaugeMetricFamily(
-            "bayplan_extender_signal_nodes", "Nodes by state of a resource's signal.", labels=["resource", "state"]
+            "bayplan_extender_signal_nodes",
+            "Number of nodes by resource and freshness of its signal.",
+            labels=["resource", "state"],
         )
         ages = GaugeMetricFamily(
-            "bayplan_extender_signal_age_seconds", "Age of the oldest fresh value.", labels=["resource"]
+            "bayplan_extender_signal_age_seconds",
+            "Age of the oldest signal value that is not yet stale.",
+            labels=["resource"],
         )
         history = self._memory.board.current_history(now=self._clock.now())
         known = self._counted_nodes()
@@ -74,7 +78,7 @@ class Gauges(Collector):
     def _nodes(self) -> Iterator[Metric]:
         memory, ratings = self._memory, self._memory.board.ratings
         nodes = GaugeMetricFamily(
-            "bayplan_extender_nodes", "Nodes by confidence in their signals.", labels=["confidence"]
+            "bayplan_extender_nodes", "Number of nodes by how complete their signals are.", labels=["confidence"]
         )
         nodes.add_metric(["full"], len(ratings.scores))
         nodes.add_metric(["partial"], len(ratings.capped))
@@ -87,7 +91,9 @@ class Gauges(Collector):
             "bayplan_extender_refusable_nodes", "Nodes with a buoyancy below the threshold.", value=len(ratings.below)
         )
         assumed = GaugeMetricFamily(
-            "bayplan_extender_assumed_load", "Largest assumed load of a node, as a score.", labels=["resource"]
+            "bayplan_extender_assumed_load",
+            "Highest estimated, not yet measured load on any node, as a contention score.",
+            labels=["resource"],
         )
         for resource, most in memory.board.largest_loads().items():
             assumed.add_metric([resource], most)
@@ -106,7 +112,9 @@ class Gauges(Collector):
         """
         standings = self._memory.board.least_buoyant(MOST_NODES)
         buoyancy = GaugeMetricFamily(
-            "bayplan_extender_node_buoyancy", "Buoyancy of a node, as used by each verb.", labels=["node", "verb"]
+            "bayplan_extender_node_buoyancy",
+            "Buoyancy of a node, as used by filter and by prioritize.",
+            labels=["node", "verb"],
         )
         headroom = GaugeMetricFamily("bayplan_extender_node_headroom", "Headroom of a node.", labels=["node"])
         score = GaugeMetricFamily("bayplan_extender_node_score", "Prioritize score of a node.", labels=["node"])
@@ -128,7 +136,9 @@ class Gauges(Collector):
             "bayplan_extender_slo_slack", "Lowest average slack among an SLO's pods.", labels=["slo"]
         )
         compliance = GaugeMetricFamily(
-            "bayplan_extender_slo_compliance", "Share of an SLO's pods that meet it on average.", labels=["slo"]
+            "bayplan_extender_slo_compliance",
+            "Fraction of the pods covered by an SLO whose average value meets the objective.",
+            labels=["slo"],
         )
         for name, one in self._memory.board.readings.slacks.objectives.items():
             slack.add_metric([name], one.slack)
@@ -143,15 +153,21 @@ class Gauges(Collector):
             obeyed.add_metric([figures.plan.name, str(figures.plan.revision), figures.plan.phase.value], 1)
         yield obeyed
         for name, text, value in (
-            ("promised_nodes", "Nodes on which the plan has reserved room.", figures.nodes),
-            ("awaited_pods", "Pods that the plan still waits for.", figures.awaited),
+            ("promised_nodes", "Nodes with capacity reserved by the active plan.", figures.nodes),
+            ("awaited_pods", "Pods that the active plan still has to place.", figures.awaited),
             ("claims", "Pods approved under the plan and not yet seen bound.", figures.claims),
-            ("waiting_pods", "Pods that the plan refused every node at their last attempt.", figures.waiting),
-            ("held_pods", "Waiting pods that the plan holds back from all nodes.", figures.held),
+            (
+                "waiting_pods",
+                "Pods for which the active plan ruled out every node in their last scheduling attempt.",
+                figures.waiting,
+            ),
+            ("held_pods", "Pods that the active plan deliberately keeps Pending.", figures.held),
         ):
             yield GaugeMetricFamily(f"bayplan_extender_{name}", text, value=value)
         yield CounterMetricFamily(
-            "bayplan_extender_dropped_plans", "Plans dropped because their slot was not renewed.", value=figures.dropped
+            "bayplan_extender_dropped_plans",
+            "Plans dropped because the PlanSlot was not renewed.",
+            value=figures.dropped,
         )
         yield CounterMetricFamily(
             "bayplan_extender_left_out",
@@ -163,7 +179,7 @@ class Gauges(Collector):
         room = self._memory.room.kept
         places = GaugeMetricFamily(
             "bayplan_extender_room_places",
-            "Number of pods for which room is wanted and kept, by entry of plan.keepRoom.",
+            "Spare capacity in pods for each plan.keepRoom entry: requested (wanted) and reserved (kept).",
             labels=["entry", "requests", "state"],
         )
         for index, (entry, count) in enumerate(zip(room.entries, room.counts, strict=True)):
@@ -173,7 +189,9 @@ class Gauges(Collector):
 
     def _descheduler_state(self) -> Metric:
         states = GaugeMetricFamily(
-            "bayplan_descheduler_state", "1 for the state in the descheduler's report, 0 for others.", labels=["state"]
+            "bayplan_descheduler_state",
+            "State reported by the descheduler: 1 for the current state, 0 for the others.",
+            labels=["state"],
         )
         current = self._memory.reports.status.state_at(self._clock.now())
         for state in (*State, STALE) if current is not None else ():

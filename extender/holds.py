@@ -144,7 +144,7 @@ class PlanWaitList:
             self._alike[wait.kind].discard(uid)
 
     def release(self) -> None:
-        """Mark every waiting pod as neither held nor planned.
+        """Clear the "held" and "planned" marks of every waiting pod.
 
         The next plan marks each pod again when it is filtered.
         """
@@ -166,7 +166,7 @@ class PlanWaitList:
         return len(self._held) - (beside in self._held)
 
     def alike(self, kind: PodKind, *, beside: str) -> int:
-        """Return how many pods of a kind wait for a place in the plan, excluding the pod with UID `beside`."""
+        """Count the pods of this kind that are waiting for a planned node, excluding the pod with UID `beside`."""
         alike = self._alike.get(kind, ())
         return len(alike) - (beside in alike)
 
@@ -181,7 +181,7 @@ class PlanWaitList:
 
 
 class FirstPreemptCalls:
-    """When each pod first asked for a preemption, by UID."""
+    """The time of each pod's first preempt call, by UID."""
 
     def __init__(self) -> None:
         self._at: dict[str, float] = {}

@@ -67,7 +67,7 @@ class LeaseAnnotations(Protocol):
         ...
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
-        """Record the annotations that were sent, and all that the Lease is now known to have.
+        """Record the annotations that were sent, and the full set that the Lease now has.
 
         `at` (monotonic) is when the request was sent; others may have read the annotations from then on.
         """

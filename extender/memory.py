@@ -48,7 +48,7 @@ class ReplicaState:
     room: RoomTracker = field(init=False)
 
     def __post_init__(self) -> None:
-        """Track kept room over the replica's own caches."""
+        """Create the `plan.keepRoom` tracker, which reads this replica's caches."""
         object.__setattr__(
             self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
         )

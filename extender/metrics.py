@@ -40,17 +40,21 @@ class RequestMetrics:
             buckets=_BUCKETS,
             registry=self.registry,
         )
-        self.faults = self._counter("faults", "Calls answered without a decision, by verb and kind.", "verb", "kind")
+        self.faults = self._counter(
+            "faults", "Calls that got a fallback reply, by verb and kind of error.", "verb", "kind"
+        )
         self.failed_open = self._counter(
-            "failed_open", "Filter and prioritize calls in which every node passed because of a fault.", "verb"
+            "failed_open", "Filter and prioritize calls that failed open because of an error.", "verb"
         )
         self.refused = self._counter("refused_nodes", "Nodes refused by the filter, by reason.", "reason")
         self.emptied = self._counter("emptied_lists", "Filter calls in which no node passed because of low buoyancy.")
         self.preemptions = self._counter("preemptions", "Preempt calls by outcome.", "outcome")
         self.whole_nodes = self._counter(
-            "whole_object_requests", "Calls with whole objects: nodeCacheCapable is not true.", "verb"
+            "whole_object_requests",
+            "Calls that sent full objects instead of names because nodeCacheCapable is not enabled.",
+            "verb",
         )
-        self.wakes = self._counter("wakes", "Times that sleeping pods were woken, by result.", "result")
+        self.wakes = self._counter("wakes", "Attempts to make kube-scheduler retry waiting pods, by result.", "result")
 
     def _counter(self, name: str, text: str, *labels: str) -> Counter:
         return Counter(f"bayplan_extender_{name}_total", text, labels, registry=self.registry)

@@ -119,7 +119,7 @@ class NodeScoreCache:
         return next_expiry(self.readings.history, stale_after=self._policy(self.readings.history).signals.stale_after)
 
     def turn(self, node: str) -> None:
-        """Recompute one node's scores after a pod arrived or ended there."""
+        """Recompute a node's scores after a pod was bound to it or terminated."""
         with self._lock:
             computed = self._computed
             if computed is None or node not in computed.standings.row:
@@ -176,7 +176,7 @@ class NodeScoreCache:
         return {name: ResourceSample() if read is None else _measured(read.node, node) for name, read in found.items()}
 
     def current_history(self, *, now: float) -> SignalHistory:
-        """Return the last poll's readings, aged to `now`."""
+        """Return the last poll's readings, with their ages updated to `now`."""
         history = self.readings.history
         return aged(history, at=now, stale_after=self._policy(history).signals.stale_after)
 
@@ -226,7 +226,7 @@ class NodeScoreCache:
             self._freed.set()
 
     def _rerate(self, standing: NodeStanding) -> None:
-        """Change one node's entries in place: each lookup of a request sees the old or the new value."""
+        """Update one node's entries in place. A concurrent request sees either the old value or the new one."""
         node = standing.node
         rating = rate_node(standing, filter_below=self._compiled_policies.current.policy.buoyancy.filter_below)
         was_below = node in self.ratings.below

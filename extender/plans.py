@@ -44,7 +44,7 @@ class ActivePlanStats:
 
 
 class _Refusal(NamedTuple):
-    """The pod that the last filter call refused every node, with the plan version and the time."""
+    """The pod for which the last filter call rejected every node, with the plan version and the time."""
 
     uid: str
     version: str
@@ -164,7 +164,7 @@ class PlanTracker:
             self.waiting.forget(pod.uid)
 
     def passes(self, plan_view: PodPlanView | None, pod: Pod, candidates: Container[str], *, now: float) -> bool:
-        """Return whether the pod was refused every node only temporarily, by a plan, a hold or other pods' claims.
+        """Return whether the pod is only temporarily blocked, by a plan, a hold or other pods' claims.
 
         A plan being installed counts, since many fail validation. This applies only right after the filter's refusal,
         in the same scheduling attempt (kube-scheduler handles one pod at a time): a pod the filter did not refuse
@@ -286,6 +286,6 @@ class PlanTracker:
             self._nudged.set()
 
     def _eased(self) -> None:
-        """Wake the waiting pods: kube-scheduler may have retried them before our watch showed the change."""
+        """Trigger a retry of waiting pods, as their last attempt may have come before we saw the change."""
         if self.waiting:
             self._nudged.set()

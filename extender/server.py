@@ -263,7 +263,7 @@ def _read_body(sock: socket.socket, start: bytes, length: int) -> tuple[bytes, b
     while missing > 0:
         part = sock.recv(max(missing, _READ_SIZE))
         if not part:
-            raise ConnectionAbortedError(f"closed with {missing} of {length} bytes of the body missing")
+            raise ConnectionAbortedError(f"connection closed with {missing} of {length} body bytes missing")
         parts.append(part)
         missing -= len(part)
     data = b"".join(parts)

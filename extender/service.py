@@ -79,7 +79,7 @@ class ExtenderDependencies:
 
 
 class ExtenderService:
-    """One replica: `start` begins its tasks, `drain` takes it out of readiness, `stop` ends the tasks.
+    """One replica: `start` begins its tasks, `drain` marks it not ready, `stop` ends the tasks.
 
     With a simulated clock, call `step` instead of `start`.
     """
@@ -162,7 +162,7 @@ class ExtenderService:
     def explain(self, namespace: str, name: str, scheduler: str = "") -> dict[str, Any] | None:
         """Return the filter and prioritize results for a pod on every known node; None if there is no such pod.
 
-        `scheduler` replaces the pod's own.
+        `scheduler` overrides the pod's scheduler name.
         """
         path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         try:

@@ -32,7 +32,7 @@ class KnownNodes:
 
 
 def serve(line: Connection) -> None:
-    """Answer until the parent is gone."""
+    """Answer read requests until the parent process exits."""
     known = KnownNodes()
     reader = open_signals(load(line.recv(), file="the parent's policy").policy, known)
     try:

@@ -42,7 +42,7 @@ class PodAndNodeCache:
         return None if resident is None else resident.pod
 
     def waits(self, uid: str) -> bool:
-        """Return whether a pod is known to wait for a node."""
+        """Return whether a pod is known to be pending."""
         return uid in self._pending
 
     def waiter(self, uid: str) -> Pod | None:
@@ -63,7 +63,7 @@ class PodAndNodeCache:
             return [resident.pod for resident in self._residents.values()]
 
     def pending(self) -> list[Pod]:
-        """Return every pod that waits for a node."""
+        """Return all pending pods."""
         with self._lock:
             return [*self._pending.values()]
 
@@ -71,7 +71,7 @@ class PodAndNodeCache:
         return len(self._residents)
 
     def put(self, pod: Pod, *, now: float) -> str | None:
-        """Record a new or changed pod. If it has just arrived on a node or ended there, return that node."""
+        """Record a new or changed pod. If it was just bound or has just terminated, return its node."""
         with self._lock:
             if pod.node is None and not pod.ended:
                 self._pending[pod.uid] = pod
@@ -97,12 +97,12 @@ class PodAndNodeCache:
             return self._leave(uid, now)
 
     def turns(self, node: str) -> tuple[PodTransition, ...]:
-        """Return the recent pod arrivals and ends on a node."""
+        """Return the recent pod bindings and terminations on a node."""
         with self._lock:
             return tuple(self._turns.get(node, ()))
 
     def all_turns(self, *, now: float) -> list[PodTransition]:
-        """Return all recent pod arrivals and ends, dropping those older than `memory`."""
+        """Return all recent pod bindings and terminations, dropping those older than `memory` seconds."""
         with self._lock:
             for node, turns in list(self._turns.items()):
                 while turns and turns[0].at < now - self._memory:

@@ -230,7 +230,7 @@ def binding_member_sets(problem: Problem, tables: ProblemArrays) -> Iterator[Seq
 
 
 def hopeless(tables: ProblemArrays) -> Bools:
-    """Return which pods fit on none of their eligible nodes, even with all movable pods gone."""
+    """Return a mask of the pods that fit on no eligible node, even if all movable pods were removed."""
     lost = np.zeros(len(tables.requests), dtype=np.bool_)
     pending = np.flatnonzero(~tables.running)
     keys = np.column_stack([tables.mask_of, tables.requests])[pending]
@@ -281,7 +281,7 @@ def assign_within_classes(tables: ProblemArrays, classes: PodClasses, where: Int
 
 
 def _assign_class(tables: ProblemArrays, members: Ints, places: Ints) -> Ints:
-    """Distribute the places planned for a class among its pods.
+    """Assign the nodes planned for a class to its individual pods.
 
     Pods that already run on a planned node come first, then the other running pods, then the pending ones.
     """

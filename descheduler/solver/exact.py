@@ -171,7 +171,7 @@ class Prover:
         return True
 
     def _lower(self, at: int, most: float) -> CpSatResult:
-        """Search for a plan that lowers one component without raising an earlier one."""
+        """Search for a plan that improves one component of the objective without worsening an earlier one."""
         search, number = self._search, self._numbers[at]
         values = search.key(search.score)
         limits: list[Limit] = [(self._numbers[before].total, values[before]) for before in range(at)]

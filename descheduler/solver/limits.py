@@ -53,7 +53,7 @@ def _budgets(problem: Problem, tables: ProblemArrays) -> tuple[Ints, Ints]:
 
 
 def rank_within(group: Ints, key: Ints) -> Ints:
-    """Return each entry's position in its group when that is sorted by `key`."""
+    """Return each entry's rank within its group, ordered by `key`."""
     order = np.lexsort((key, group))
     rank = np.empty_like(order)
     rank[order] = np.arange(len(order)) - np.searchsorted(group[order], group[order])

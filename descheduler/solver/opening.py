@@ -131,7 +131,7 @@ class GuardedSolver:
             return self._reject(problem, options, solution, violations)
         if has_failed(solution):
             saved = self._save(self._document(problem, options, solution, solution.troubles), "failed")
-            _LOG.error("solver %s failed on a problem (%s): %s", self.name, saved or "not saved", dict(solution.counts))
+            _LOG.error("solver %s failed (input: %s): %s", self.name, saved or "not saved", dict(solution.counts))
         timings = {**solution.timings, "check": took}
         return _recomputed(problem, options, replace(solution, timings=timings))
 
@@ -283,11 +283,11 @@ def replay(saved: Rejected, solver: GuardedSolver, stop: Stop) -> Iterator[str]:
     solution = solver.solve(problem, saved.options, stop)
     took = time.monotonic() - began
     if has_failed(solution):
-        yield f"solver {solver.name} now fails after {took:.2f} s"
+        yield f"solver {solver.name} failed on replay after {took:.2f} s"
     else:
         refused = solution.counts.get("rejected") or solution.counts.get("unsound")
         verdict = "rejects" if refused else "accepts"
-        yield f"solver {solver.name} now answers in {took:.2f} s, and the checker {verdict} it: {solution.proof}"
+        yield f"solver {solver.name} answered in {took:.2f} s; the checker {verdict} the new answer: {solution.proof}"
     yield from _indented(solution.troubles)
 
 

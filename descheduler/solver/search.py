@@ -101,7 +101,7 @@ class CpSatRunner:
 
     @contextmanager
     def watched(self) -> Iterator[None]:
-        """Run the thread that watches for cancellation for the duration of the context."""
+        """Watch for cancellation in a background thread while the `with` block runs."""
         watcher = threading.Thread(target=self._watch, name="optimiser-stop", daemon=True)
         watcher.start()
         try:

@@ -106,7 +106,7 @@ class SolveState:
 
     @property
     def evident(self) -> bool:
-        """Whether the bounds alone prove the incumbent optimal: no disruptions, and every tier at its bound."""
+        """Whether the best plan is clearly optimal: it disrupts nothing and every tier meets its lower bound."""
         score = self.search.score
         return self.exact and not score.weight and np.cumsum(score.unplaced).tolist() == list(self.known.least)
 
@@ -262,7 +262,7 @@ class _Stages:
         return int(wide.sum()) <= 2 * MAX_FULL_MODEL_VARIABLES
 
     def _closable(self) -> bool:
-        """Whether column generation applies: the size suits it and only disruptions are left to minimise."""
+        """Whether to use column generation: the problem's size is suitable and only disruptions can still improve."""
         run, options, score = self._run, self._run.options, self._search.score
         cells = len(run.tables.room) * len(run.tables.requests)
         return (

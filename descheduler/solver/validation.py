@@ -153,7 +153,7 @@ def _spread(spread: Spread) -> Iterator[_Fault]:
         yield "max_skew", spread.max_skew, f"1 to {_MOST_PODS}"
     for at, (domain, pods) in enumerate(spread.fixed):
         if domain < 0 or not 0 <= pods <= _MOST_PODS:
-            yield f"fixed[{at}]", [domain, pods], f"a domain of 0 or more and 0 to {_MOST_PODS} pods"
+            yield f"fixed[{at}]", [domain, pods], f"a non-negative domain index and 0 to {_MOST_PODS} pods"
 
 
 def _gangs(problem: Problem) -> Iterator[_Fault]:

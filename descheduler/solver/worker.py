@@ -1,4 +1,4 @@
-"""A solver in a long-lived worker process that is killed when late and restarted after a crash.
+"""Runs a solver in a long-lived worker process, which is killed on timeout and restarted after a crash.
 
 The worker is reused because importing OR-Tools takes half a second. The parent never imports it, and a search cannot
 stall the parent's threads.

@@ -28,7 +28,7 @@ _POD_FILTERS: Final[Mapping[str, Callable[[Pod, str], bool]]] = {
 
 
 def loopback_blueprint() -> Blueprint:
-    """Return a blueprint for `/page` that answers 403 unless both peer and `Host` header are loopback."""
+    """Return a blueprint for `/page` that answers 403 unless the client and the `Host` header are both loopback."""
     routes = Blueprint("page", __name__, url_prefix="/page")
 
     @routes.before_request

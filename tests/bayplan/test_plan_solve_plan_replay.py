@@ -37,8 +37,8 @@ def test_a_refused_answer_is_judged_again_and_the_problem_solved(tmp_path: Path,
     assert (result.exit_code, first) == (Exit.OK, "solver scripted, 2 pods on 2 nodes; original errors:")
     assert wrong == still == f"  {OVERFULL}"
     assert verdict == "the current checker rejects the saved answer:"
-    assert now.startswith(f"solver {solver} now answers in ")
-    assert now.endswith(" s, and the checker accepts it: improved-proven")
+    assert now.startswith(f"solver {solver} answered in ")
+    assert now.endswith(" s; the checker accepts the new answer: improved-proven")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
@@ -70,7 +70,7 @@ def test_a_solver_that_is_wrong_again_is_refused_again(tmp_path: Path) -> None:
 
     printed = run(kept(tmp_path / "kept", ScriptedSolver((0, 0))), "--policy", str(policy)).stdout
 
-    assert f"and the checker rejects it: nothing-found\n  {OVERFULL}\n" in printed
+    assert f"; the checker rejects the new answer: nothing-found\n  {OVERFULL}\n" in printed
 
 
 def test_a_solver_that_fails_again_is_said_to_fail(tmp_path: Path) -> None:
@@ -81,7 +81,7 @@ def test_a_solver_that_fails_again_is_said_to_fail(tmp_path: Path) -> None:
 
     *_, last = replay(saved, solver, threading.Event())
 
-    assert last.startswith("solver scripted now fails after 0.")
+    assert last.startswith("solver scripted failed on replay after 0.")
 
 
 def test_a_problem_that_makes_no_sense_ends_with_every_fault(tmp_path: Path) -> None:

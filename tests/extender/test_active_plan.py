@@ -63,8 +63,8 @@ def test_a_silent_slot_loses_its_plan_for_good(caplog: pytest.LogCaptureFixture)
     assert orders.due(10.2) is None
     assert orders.lease_annotations(synced=True, now=0.0) == {PLAN: None, DROPPED: "u/1"}
     assert orders.drops == 1
-    assert [*orders.remarks()] == ["plan p was dropped: its slot was not renewed for over 10 s"]
-    assert "dropping plan p: its slot was not renewed in time" in caplog.text
+    assert [*orders.remarks()] == ["plan p was dropped: the PlanSlot was not renewed for over 10 s"]
+    assert "dropping plan p: the descheduler did not renew the PlanSlot in time" in caplog.text
 
 
 def test_nor_is_a_later_revision_of_it_obeyed() -> None:
@@ -175,8 +175,9 @@ def test_a_planned_pod_that_was_offered_a_sample_without_its_node_is_woken(scene
     assert scene.plans.figures().omissions == 1
     (remark,) = scene.plans.sampling.remarks(3599.0)
     assert remark == (
-        "kube-scheduler did not offer n1 to default/a, which plan p puts there; if it samples nodes, "
-        "set percentageOfNodesToScore: 100 in its configuration, or plan.nominate"
+        "kube-scheduler did not offer n1 to default/a, the pod's target node in plan p; "
+        "if kube-scheduler samples nodes, set percentageOfNodesToScore: 100 in its configuration "
+        "or enable plan.nominate in the policy"
     )
     assert [*scene.plans.sampling.remarks(3600.0)] == []
 

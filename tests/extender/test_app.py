@@ -102,7 +102,7 @@ def test_fc_067_whole_nodes_are_reported_once_and_counted_each_time(caplog: pyte
     client.post("/v1/preempt", json={"Pod": POD, "NodeNameToVictims": VICTIMS, "NodeNameToMetaVictims": None})
 
     assert [record.message for record in caplog.records] == [
-        "kube-scheduler sends whole objects: set nodeCacheCapable: true for this extender"
+        "kube-scheduler is sending full objects instead of names; set nodeCacheCapable: true for this extender"
     ]
     assert [count(meters, "whole_object_requests", verb=verb) for verb in VERBS] == [1, 1, 1]
 

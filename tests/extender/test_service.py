@@ -288,7 +288,7 @@ def test_a_plan_whose_leader_died_is_dropped_and_the_lease_says_so(replica: Repl
     eventually(lambda: says(replica) == {DROPPED: version, SCHEDULERS: "bayplan-scheduler"})
     eventually(lambda: replica.filter("n1", "n2") == ["n2"])  # and n1 is hot, once that has been read
     remarks = replica.admin.get("/readyz").get_json()["remarks"]
-    assert "plan p was dropped: its slot was not renewed for over 10 s" in remarks
+    assert "plan p was dropped: the PlanSlot was not renewed for over 10 s" in remarks
 
 
 def test_a_replica_that_starts_takes_up_the_plan_from_its_watches(clock: ManualClock, tmp_path: Path) -> None:

@@ -86,7 +86,7 @@ class PodModel:
             self.cp.add_linear_constraint(Metric(calm, len(calm)).expression(), _LEAST, max(0, allowed))
 
     def _calm(self, members: Iterable[int]) -> Iterator[tuple[cp_model.IntVar, int]]:
-        """Yield for each disruptable member the literal that means "not disrupted", with coefficient -1."""
+        """Yield the "not disrupted" literal, with coefficient -1, of each member that could be disrupted."""
         for index in sorted(members):
             home = self._ground.homes[index]
             if home is not None:

@@ -160,8 +160,8 @@ def check_affinity(judged: ResolvedAssignment) -> Iterator[Violation]:
         yield Violation(
             rule=ViolationKind.ATTRACTION,
             where=f"{', '.join(term.name for term in drawn[comer])}: {judged.pod(comer)}",
-            seen=f"none in the domain of {_site(judged, comer)}",
-            allowed="a matching pod to be bound first",
+            seen=f"none in the topology domain of {_site(judged, comer)}",
+            allowed="a matching pod that can be bound first",
         )
 
 
@@ -179,7 +179,7 @@ def _bindable(
 ) -> frozenset[int]:
     """Return the waiting pods that can be bound next because their affinity terms are met.
 
-    If there are none, return one pod that is exempt as the first of a group that matches itself, if any.
+    If there are none, fall back to the first pod of a group with affinity to itself, which needs no match.
     """
     matched = frozenset(comer for comer in waiting if all(_met(judged, term, comer, bound) for term in drawn[comer]))
     if matched:
@@ -208,7 +208,7 @@ def _met(judged: ResolvedAssignment, term: PodAffinity, comer: int, bound: set[i
 
 
 def _is_exempt_first(judged: ResolvedAssignment, term: PodAffinity, comer: int, bound: set[int]) -> bool:
-    """Whether the pod is the first of a group that matches itself. Its node must still have the topology key."""
+    """Whether the pod is the first of a group with affinity to itself, and its node has the topology key."""
     nothing = not term.fixed and not any(
         _domain(judged, term, match) >= 0 for match in bound.intersection(term.matching)
     )
@@ -232,7 +232,7 @@ def check_spreads(judged: ResolvedAssignment) -> Iterator[Violation]:
             if domain < 0:
                 yield _breach(spread, judged.pod(comer), "a node without it", "a node with the topology key")
             elif counts[domain] > allowed:
-                where = f"pods in domain {domain}, which receives {judged.pod(comer)}"
+                where = f"matching pods in topology domain {domain} after placing {judged.pod(comer)}"
                 yield _breach(spread, where, str(counts[domain]), f"at most {allowed}")
 
 

@@ -89,7 +89,7 @@ def check_gains(judged: ResolvedAssignment) -> Iterator[Violation]:
 
 
 def _excused(judged: ResolvedAssignment) -> bool:
-    """Whether a tier above all tiers with evictions gains placed pods."""
+    """Whether the plan places more pods in a tier that is higher than every tier it evicts from."""
     planned = solution.tally(judged.problem, judged.assignment)
     today = solution.tally(judged.problem, doing_nothing(judged.problem))
     losing = next((tier for tier, evicted in enumerate(planned.evicted) if evicted), judged.problem.tiers)
@@ -114,12 +114,12 @@ def check_ordering(judged: ResolvedAssignment) -> Iterator[Violation]:
     for position, step in enumerate(judged.steps):
         where = f"step {position}"
         if step not in open_steps:
-            yield _wrong(where, _name(judged, step), "a pod that the plan disrupts and that has no earlier step")
+            yield _wrong(where, _name(judged, step), "a moved or evicted pod not listed in an earlier step")
             continue
         open_steps.remove(step)
         yield from _overdrawn_at_step(judged, step, where, spent)
     for index in sorted(open_steps):
-        yield _wrong(judged.pod(index), "none", "a step for its disruption")
+        yield _wrong(judged.pod(index), "none", "a step that moves or evicts this pod")
 
 
 def _overdrawn_at_step(judged: ResolvedAssignment, step: int, where: str, spent: Counter[int]) -> Iterator[Violation]:

@@ -253,7 +253,7 @@ class ColumnSelection:
         self.cost = Sum([self._chosen[at] for at in some], cost[some].tolist())
 
     def aim(self, limits: Sequence[tuple[Sum, int]], objective: Sum, _where: Ints) -> None:
-        """Set limits and objective. There is no hint, as the incumbent's columns may be missing."""
+        """Set the limits and the objective. No hint is given, as the model may lack the best plan's columns."""
         for total, most in limits:
             self.builder.at_most(total, most)
         self.builder.minimise(objective)
@@ -303,7 +303,7 @@ def _fewer(counts: Ints, spare: Ints, surplus: int) -> Ints:
 
 
 class GapCloser:
-    """Closes the gap between the incumbent's disruptions and their lower bound, at fixed counts of placed pods."""
+    """Closes the gap between the best plan's disruptions and their lower bound, without placing more pods."""
 
     def __init__(self, search: IncumbentSearch, frame: Subproblem) -> None:
         self._search, self._frame, self._until = search, frame, 0.0
@@ -319,7 +319,7 @@ class GapCloser:
 
     @property
     def bound(self) -> int:
-        """The lower bound on weighted disruptions at the incumbent's counts."""
+        """The lower bound on weighted disruptions for plans that place as many pods as the best one so far."""
         best = self._generator.best
         return max(self._least, 0 if best is None else math.ceil(best.cost - _ROUNDING_MARGIN))
 
@@ -368,7 +368,7 @@ class GapCloser:
         self._choice(nearest, self._search.score.weight - 1, most=self._left() * _GUESS)
 
     def _choice(self, found: PricedColumns, cost: int, *, most: float) -> Status:
-        """Select one column per node with CP-SAT, within `cost`."""
+        """Use CP-SAT to select one column per node, at a total cost of at most `cost`."""
         choice = ColumnSelection(self._frame, self._loads, self._allowance, found)
         return self._search.attempt(choice, [(choice.cost, cost)], choice.cost, most=most, alone=True).status
 

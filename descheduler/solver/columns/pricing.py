@@ -57,7 +57,7 @@ class Knapsacks:
         return prices[self.kind][None, :] + self.saved
 
     def disturbed(self, node: int | Ints, counts: Ints) -> Ints:
-        """Return the weight of a node's running pods that a column omits. Also takes arrays, one column per row."""
+        """Return the total weight of the running pods that a column removes from its node. Also accepts arrays."""
         own = self.own[node]
         return np.asarray((own - np.minimum(own, counts)) @ self.weight)
 
@@ -328,7 +328,7 @@ class _PartialColumns:
         self._record, self._taken = self._record[which], self._taken[which]
 
     def contents(self, values: Floats) -> tuple[Ints, Floats]:
-        """Return each column's counts by kind and its value."""
+        """Return each column's value and its number of pods of each class."""
         loads, forced = self._loads, self._items.forced
         always = np.zeros_like(loads.most)
         np.add.at(always, (np.nonzero(forced)[0], loads.kind[np.nonzero(forced)[1]]), 1)

@@ -192,7 +192,7 @@ def _opens(
 
 
 def _gather(builder: ModelBuilder, opens: dict[int, Sum], late: dict[int, DomainSums], *, most: int) -> None:
-    """Require matching pods that may be bound late to join the domain of the group's first pod."""
+    """Require matching pods whose binding order is unknown to share a domain with the group's first pod."""
     for domain, opened in opens.items():
         strays = Sum().plus(opened, most)
         for other, region in late.items():

@@ -13,7 +13,7 @@ from descheduler.solver.problem import PodAntiAffinity, Problem
 
 
 def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[ConstraintTracker]]:
-    """Return the trackers of each pod that has any. Budgets that cannot bind get none."""
+    """Return the constraint trackers by pod. Budgets that no plan could exceed are not tracked."""
     of: dict[int, list[ConstraintTracker]] = {}
     regions, over = IdentityMemo(DomainNodes), IdentityMemo(MinimumDomains.of)
 

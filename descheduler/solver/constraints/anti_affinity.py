@@ -21,7 +21,7 @@ _COMERS: Final = 3  # offset in a domain's counters: all pods by role, then arri
 
 
 def roles(anti_affinity: PodAntiAffinity) -> dict[int, int]:
-    """Return for each member whether it only carries the term, only matches it, or does both."""
+    """Return each pod's role: whether it declares the anti-affinity term, matches it, or both."""
     if anti_affinity.carriers == anti_affinity.others:
         return dict.fromkeys(anti_affinity.carriers, BOTH)
     carriers, others = set(anti_affinity.carriers), set(anti_affinity.others)
@@ -29,7 +29,7 @@ def roles(anti_affinity: PodAntiAffinity) -> dict[int, int]:
 
 
 class AntiAffinityTracker:
-    """Tracks one anti-affinity term: pods and arrivals by role in each occupied domain."""
+    """Tracks one anti-affinity term by counting, in each domain, the pods that declare it and that match it."""
 
     __slots__ = ("_conflicts", "_counts", "_home", "_regions", "_role")
 
@@ -110,7 +110,7 @@ def _add(builder: ModelBuilder, layout: ModelVariables, anti_affinity: PodAntiAf
 
 
 def _has(builder: ModelBuilder, region: DomainSums) -> Sum:
-    """Return a boolean that is true if the domain holds a member."""
+    """Return a CP-SAT boolean that is true if any of these pods is in the topology domain."""
     standing = region.standing
     if standing.constant:
         return Sum(constant=1)

@@ -51,7 +51,7 @@ class _Row:
         self._common = int(np.gcd.reduce(amounts))
 
     def coarse(self) -> bool:
-        """Whether the exact amounts are finer than the unit."""
+        """Whether the unit is too coarse to represent the amounts exactly."""
         return self._common < self._unit
 
     def rounded(self) -> tuple[Ints, int]:
@@ -66,7 +66,7 @@ class _Row:
 
 
 def _uses(layout: ModelVariables, cells: Ints) -> tuple[Ints, Ints]:
-    """Return each cell's pod count in the model's starting plan and in the current placement."""
+    """Return the pod counts by class and node, for the starting plan and for the current placement."""
     frame = layout.frame
     return layout.counts(frame.where)[cells], np.minimum(frame.present[cells], frame.most[cells])
 

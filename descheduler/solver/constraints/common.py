@@ -36,11 +36,11 @@ class ConstraintTracker(Protocol):
         ...
 
     def blocked(self, pod: int) -> Nodes | None:
-        """Return the nodes currently forbidden to an unplaced member, or None if all are allowed."""
+        """Return the nodes that this constraint currently forbids to an unplaced pod, or None if all are allowed."""
         ...
 
     def holds(self) -> bool:
-        """Whether the constraint currently holds for all arriving members."""
+        """Whether the constraint is currently satisfied for every pod that the plan sends to a new node."""
         ...
 
 
@@ -119,7 +119,7 @@ class DomainSums:
 
     @property
     def comers(self) -> Sum:
-        """The total of arriving pods."""
+        """The number of pods that arrive in the domain."""
         total = Sum(constant=self.arrived)
         for arrival, _ in self.coming:
             total = total.plus(arrival)

@@ -34,7 +34,7 @@ class MinimumDomains(NamedTuple):
 
 
 class SpreadTracker:
-    """Tracks one spread constraint: matching pods and arriving carriers in each domain."""
+    """Tracks one spread constraint by counting, per domain, matching pods and arriving pods that declare it."""
 
     __slots__ = ("_carriers", "_comers", "_count", "_counted", "_few", "_home", "_over", "_regions", "_skew")
 
@@ -109,7 +109,7 @@ def _add(builder: ModelBuilder, layout: ModelVariables, spread: Spread) -> None:
 
 
 def _least(builder: ModelBuilder, spread: Spread, counted: dict[int, DomainSums]) -> Sum:
-    """Return the global minimum as a variable bounded by each domain's count, or 0 below `min_domains`."""
+    """Return a variable for the smallest pod count of any domain, or 0 with fewer than `min_domains` domains."""
     domains = set(spread.least_over)
     if not domains or len(domains) < spread.min_domains or not domains <= counted.keys():
         return Sum()  # a domain that no member can reach stays empty

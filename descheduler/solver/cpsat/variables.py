@@ -225,7 +225,7 @@ class Subproblem:
         return self.sites[self.site]
 
     def concerned(self, constraints: ByMember[Constraint]) -> list[Constraint]:
-        """Return the constraints that involve a pod of this subproblem, which cannot affect any others."""
+        """Return the constraints that involve a pod of this subproblem. No other constraint can be affected."""
         return constraints.of(self.pods.tolist())
 
     def variables(self) -> int:

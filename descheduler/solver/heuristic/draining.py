@@ -70,7 +70,7 @@ def drain(state: WorkingPlan, pod: int, candidates: Movers, *, price: int, over:
 
 
 def _nearest(state: WorkingPlan, pod: int) -> Ints:
-    """Return a pod's candidate nodes, smallest shortfall first."""
+    """Return a pod's candidate nodes, starting with those where it comes closest to fitting."""
     tables = state.tables
     nodes: Ints = np.flatnonzero(tables.masks[tables.mask_of[pod]] & ~state.blocked(pod))
     count = _OF_MANY if len(state.free) > _MANY else _NODES
@@ -79,7 +79,7 @@ def _nearest(state: WorkingPlan, pod: int) -> Ints:
 
 
 def _share(state: WorkingPlan, amounts: Ints) -> Floats:
-    """Return each column of amounts as a share of the largest node."""
+    """Return resource amounts as fractions of the largest node's capacity."""
     return np.asarray((amounts * state.tables.scale[:, None]).sum(axis=0))
 
 
@@ -121,7 +121,7 @@ def _cached_best(state: WorkingPlan, pod: int, node: int, candidates: Movers) ->
 
 
 def _best(state: WorkingPlan, pod: int, node: int, candidates: Movers) -> list[DrainStep]:
-    """Return the drain step that frees the most room for its cost, followed by ever cheaper alternatives."""
+    """Return the drain step that frees the most room for its cost, then progressively cheaper alternatives."""
     lacking = (state.tables.requests[pod] - state.free[node])[:, None]
     steps = _possible(state, node, candidates, lacking > 0)
     if steps is None:

@@ -141,7 +141,7 @@ def _swap(state: WorkingPlan, pod: int, others: tuple[int, ...]) -> bool:
 
 
 def _roomiest(state: WorkingPlan, pod: int) -> Ints:
-    """Return a pod's candidate nodes, smallest shortfall first."""
+    """Return a pod's candidate nodes, starting with those where it comes closest to fitting."""
     tables = state.tables
     nodes = np.flatnonzero(tables.masks[tables.mask_of[pod]] & ~state.blocked(pod))
     missing = np.maximum(tables.requests[pod] - state.free[nodes], 0) * tables.scale

@@ -126,7 +126,7 @@ class Insertions:
 
 @dataclass(frozen=True, slots=True)
 class InsertionMoves:
-    """Insertions before pricing: the pod's `node`, the pods to move (`who`) and their destinations (`after`)."""
+    """Ways to place a pod, without costs: its `node`, the pods to move (`who`) and their new nodes (`after`)."""
 
     node: Ints
     who: Ints
@@ -290,7 +290,7 @@ class _Finder:
         return self._rows(nodes, pods, self._ends.draw(pods, (nodes,), self._random))
 
     def _chains(self, alone: Ints) -> tuple[Ints, ...]:
-        """Return chains: one pod (the head) displaces another (the tail), which swaps with it or moves on."""
+        """Return two-move chains: one pod displaces another, which takes its place or moves to a third node."""
         alone = self._some(alone)
         head, spare = self._pods[alone], self._room[alone] - self._asked
         at = self._replaceable(head, spare)

@@ -32,7 +32,7 @@ def evict_few(state: WorkingPlan, pod: int, most: int) -> bool:
 
 
 def _nodes(state: WorkingPlan, pod: int) -> Ints:
-    """Return the nodes where the pod would fit without all lower-tier pods, smallest shortfall first."""
+    """Return the nodes where the pod would fit if all lower-tier pods were evicted, closest fit first."""
     tables = state.tables
     lower = np.flatnonzero((state.where >= 0) & (tables.tier > tables.tier[pod]))
     most = state.free.copy()
@@ -92,7 +92,7 @@ class HeuristicContext:
         return len(self.hopeless) if self.options.price is None else self.options.price
 
     def movers(self, state: WorkingPlan, pod: int, most: int) -> Movers:
-        """Return the pods that may make room for `pod` and each cost at most `most`."""
+        """Return the pods that may be moved to make room for `pod`, at a cost of at most `most` each."""
         found = movers(state, pod, frozen=self.options.order == "frozen")
         found.allowed[found.cost > most] = False
         return found
@@ -108,7 +108,7 @@ class HeuristicContext:
 
 
 def make_room(state: WorkingPlan, classes: PodClasses, pod: int, candidates: Movers, *, price: int) -> bool:
-    """Place a pod by trying, in order: one ejection, a chain, two ejections, draining a node."""
+    """Make room for a pod by trying, in order: one move, a chain of moves, two moves, and draining a node."""
     if (state.tables.requests[pod] > np.maximum(state.free, 0).sum(axis=0)).any():
         return False  # moves only consolidate free room, and the whole cluster has too little
     if eject_one(state, classes, pod, candidates):
@@ -284,7 +284,7 @@ def _return(state: WorkingPlan, pod: int) -> bool:
 
 
 def _in_the_way(state: WorkingPlan, pod: int, home: int) -> list[int]:
-    """Return the arrivals on a pod's original node whose removal alone would let the pod return."""
+    """Return each newcomer on a pod's original node whose removal would be enough to let the pod return."""
     tables = state.tables
     index = np.flatnonzero((state.where == home) & (tables.origin != home))
     enough = (state.free[home] + tables.requests[index] >= tables.requests[pod]).all(axis=1)

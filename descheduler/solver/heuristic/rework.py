@@ -169,7 +169,7 @@ class ComponentTrials:
         return _Component(np.ones(len(self._state.free), dtype=np.bool_), guests, moved)
 
     def _aim(self, plan: _Component) -> tuple[int, int, Ints] | None:
-        """Return a pod, a cheaper insertion for it, and the nodes to restore before it can apply."""
+        """Return a pod, a cheaper way to place it, and the nodes whose moves must be undone first."""
         state, tables = self._state, self._state.tables
         pod = int(self._random.choice(plan.guests))
         own = self._piece(plan, state.where[[pod]])
@@ -207,7 +207,7 @@ class ComponentTrials:
         return bool(len(ways.possible(self._state, np.array([row])))) and ways.go(self._state, pod, row)
 
     def _again(self, pods: list[int], piece: _Component, most: int) -> bool:
-        """Reinsert pods from the cache, occasionally searching for those that it cannot place."""
+        """Place pods again using cached insertions, and occasionally search for new ones if those fail."""
         lacking = self._by_known_ways(pods, most - disrupted_weight(self._state))
         if not lacking:
             return True
@@ -217,7 +217,7 @@ class ComponentTrials:
         return all(self._search(pod, most - disrupted_weight(self._state), among) for pod in lacking)
 
     def _by_known_ways(self, pods: list[int], budget: int) -> list[int]:
-        """Place pods from the cache, cheapest first; return those left unplaced within the budget."""
+        """Place pods using cached insertions, cheapest first; return those that the budget did not cover."""
         drawn = [(self._ways(pod).draw(self._state, budget, self._random), pod) for pod in pods]
         lacking = [pod for row, pod in drawn if row is None]
         known = [(int(self._ways(pod).cost[row]), row, pod) for row, pod in drawn if row is not None]
@@ -263,7 +263,7 @@ class ComponentTrials:
         return near
 
     def _ways(self, pod: int) -> Insertions:
-        """Return the cached insertions of a pod's class, first computed from the original placement."""
+        """Return the cached insertions for a pod's class. On first use, compute them from the original placement."""
         kind = int(self._rules.classes.of[pod])
         if kind not in self._known:
             self._known[kind] = self._found(pod)
@@ -340,7 +340,7 @@ class _Reworker:
         return True
 
     def _one_more(self) -> bool:
-        """Place one more pod for no more than the price."""
+        """Try to place one more pod without exceeding the allowed disruptions per pod (the price)."""
         pods = self._waiting()
         if not len(pods):
             return False

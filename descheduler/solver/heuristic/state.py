@@ -62,7 +62,7 @@ class WorkingPlan:
         return bool(self._ties)
 
     def affordable(self, price: int) -> int:
-        """Return `price`, capped at the weight that the plan's disruption limit still allows."""
+        """Return `price`, capped at what remains of the plan's disruption limit."""
         if self._limit is None:
             return price
         return min(price, max(0, self._limit - self._disruptions) * int(self.tables.weight.max()))

@@ -62,7 +62,7 @@ class SizeSearch:
             self._tier(cluster, tier, until if last else until - (until - clock.used()) / 3)
 
     def _tier(self, cluster: SizedCluster, tier: int, until: float) -> None:
-        """Place more pods of a tier, or the same number with fewer moves, without reducing higher tiers."""
+        """Place more pods of a tier, or as many with fewer moves, without placing fewer pods of higher tiers."""
         search, tables = self._search, self._tables
         placed = self._placed(cluster, tier)
         each = min(self._limits.total * int(tables.weight.max()) + 1, _MAX_WORTH)

@@ -111,7 +111,7 @@ class SizedCluster:
         return list(groups.values())
 
     def patterns_of(self, where: Ints) -> Iterator[Pattern]:
-        """Return the patterns of the nodes that a plan changes, except those that lose a pod outside the model."""
+        """Return a pattern for each node that a plan changes, unless the node loses a pod that is not modelled."""
         changed = np.flatnonzero(where != self.tables.origin)
         leaving: dict[int, set[int]] = {}
         slots: dict[int, Counter[int]] = {}
@@ -247,7 +247,7 @@ class PatternPricer:
         return best, slots
 
     def _greedy(self, order: Ints) -> Iterator[tuple[int, Ints, Ints]]:
-        """Yield each size in order, with the free capacities that it still fits and the number of slots in each."""
+        """Yield each pod size in order, with the free capacities it still fits into and how many pods fit in each."""
         cluster, free = self._cluster, self._rooms.T.copy()
         for size in order.tolist():
             if self._clock.over():

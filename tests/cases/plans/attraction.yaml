@@ -4,7 +4,7 @@
 - name: a pod goes elsewhere than its match
   items: [{to: 1}, {node: 0}]
   attractions: [{name: cache, carriers: [0], matching: [1], domains: [0, 1]}]
-  refused: "cache: pod-0: expected a matching pod to be bound first, got none in the domain of n2"
+  refused: "cache: pod-0: expected a matching pod that can be bound first, got none in the topology domain of n2"
 - name: a match that cannot be moved
   items: [{to: 1}]
   attractions: [{name: cache, carriers: [0], matching: [], domains: [0, 1], fixed: [1]}]
@@ -30,7 +30,7 @@
   attractions:
     - {name: left, carriers: [0], matching: [1], domains: [0, 1]}
     - {name: right, carriers: [1], matching: [0], domains: [0, 1]}
-  refused: "left: pod-0: expected a matching pod to be bound first, got none in the domain of n1"
+  refused: "left: pod-0: expected a matching pod that can be bound first, got none in the topology domain of n1"
 - name: a chain of pods that need the one before
   items: [{to: 0}, {to: 0}, {node: 0}]
   attractions:

@@ -7,27 +7,27 @@
 - name: a disruption without a step
   items: [{node: 0, to: 1}, {to: 0}]
   steps: []
-  refused: "pod-0: expected a step for its disruption, got none"
+  refused: "pod-0: expected a step that moves or evicts this pod, got none"
 - name: a step twice
   items: [{node: 0, to: 1}, {to: 0}]
   steps: [0, 0]
-  refused: "step 1: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
+  refused: "step 1: expected a moved or evicted pod not listed in an earlier step, got pod-0"
 - name: a step for a pod that stays
   items: [{node: 0}, {to: 0}]
   steps: [0]
-  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
+  refused: "step 0: expected a moved or evicted pod not listed in an earlier step, got pod-0"
 - name: a step for a placement
   items: [{to: 0}]
   steps: [0]
-  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
+  refused: "step 0: expected a moved or evicted pod not listed in an earlier step, got pod-0"
 - name: a step for nobody
   items: [{to: 0}]
   steps: [7]
-  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod number 7"
+  refused: "step 0: expected a moved or evicted pod not listed in an earlier step, got pod number 7"
 - name: a victim that stays has no step
   items: [{node: 0, must_leave: true}]
   steps: [0]
-  refused: "step 0: expected a pod that the plan disrupts and that has no earlier step, got pod-0"
+  refused: "step 0: expected a moved or evicted pod not listed in an earlier step, got pod-0"
 - name: a budget that is used up on the way
   items: [{node: 0, to: 1}, {node: 0, to: 1}, {to: 0}]
   budgets: [{name: web, members: [0, 1], allowed: 1}]

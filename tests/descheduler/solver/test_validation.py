@@ -83,15 +83,15 @@ def test_sound_problem_has_no_fault(problem: Problem) -> None:
         (with_spread(max_skew=2**31), "spreads[0].max_skew: expected 1 to 2147483647, got 2147483648"),
         (
             with_spread(fixed=((-1, 1),)),
-            "spreads[0].fixed[0]: expected a domain of 0 or more and 0 to 2147483647 pods, got [-1, 1]",
+            "spreads[0].fixed[0]: expected a non-negative domain index and 0 to 2147483647 pods, got [-1, 1]",
         ),
         (
             with_spread(fixed=((0, -1),)),
-            "spreads[0].fixed[0]: expected a domain of 0 or more and 0 to 2147483647 pods, got [0, -1]",
+            "spreads[0].fixed[0]: expected a non-negative domain index and 0 to 2147483647 pods, got [0, -1]",
         ),
         (
             with_spread(fixed=((0, 2**31),)),
-            "spreads[0].fixed[0]: expected a domain of 0 or more and 0 to 2147483647 pods, got [0, 2147483648]",
+            "spreads[0].fixed[0]: expected a non-negative domain index and 0 to 2147483647 pods, got [0, 2147483648]",
         ),
         (with_spread(counted=(7,)), "spreads[0].counted[0]: expected 0 to 0, got 7"),
     ],
