@@ -172,9 +172,9 @@ def filter_extended_resources(pod: Pod, occupancy: Occupancy) -> Iterator[Reject
             continue
         rows = occupancy.mask(("unadvertised", name), partial(_without_resource, name, occupancy))
         if by_dra:
-            yield RejectedNodes(f"{name} is served by DRA (free devices are not read)", rows)
+            yield RejectedNodes(f"{name} is served by DRA (device availability is unknown)", rows)
         elif rows.all():
-            yield RejectedNodes(f"{name} is advertised by no node and is not in scheduler.ignoredResources", rows)
+            yield RejectedNodes(f"{name} is not advertised by any node or listed in scheduler.ignoredResources", rows)
 
 
 def _without_resource(resource: str, occupancy: Occupancy) -> Mask:

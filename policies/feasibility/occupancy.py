@@ -207,7 +207,7 @@ def _needed_labels(selector: LabelSelector | None) -> tuple[Label, ...]:
 
 
 def _anti_affinity_terms(pods: Iterable[Pod]) -> Iterator[tuple[PodTerm, list[Pod]]]:
-    """Yield each template's terms once, with all its pods: pods of one template share their constraints."""
+    """Yield each pod template's anti-affinity terms once, together with the pods that share them."""
     templates: dict[int, list[Pod]] = {}
     for pod in pods:
         if pod.constraints.anti_affinity:
@@ -455,7 +455,7 @@ class Occupancy:
         return dict(used)
 
     def mask(self, key: Hashable, make: Callable[[], Mask]) -> Mask:
-        """Return a mask that depends only on the nodes, cached under `key`."""
+        """Return a node mask, cached under `key`. The mask must not depend on pods."""
         if key not in self._masks:
             self._masks[key] = make()
         return self._masks[key]

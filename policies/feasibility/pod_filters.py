@@ -302,11 +302,11 @@ class RemainingNodes:
 
     @staticmethod
     def over(rows: Mask) -> "RemainingNodes":
-        """Start a search over these rows."""
+        """Start a search with the nodes in these rows as candidates."""
         return RemainingNodes(rows.copy(), Counter())
 
     def close(self, rows: Mask, reason: str) -> None:
-        """Reject rows, counting only those that were still feasible."""
+        """Mark nodes as rejected, counting only those that were still feasible."""
         closed = self.open & rows
         count = int(np.count_nonzero(closed))
         if count:
@@ -315,7 +315,7 @@ class RemainingNodes:
 
 
 def run_predicates(pod: Pod, occupancy: Occupancy, *, among: Mask) -> RemainingNodes:
-    """Return which of the nodes in `among` can take a pod, and why the others cannot."""
+    """Return the nodes in `among` that can take a pod, and why the others cannot."""
     sieve = RemainingNodes.over(among)
     for predicate in PREDICATES:
         if not sieve.open.any():

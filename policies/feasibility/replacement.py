@@ -71,7 +71,8 @@ def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
 def beside_original(replacement: Pod) -> Pod:
     """Return a copy of a replacement pod that the filters treat as running alongside the original, as in a surge.
 
-    A spread constraint or anti-affinity term on the template hash is left out: the detached original has none.
+    A spread constraint or anti-affinity term on the template hash is left out, because the detached original no longer
+    has that label.
     """
 
     def sees_original(selector: LabelSelector | None) -> bool:
@@ -173,7 +174,7 @@ def _under_profile(own: Constraints, profile: SchedulerProfile, selector: LabelS
 
 
 class Replacements:
-    """Predicts how kube-scheduler will see each pod of a snapshot when it next places it."""
+    """Predicts the spec that each pod in a snapshot will have the next time it is scheduled."""
 
     def __init__(self, cluster: Cluster, scheduler: Scheduler = NO_SCHEDULER_RULES) -> None:
         self._cluster = cluster
@@ -213,8 +214,8 @@ class Replacements:
     def _default_selector(self, pod: Pod) -> LabelSelector | None:
         """Return the selector that kube-scheduler's default spread constraints use for a pod.
 
-        kube-scheduler joins the selectors of the pod's controller and Services. Services are not read: without a
-        controller's selector, one is assumed that selects the labels which the pod shares with its siblings.
+        kube-scheduler joins the selectors of the pod's controller and Services. Services are not read: if the
+        controller has no selector, the labels that the pod shares with its siblings are used.
         """
         if pod.owner is None:
             return _selector_of(pod.labels)

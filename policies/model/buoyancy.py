@@ -43,12 +43,12 @@ class Buoyancy(Section):
     include_slack: Literal["off", "score", "filter"] = Field(
         default="score",
         description="Whether pods' SLO slack counts in their node's buoyancy: never, for scores, or for scores and "
-        "refusals. Default `score`, so that a bad release cannot close a node.",
+        "refusals. Default `score`, so that a bad release cannot make a node refuse pods.",
     )
     max_refused_nodes: Share = Field(
         default=0.5,
-        description="The share of a filter request's nodes that buoyancy may refuse, rounded down, least buoyant "
-        "first. Only 100% refuses the last node. Default 50%, so that congestion never stops scheduling.",
+        description="The share of a pod's candidate nodes (rounded down) that may be refused for low buoyancy, "
+        "worst first. Only 100% allows refusing them all. Default 50%, so that congestion never stops scheduling.",
     )
     max_hold: Seconds = Field(
         default=300.0,
@@ -84,5 +84,5 @@ class Buoyancy(Section):
         if self.max_refused_nodes == 1 and self.max_hold == 0:
             yield Remark(
                 at=("maxHold",),
-                message="with 0s, a pod that is refused everywhere never waits, despite maxRefusedNodes 100%",
+                message="0s means that no pod is kept pending, even though maxRefusedNodes is 100%",
             )

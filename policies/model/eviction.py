@@ -38,9 +38,11 @@ class Limit(Section):
         examples=["cluster"],
     )
     max: Count = Field(
-        description="Evictions allowed in the window; those with an unknown outcome count.", examples=[10]
+        description="Evictions allowed in the window, including those with an unknown outcome.", examples=[10]
     )
-    window: Seconds = Field(gt=0, description="The rolling window, by the API server's clock.", examples=["10m"])
+    window: Seconds = Field(
+        gt=0, description="The rolling window, measured by the API server's clock.", examples=["10m"]
+    )
 
 
 def duplicate_limits(limits: Sequence[Limit]) -> Iterator[Remark]:
@@ -80,7 +82,7 @@ class CoolDown(Section):
     )
     max: Seconds = Field(
         default=86400.0,
-        description="The longest cool-down, also for `moved-in-vain`. At least `initial`. Default 1d.",
+        description="The longest cool-down; it also caps the `moved-in-vain` rail. At least `initial`. Default 1d.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -207,8 +209,8 @@ class Eviction(Section):
 
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
-        description="Whether victims are evicted, or go through the same checks and are only recorded. Default "
-        "`observe`, so that you can review decisions first.",
+        description="Whether the selected pods are evicted, or only checked and recorded. Default `observe`, so "
+        "that you can review decisions first.",
     )
     paused: Flag = Field(
         default=False,
@@ -218,7 +220,7 @@ class Eviction(Section):
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
         description="Evictions allowed per rolling window; all limits apply at once. Your list replaces the whole "
-        "default. Default: low, as a move takes minutes to show its effect.",
+        "default. The defaults are low, as a move takes minutes to show its effect.",
     )
     victims_per_node: int = Field(
         default=1,
@@ -256,7 +258,7 @@ class Eviction(Section):
     only_if_node_below: ThresholdOrOff = Field(
         default=0.3,
         description="An SLO breach counts only on nodes with less headroom than this; elsewhere a move would not "
-        "help. `off`: on all nodes, as in the paper. Default 0.3, about where queueing begins.",
+        "help. With `off`, it counts on all nodes, as in the paper. Default 0.3, about where queueing begins.",
     )
     max_breached_share: Share = Field(
         default=0.5,
@@ -275,14 +277,15 @@ class Eviction(Section):
     )
     net_gain: Literal["required", "off"] = Field(
         default="required",
-        description="Whether a move must lower the higher of the two nodes' scores. `off` is the paper's rule. "
-        "Default `required`; otherwise the problem only moves.",
+        description="Whether a move must leave both nodes less loaded than the busier one was. `off` is the paper's "
+        "rule. Default `required`; otherwise the problem only moves.",
     )
     min_relief: Share = Field(
         default=0.5,
-        description="The share of a node's excess load (beyond 100% or a lower limit) that a move must remove, alone "
-        "or with other pods evictable within an hour. A pod using a quarter of its node always qualifies. Needs "
-        "`netGain: required`; 0% disables it. Default 50%: a small pod beside a protected large one stays.",
+        description="The share of a node's excess load (above 100%, or a lower limit) that a move must remove. "
+        "Other pods that can be evicted within an hour count towards it. A pod using a quarter of its node always "
+        "qualifies. Needs `netGain: required`; 0% disables it. Default 50%, so that a small pod is not evicted in "
+        "place of a protected large one.",
     )
     placeholder_room: Flag = Field(
         default=True,
@@ -301,12 +304,13 @@ class Eviction(Section):
     )
     evict_pods_with_claims: Flag = Field(
         default=True,
-        description="Whether pods with PersistentVolumeClaims may be evicted; node-bound volumes always protect. "
-        "Default true, as destinations are checked for zones and attach limits.",
+        description="Whether pods with PersistentVolumeClaims may be evicted; pods with node-bound volumes never "
+        "are. Default true, as destinations are checked for zones and attach limits.",
     )
     discard_empty_dirs: EmptyDirs = Field(
         default_factory=EmptyDirs,
-        description="Which emptyDir volumes do not protect their pod from evictions and plans. Default none.",
+        description="The emptyDir volumes that may be discarded; any other protects its pod from evictions and "
+        "plans. Default none.",
     )
     move_cost: MoveCost = Field(
         default=MoveCost(),
@@ -335,8 +339,9 @@ class Eviction(Section):
     retry_for: Seconds = Field(
         default=30.0,
         description="How long to retry an eviction that a PodDisruptionBudget or busy API server refused, with "
-        "back-off and fresh checks; other victims proceed meanwhile. A loop stops at its next cycle or after 30 s, "
-        "whichever is later. Default 30s; an infrequent CronJob may want minutes.",
+        "back-off and fresh checks; other victims proceed meanwhile. A continuously running descheduler stops "
+        "retrying at its next cycle or after 30 s, whichever is later. Default 30s; an infrequent CronJob may want "
+        "minutes.",
     )
     landing_timeout: Seconds = Field(
         default=600.0,
@@ -348,9 +353,9 @@ class Eviction(Section):
         default=5000,
         ge=1,
         strict=True,
-        description="Evictions stop at this many EvictionRecords; none is deleted while a limit or cool-down needs "
-        "it. Plans that exhaust their limits all day can reach it. Default 5000: about 10 MB in etcd, or three days "
-        "at the default limits.",
+        description="Evictions stop once this many EvictionRecords exist; none is deleted while a limit or "
+        "cool-down needs it. Plans that exhaust their limits all day can reach it. Default 5000: about 10 MB in "
+        "etcd, or three days at the default limits.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -382,9 +387,9 @@ class Steering(Section):
 
     avoid_source: Seconds = Field(
         default=600.0,
-        description="How long the extender keeps a workload's pods off the node they were evicted from, if another is "
-        "available; 0s disables it. Default 10m: longer than binding takes, shorter than a node's load "
-        "lasts.",
+        description="How long the extender keeps a workload's pods off the node they were evicted from, if another "
+        "is available; 0s disables it. Default 10m: long enough for the replacement to be bound, while the node is "
+        "probably still loaded.",
     )
     require_extender: Flag = Field(
         default=True,

@@ -289,7 +289,7 @@ HeaderName = Annotated[
     str, AfterValidator(_matching(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+", "header name", "letters, digits and -"))
 ]
 HeaderValue = Annotated[
-    str, AfterValidator(_matching(r"[\x20-\x7e\t]*", "header value", "printable ASCII in one line"))
+    str, AfterValidator(_matching(r"[\x20-\x7e\t]*", "header value", "one line of printable ASCII"))
 ]
 
 Location: TypeAlias = tuple[str | int, ...]

@@ -39,13 +39,13 @@ class PlanEviction(Section):
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
         description="Evictions allowed per rolling window, counting single evictions too. Your list replaces the "
-        "whole default. Default: higher than for single evictions, as a plan is checked as a whole.",
+        "whole default. The defaults are higher than for single evictions, because a plan is checked as a whole.",
     )
     victims_per_workload: CountOrAny = Field(
         default=1,
-        description="How many pods of one workload may be in flight at once, including earlier evictions. `any` "
-        "leaves only `limits`, `minReadyReplicas` and PodDisruptionBudgets. Above 1, a pending replica does not block "
-        "its siblings. StatefulSet pods always move one at a time. Default 1.",
+        description="How many pods of one workload may be moving at once, including earlier evictions. With `any`, "
+        "the only bounds are `limits`, `minReadyReplicas` and PodDisruptionBudgets. Above 1, a pending replica does "
+        "not block its siblings. StatefulSet pods always move one at a time. Default 1.",
     )
     min_ready_replicas: Count = Field(
         default=1,
@@ -116,14 +116,15 @@ class KeepRoom(Section):
     """A pod size for which the cluster should always have room."""
 
     requests: dict[LabelKey, Quantity] = Field(
-        description="What one such pod requests. Only the listed resources are kept, so include CPU and memory.",
+        description="The requests of one pod of this size. Room is kept only for the listed resources, so include "
+        "CPU and memory.",
         examples=[{"nvidia.com/gpu": 8}],
     )
     count: Count = Field(
         default=1, gt=0, le=100, description="How many such pods should fit at once, at most 100. Default: 1."
     )
     node_selector: dict[LabelKey, LabelValue] = Field(
-        default={}, description="Labels that a node must have for its room to count. Default: none."
+        default={}, description="Room is kept only on nodes with these labels. Default: none."
     )
     tolerations: tuple[RoomToleration, ...] = Field(
         default=(),
@@ -164,7 +165,8 @@ class RoomLimits(Section):
     )
     max_moves: Count = Field(
         default=4,
-        description="Moves per plan; 0 keeps existing room but makes none. Default 4: low, as no pod is waiting.",
+        description="Moves per plan; 0 protects existing room but moves no pods to make more. Default 4: low, as no "
+        "pod is waiting.",
     )
     max_moves_per_day: Count = Field(default=12, description="Moves in any 24 hours. Default 12: three full plans.")
 
@@ -195,22 +197,23 @@ class Plan(Section):
     repairs: Count = Field(
         default=2,
         le=10,
-        description="How many times (at most 10) a plan is solved again if validation finds changed pods or nodes; 0 "
-        "discards an outdated plan, as in the paper. Default 2: each repair holds reservations about 1.5 "
-        "s longer.",
+        description="How many times (at most 10) a plan is solved again if validation finds changed pods or nodes; "
+        "0 discards an outdated plan, as in the paper. Default 2, since each repair extends the reservations by "
+        "about 1.5 s.",
     )
     block_for: Seconds = Field(
         default=BLOCKS_FOR,
         gt=0.75,
-        description="The longest wait under `blocking`. Solving ends 0.75 s earlier, or at `timeLimit`. `timeLimit` "
-        "plus 1s blocks for the whole solve, as in the paper. Default 2s, about a pod's start-up time.",
+        description="The longest that pods wait under `blocking`. The solver stops 0.75 s before then, or at "
+        "`timeLimit`. Set it to `timeLimit` plus 1s to block for the whole solve, as in the paper. Default 2s, "
+        "about a pod's start-up time.",
     )
     interval: Seconds = Field(
         default=8.0,
         gt=0,
-        description="The time between plans for the `periodic` trigger. It also applies to `scheduling-failure` while "
-        "the same pods keep failing or others free room. Already solved states are skipped. Default 8s, "
-        "as in the paper.",
+        description="The time between plans for the `periodic` trigger. It also applies to `scheduling-failure` "
+        "while the same pods keep failing or other pods free up room. A cluster state that was already solved is "
+        "skipped. Default 8s, as in the paper.",
     )
     stable_for: Seconds = Field(
         default=8.0,
@@ -226,8 +229,8 @@ class Plan(Section):
     )
     solver: Literal["bayplan", "released", "repaired", "command"] = Field(
         default="bayplan",
-        description="The solver to use: Bayplan's own, the paper's Algorithm 8 as released or repaired (for "
-        "comparison), or `command`. Every answer is checked independently. Default `bayplan`.",
+        description="The solver to use: Bayplan's own, the paper's Algorithm 8 in its original or corrected form "
+        "(for comparison), or `command`. Every answer is checked independently. Default `bayplan`.",
     )
     command: tuple[str, ...] = Field(
         default=(),
@@ -253,9 +256,9 @@ class Plan(Section):
     )
     price: CountOrAny = Field(
         default=8,
-        description="The most disruptions that placing one more pod may cost. Cheaper pods come first; costlier ones "
-        "stay pending. `any` leaves only `maxDisruptions`. Default 8: in full 32-node clusters it placed 62 of 64 "
-        "pods for 90% of the disruptions.",
+        description="The most disruptions that placing one more pod may cost. Cheaper pods come first; costlier "
+        "ones stay pending. With `any`, only `maxDisruptions` applies. Default 8, which in full 32-node clusters "
+        "placed 62 of 64 pods with 10% fewer disruptions.",
     )
     max_disruptions: Count = Field(
         default=20,
@@ -299,8 +302,8 @@ class Plan(Section):
     keep_room: tuple[KeepRoom, ...] = Field(
         default=(),
         description="Pod sizes to keep room for, most important first (docs/keeping-room.md). In any mode, the "
-        "extender keeps smaller pods off that room if they fit elsewhere. Plans make missing room in quiet times, "
-        "without a `trigger`. Default none.",
+        "extender keeps smaller pods off that room if they fit elsewhere. If room is missing, plans free it up "
+        "while the cluster is quiet; this needs no `trigger`. Default none.",
     )
     room: RoomLimits = Field(default_factory=RoomLimits, description="Limits for `keepRoom`.")
     eviction: PlanEviction = Field(
@@ -361,7 +364,7 @@ class Plan(Section):
 
     def _without_trigger(self) -> Iterator[Remark]:
         if self.blocking and self.trigger == "off" and not self.relief:
-            yield Remark(at=("blocking",), message="has no effect with trigger off and no relief")
+            yield Remark(at=("blocking",), message="has no effect while trigger is off and relief is false")
         elif self.blocking and self.block_for > _LONG_BLOCK:
             message = f"every plan may keep all pods in scope waiting for {duration_text(self.block_for)}"
             yield Remark(at=("blockFor",), message=message)

@@ -159,7 +159,7 @@ class Policy(Section):
                 yield Remark(
                     at=("slos", index, "window"),
                     message=f"{duration_text(slo.window)} holds only one sample at step {duration_text(step)}, so the "
-                    "limit is hard",
+                    "indicator is not averaged",
                 )
         if self.signals.resources and self.buoyancy.deschedule_after < step:
             yield Remark(
@@ -185,8 +185,8 @@ class Policy(Section):
         if self.slos and not self.signals.resources and self.eviction.only_if_node_below != "off":
             yield Remark(
                 at=("eviction", "onlyIfNodeBelow"),
-                message="headroom is unknown without signals.resources, so no SLO can evict; add a resource, or set "
-                "this to off",
+                message="headroom is unknown without signals.resources, so SLOs cannot cause evictions; add a "
+                "resource, or set this to off",
             )
         for index, slo in enumerate(self.slos):
             for name in slo.namespaces:
@@ -197,7 +197,7 @@ class Policy(Section):
     def _plans_undone(self) -> Iterator[Remark]:
         """Warn about settings that undermine plans. For example, pods outside the scope ignore reservations."""
         at = ("plan", "trigger" if self.plan.trigger != "off" else "relief" if self.plan.relief else "keepRoom")
-        end = "may take what a plan has reserved, which ends the plan"
+        end = "may take reserved capacity, which aborts the plan"
         if DEFAULT_SCHEDULER not in self.scope.scheduler_names:
             named = ", ".join(self.scope.scheduler_names)
             message = f"scope.schedulerNames lists only {named}: any pods of {DEFAULT_SCHEDULER} {end}"

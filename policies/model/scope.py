@@ -124,8 +124,8 @@ class Scheduler(Section):
         default=(),
         description="Extended resources that kube-scheduler does not check: `managedResources` with "
         "`ignoredByScheduler`, and NodeResourcesFit's `ignoredResources`. Destinations and plans ignore them too, "
-        "unless a node advertises them or DRA serves them. Default none: their extender may refuse a node that "
-        "Bayplan chose.",
+        "unless a node advertises them or DRA serves them. Default none, because the extender that manages them may "
+        "refuse a node that Bayplan chose.",
     )
     ignored_resource_groups: tuple[ResourceGroup, ...] = Field(
         default=(),
@@ -163,8 +163,8 @@ class Scope(Section):
     scheduler_names: tuple[SchedulerName, ...] = Field(
         default=("bayplan-scheduler",),
         description="The values of `spec.schedulerName` that are in scope; list `default-scheduler` if Bayplan "
-        "extends it. Observe mode also evaluates other schedulers' pods, marked `only if placed by`. "
-        "Default: the base layout's scheduler.",
+        "extends it. Observe mode also evaluates other schedulers' pods, marked `only if placed by`. Default: the "
+        "scheduler in the base manifests.",
         min_length=1,
     )
     enrolment: bool = Field(
@@ -175,9 +175,9 @@ class Scope(Section):
     )
     exclude_nodes: tuple[Selector, ...] = Field(
         default=(),
-        description="Nodes that match any of these label selectors are not sources or destinations, and are not "
-        "scored or counted in shares. Fargate, virtual-kubelet and Windows nodes are also excluded while they lack a "
-        "resource's series. Default none.",
+        description="Nodes that match any of these label selectors are ignored: no pod is moved from or to them, "
+        "and they are not scored or counted in percentages. Fargate, virtual-kubelet and Windows nodes are also "
+        "excluded while they have no metrics for a resource. Default none.",
         examples=[[{"matchLabels": {"pool": "appliances"}}]],
     )
 

@@ -43,7 +43,7 @@ class MountMatch(Section):
         """Reject an entry without a condition, which would match every volume."""
         if not (self.paths or self.names or self.owner_kinds):
             about = (("paths",), ("names",), ("ownerKinds",))
-            yield Remark(at=(), message="expected paths, names or ownerKinds, got none of them", about=about)
+            yield Remark(at=(), message="expected at least one of paths, names or ownerKinds", about=about)
 
     def matches(self, name: str, path: str | None, *, owner_kind: str) -> bool:
         """Return whether a mount matches; `path` is None where it is not known."""

@@ -190,9 +190,9 @@ class ResourceSignal(Section):
     )
     additive: Flag = Field(
         default=False,
-        description="Whether pods' values add up to the node's, as with cores or bandwidth. Only then are moves and "
-        "assumed load calculated. Default false: pressures and ratios do not add up, and a wrong `true` overestimates "
-        "room.",
+        description="Whether pods' values add up to the node's, as with cores or bandwidth. Only then can the load "
+        "of a moved or new pod be predicted. Default false: pressures and ratios do not add up, and a wrong `true` "
+        "overestimates room.",
     )
 
     def conflicts(self) -> Iterator[Remark]:
@@ -237,8 +237,8 @@ class Signals(Section):
     step: Seconds = Field(
         default=15.0,
         gt=0,
-        description="The time between evaluations and extender polls; averages and debounce count in steps. Scrapes "
-        "may be less frequent. Default 15s, about the kubelet's collection interval.",
+        description="The time between evaluations and extender polls; averages and debounce periods are measured in "
+        "these steps. Scrapes may be less frequent. Default 15s, about the kubelet's collection interval.",
     )
     stale_after: Seconds = Field(
         default=60.0,
@@ -249,8 +249,9 @@ class Signals(Section):
     )
     pinned: tuple[Literal["staleAfter", "rateWindow", "descheduleAfter"], ...] = Field(
         default=(),
-        description="Settings that keep their default when scrapes are over 15 s apart. Otherwise a default value, "
-        "even if written out, grows with `$rateWindow`; other values never change. Default none.",
+        description="Settings that are not adapted when scrapes are more than 15 s apart. Unless listed here, a "
+        "setting at its default value grows with `$rateWindow`, even if set explicitly. Other values never change. "
+        "Default none.",
     )
     min_coverage: Share = Field(
         default=0.8,
@@ -281,8 +282,8 @@ class Signals(Section):
     )
     resources: dict[Name, ResourceSignal] = Field(
         default_factory=dict,
-        description="The contended resources, under any names; cpu, memory and ephemeral-storage mean the Kubernetes "
-        "resources. Default none: copy them from the preset for your exporters.",
+        description="The resources to watch for contention. You choose the names; cpu, memory and ephemeral-storage "
+        "mean the Kubernetes resources. Default none: copy them from the preset for your exporters.",
     )
 
     def conflicts(self) -> Iterator[Remark]:

@@ -67,7 +67,7 @@ class Slo(Section):
     )
     window: Seconds = Field(
         default=60.0,
-        description="The period over which slack is averaged; one step or less makes the limit hard. Default 1m, "
+        description="The period over which slack is averaged; one step or less disables averaging. Default 1m, "
         "which halves evictions compared with 0s at nearly the same SLO compliance.",
     )
     evict_below: Number = Field(

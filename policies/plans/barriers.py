@@ -73,7 +73,7 @@ class Barrier:
 
 
 def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionContext:
-    """Return a context with these restrictions lifted, except for what the API server refuses in any case."""
+    """Return a context without these restrictions. Those that the API server itself enforces remain."""
     plan = context.policy.plan
     eviction = {name: value for bound, (name, value) in _OF_EVICTION.items() if bound in bounds}
     eviction["limits"] = tuple(limit for limit in plan.eviction.limits if BarrierKind(limit.scope) not in bounds)

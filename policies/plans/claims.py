@@ -51,7 +51,7 @@ class PlacementClaim:
         return self.pod.requests
 
     def awaits(self, pod: Pod) -> bool:
-        """Return whether a planned pod is nominated to its claimed place, which means a slow bind is in progress."""
+        """Return whether a planned pod is nominated to the node it claimed, which indicates a slow bind."""
         return self.place is not None and pod.nominated_node == self.place.node
 
     def failed(self, pod: Pod) -> bool:
@@ -171,7 +171,7 @@ class Claims:
         return NO_AMOUNTS if own is None or node not in own.nodes else own.requests.amounts
 
     def taken(self, place: KindOnNode, *, beside: str = "") -> int:
-        """Return how many planned pods other than `beside` have claimed a place."""
+        """Return how many planned pods have claimed a place, not counting the pod `beside`."""
         own = self._by_pod.get(beside)
         return self._places[place] - (own is not None and own.place == place)
 

@@ -182,7 +182,7 @@ def _overfull(state: EndState, occupancy: Occupancy) -> Refusal | None:
             over = taken[node][name] - state.cluster.nodes[node].allocatable[name]
             if amount > 0 and over > 0:
                 lack = format_quantity(name, over)
-                return Refusal(NO_ROOM, f"{node} would lack {lack} of {name} with {pod} on it", Scope.NODE)
+                return Refusal(NO_ROOM, f"{node} would be short of {name} by {lack} with {pod} on it", Scope.NODE)
         unattached = _unattached(pod, occupancy)
         if unattached is not None:
             return unattached

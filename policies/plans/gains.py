@@ -44,12 +44,12 @@ class GangNeed:
 
     @property
     def why_not(self) -> str | None:
-        """Why the gang cannot start however much room is made, or None."""
+        """The reason why the gang cannot start even with unlimited room, or None."""
         if self.least is None:
             return f"belongs to {self.group}, whose minimum size is unknown"
         if self.least <= len(self.waiting):
             return None
-        return f"{self.group} needs {self.least} more pods at once to start, and {len(self.waiting)} can be placed"
+        return f"{self.group} needs {self.least} more pods at once to start, but only {len(self.waiting)} can be placed"
 
 
 def gang_needs(waiting: Iterable[Pod], cluster: Cluster) -> tuple[GangNeed, ...]:
@@ -145,7 +145,7 @@ def _headcount(headcount: Headcount, loss: PlanLoss, counted: Mapping[WorkloadRe
 
 
 def why_step_is_needless(plan: Plan, step: PlanEntry, cluster: Cluster, *, left: Plan | None = None) -> str | None:
-    """Return why a step is needless because the pods it makes room for are gone, or None.
+    """Return a reason to skip a step if the pods that it makes room for are gone, or None otherwise.
 
     `left` is the result of `still_wanted`, if the caller already has it.
     """
@@ -170,8 +170,8 @@ def still_wanted(plan: Plan, cluster: Cluster, *, counted: Mapping[WorkloadRef, 
 
     While every pod is still expected, all steps are kept, since one may clear a topology domain rather than a node.
     Once a pod is lost, a step must help to clear the node of a remaining one. A node whose pods found room early is not
-    cleared further. Relief steps and plans that place no pod have other gains. `counted` are the plan's tallies, if the
-    caller already has them.
+    cleared further. This does not apply to relief steps or to plans that place no pod. `counted` holds the plan's
+    tallies, if the caller already has them.
     """
     counted = tallies(plan, cluster) if counted is None else counted
     return reduce_plan(plan, _loss(plan, cluster, counted), counted)
@@ -308,7 +308,7 @@ def _kept(
 ) -> Counter[KindOnNode]:
     """Return the places that are still to be filled.
 
-    A kind of pod that has lost replicas keeps the places that need the fewest evictions. If a controller has several
+    A pod kind that has lost replicas keeps the places that need the fewest evictions. If a controller has several
     kinds, it is unknown which of them lost pods. Each is charged the whole loss, so that uncertainty never causes an
     eviction.
     """

@@ -64,7 +64,7 @@ class SlotObservation:
 
 @dataclass(frozen=True, slots=True)
 class ObeyedPlan:
-    """The plan in force, when it took effect and when our Lease acknowledged it, in monotonic seconds."""
+    """The plan being enforced, with the monotonic times at which it took effect and our Lease acknowledged it."""
 
     plan: Plan
     since: float
@@ -114,8 +114,8 @@ def _renewal_key(slot: PlanSlot) -> tuple[object, ...]:
 class PlanInForce:
     """A plan's reservations, updated incrementally for its own nodes and pod kinds. Not thread-safe.
 
-    `promised` has only the nodes that still expect pods. `samples` has one pod of each kind seen, `repelling` the kinds
-    with required anti-affinity. The `pods` argument takes all pods, bound or not.
+    `promised` holds only the nodes that still expect pods. `samples` holds one pod of each kind seen, and `repelling`
+    holds the kinds with required anti-affinity. The `pods` argument takes all pods, bound or not.
     """
 
     def __init__(self, plan: Plan, nodes: Mapping[str, Node], pods: Iterable[Pod] = ()) -> None:
@@ -229,7 +229,7 @@ class PlanInForce:
         return _eased(before, self.promised.get(name))
 
     def _unpromised(self, name: str, promises: Iterable[Reservation]) -> Iterator[Pod]:
-        """Yield the pods nominated to a node that no reservation covers, so that each is counted once."""
+        """Yield a node's nominated pods, except those already counted in a reservation."""
         left = {promise.reservation_key: promise.count for promise in promises}
         for pod in self._waiting[name].values():
             reservation_key = self.reservation_key(pod)

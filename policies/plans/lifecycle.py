@@ -43,8 +43,8 @@ def orphaned_plan_outcome(plan: Plan, cluster: Cluster) -> tuple[PlanPhase, str]
 def passed_validation(plan: Plan) -> bool:
     """Return whether a plan passed validation, which it must do before it evicts any pod.
 
-    A plan outdated before its first eviction counts as not validated. In a busy cluster that happens every few seconds,
-    and it may be retried.
+    A plan that became outdated before its first eviction counts as not validated, so it may be retried. In a busy
+    cluster that happens every few seconds.
     """
     return any(condition.kind == VALIDATED and condition.met for condition in plan.conditions)
 
@@ -53,7 +53,7 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
     """Return when the cool-down ends for each (workload, node) pair of a failed plan.
 
     The first failure gives `plan.eviction.coolDown.initial`, and each consecutive one multiplies it by `factor`, up to
-    `max`. A completed plan with the pair resets it. Observed plans do not count.
+    `max`. A completed plan with the same pair resets the cool-down. Plans made in observe mode do not count.
     """
     cool_down = policy.plan.eviction.cool_down
     streaks: dict[WorkloadOnNode, int] = {}
@@ -70,7 +70,7 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
 
 
 def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
-    """Yield the workload and source node of each disruption; nothing for an observed plan."""
+    """Yield the workload and source node of each disruption; nothing for a plan made in observe mode."""
     for entry in () if plan.observing else plan.disruptions:
         yield entry.workload, entry.source or ""
 

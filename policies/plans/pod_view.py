@@ -1,4 +1,4 @@
-"""The active plan as it applies to one pod: its planned places, whether it is held, and the nodes closed to it."""
+"""How the active plan affects one pod: where it should go, whether it must wait, and which nodes it may not use."""
 
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -30,8 +30,9 @@ def barred_by_anti_affinity(
 ) -> list[str]:
     """Return the nodes where the pod would block a planned pod of equal or higher priority by anti-affinity.
 
-    Required anti-affinity counts in both directions; required affinity blocks no pod. Spread constraints can, by
-    changing the skew, but are not checked: a plan they hinder times out. `nodes` may change concurrently.
+    Required anti-affinity counts in both directions; required affinity blocks no pod. A pod can also block another by
+    changing a spread constraint's skew. That is not checked, and the plan then times out. `nodes` may change
+    concurrently.
     """
     if not pod.constraints.anti_affinity and not force.repelling:
         return []  # nearly always
@@ -85,7 +86,8 @@ class HeldPodCount:
 def is_held(plan: Plan, crowd: HeldPodCount, *, everybody: bool) -> bool:
     """Return whether an unplanned pod has to wait until the plan is over.
 
-    A blocking run holds every pod. `hold: all` holds at most `maxHeld`, and pods already held stay held.
+    Every pod is held while a blocking plan is computed. `hold: all` holds at most `maxHeld`, and pods already held stay
+    held.
     """
     if everybody:
         return True
@@ -102,8 +104,9 @@ def plan_may_come(policy: Policy, *, leader_silent_for: float) -> bool:
 class PodPlanView:
     """One pod's view of the active plan.
 
-    `awaited` counts the pods of its kind still expected per node, `open` only the places no other pod has claimed.
-    `held` means that it has to wait. `rivals` counts other pods of its kind already waiting for those places.
+    `awaited` counts the pods of the same kind that each node still expects, and `open` counts those places that no
+    other pod has claimed. `held` means that the pod has to wait. `rivals` counts other pods of its kind already waiting
+    for those places.
     """
 
     pod: Pod
@@ -179,7 +182,7 @@ class PodPlanView:
         return room.closed_to(self.pod, claimed=self.claims.on(node), freed=freed)
 
     def kept_by_claims(self, closed: Iterable[str]) -> list[str]:
-        """Return the nodes among `closed` that are closed only by other pods' claims.
+        """Return the nodes in `closed` that the pod could use if other pods had not claimed them.
 
         For a planned pod these are its own places that others have claimed, whether offered or not.
         """
@@ -198,7 +201,7 @@ class PodPlanView:
         return barred_by_anti_affinity(self.pod, offered, self.force, self.nodes)
 
     def claim(self, passed: Container[str], *, now: float) -> PlacementClaim | None:
-        """Return the claim that results from approving these nodes for the pod; `now` is monotonic."""
+        """Return the claim that results from approving these nodes for the pod; `now` is a monotonic time."""
         node, reservation_key = self.destination(passed), self.reservation_key
         if node is not None:
             # A bare pod needs no claim: no other pod can take its place.

@@ -144,8 +144,8 @@ def _describe_intruder(pod: Pod) -> str:
 class Progress:
     """A plan's progress; `counts` goes into its status.
 
-    `standing` are the victims not yet evicted, `ending` the terminating ones. `waiting` describes what is missing.
-    `abort` is why the plan must end at once, or None.
+    `standing` holds the victims not yet evicted, and `ending` holds the terminating ones. `waiting` describes what is
+    missing. `abort` is why the plan must end at once, or None.
     """
 
     counts: PlanProgress
@@ -198,8 +198,8 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
 def deadline(plan: Plan, evicted_at: Mapping[str, float], *, since: float, realise_within: float) -> float:
     """Return when a plan runs out of time: `realise_within` after the last victim's grace period.
 
-    `evicted_at` is when each victim's eviction was accepted, by UID; `since` when the realisation began. All are
-    seconds of one clock.
+    `evicted_at` maps each victim's UID to the time its eviction was accepted, and `since` is the start of the Realising
+    phase. All times are in seconds, on the same clock.
     """
     graces = {entry.uid: entry.grace_seconds for entry in plan.disruptions}
     ends = (at + graces[uid] for uid, at in evicted_at.items() if uid in graces)
@@ -215,7 +215,7 @@ def _runs(entry: PlanEntry, now: Cluster, *, terminating: bool) -> bool:
 
 
 def _unbound(plan: Plan, now: Cluster) -> Iterator[PlanEntry]:
-    """Yield the bare pods not bound to their planned node; one that ran there and ended counts as bound."""
+    """Yield the bare pods that are not bound to their planned node. A pod that finished there counts as bound."""
     for uid, entry in plan.pins.items():
         pod = now.pods.get(uid)
         if pod is None or pod.node != entry.target:
@@ -297,10 +297,10 @@ def _lost_nodes(plan: Plan, counted: Mapping[WorkloadRef, ControllerTally], now:
 
 
 def _lost_pods(plan: Plan, now: Cluster) -> Iterator[str]:
-    """Yield the bare pods that cannot reach their node any more."""
+    """Yield a reason for each bare pod that can no longer be placed on its planned node."""
     for entry in _unbound(plan, now):
         pod = now.pods.get(entry.uid)
         if pod is None or pod.terminating or pod.ended:
             yield f"{entry}, to be placed on {entry.target}, was deleted"
         elif pod.node is not None:
-            yield f"{entry} was bound to {pod.node}, the plan places it on {entry.target}"
+            yield f"{entry} was bound to {pod.node}, but the plan places it on {entry.target}"

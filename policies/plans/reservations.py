@@ -104,7 +104,7 @@ class PlanKinds:
 
 
 def place_of(quota: Quota) -> KindOnNode:
-    """Return the kind and node that a quota counts."""
+    """Return the pod kind and node that a quota applies to."""
     return KindOnNode(kind(quota.controller, quota.requests), quota.node)
 
 
@@ -247,7 +247,7 @@ class UnreservedCapacity:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeReservations:
-    """One node under a plan: its free capacity once the victims are gone, and its unfilled reservations."""
+    """A node's free capacity once the plan's victims are gone, and its unfilled reservations."""
 
     free: Resources = NOTHING
     promises: tuple[Reservation, ...] = ()
@@ -321,7 +321,7 @@ def node_reservations(
     leaving: frozenset[str],
     nominated: Iterable[Pod] = (),
 ) -> NodeReservations:
-    """Return a node's reservations; `pods` are its bound pods by UID, `nominated` those nominated to it.
+    """Return a node's reservations, given its bound pods by UID (`pods`) and its `nominated` pods.
 
     An unknown node has no capacity.
     """

@@ -42,7 +42,7 @@ def scheduler_node_terms(policy: Policy) -> tuple[NodeSelectorTerm, ...] | None:
 
 
 def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None = None) -> Placeholder:
-    """Return the pod that an entry describes, with the tolerations that ExtendedResourceToleration would add."""
+    """Build the pod for a `keepRoom` entry, with the tolerations that ExtendedResourceToleration would add."""
     tolerations = [Toleration(one.key, one.operator, one.value, one.effect) for one in entry.tolerations]
     tolerations += [Toleration(name, "Exists", effect="NoSchedule") for name in entry.requests if is_extended(name)]
     return Placeholder(
@@ -59,7 +59,7 @@ def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None
 
 
 def _suits(node: Node, pod: Pod) -> bool:
-    """Return whether a placeholder could run on a node if that were empty."""
+    """Return whether a placeholder could run on a node if the node were empty."""
     terms = pod.constraints.added_node_terms
     return (
         _times(pod.requests, node.allocatable) > 0
@@ -216,7 +216,7 @@ def kept_room(context: EvictionContext, pods: Iterable[Pod] | None = None) -> Ke
 
 
 def newly_unschedulable(context: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
-    """Return a pod in scope that became unschedulable in the last ten minutes, ignoring the workloads `besides`."""
+    """Return a pod in scope that became unschedulable in the last ten minutes, except from workloads in `besides`."""
     scope, cluster = PodScope.of(context.policy.scope, context.own_namespace), context.cluster
     for pod in cluster.pods.values():
         if pod.node is not None or pod.ended or pod.terminating or pod.unschedulable_since is None:

@@ -52,7 +52,7 @@ class TargetRoom:
         return None if refusal is None else f"{step} cannot start its replacement first: {refusal.message}"
 
     def take(self, step: PlanEntry) -> None:
-        """Count a step as done, and its pod as gone."""
+        """Update the free capacity as if a step had completed and its pod were gone."""
         pod = self._pods[step.uid]
         self._occupancy.leave(pod)
         self._occupancy = self._occupancy.vacated_by((pod,))
@@ -78,7 +78,8 @@ def order_surges(
 ) -> tuple[Plan, tuple[PlanEntry, ...]]:
     """Mark the moves that surge, and order the steps so that many can. `surge_only` holds UIDs.
 
-    Also return the steps of `surge_only` pods that no order lets surge. A plan that has any must not be carried out.
+    Also return the steps of `surge_only` pods that cannot surge in any order. A plan with such steps must not be
+    carried out.
     """
     able = {step.uid for step in plan.disruptions if can_surge(step, context)}
     if not able:

@@ -41,14 +41,14 @@ def detect_rollout(plan: Plan, before: Cluster, now: Cluster) -> str | None:
         if ref not in workloads or pod.owner is None or pod.ended or pod.owner.kind == _RUN:
             continue
         if WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name) not in controllers:
-            return f"{ref} is being rolled out: {pod} is a pod of {pod.owner.kind} {pod.owner.name}"
+            return f"{ref} is being rolled out: {pod} belongs to {pod.owner.kind} {pod.owner.name}"
     return None
 
 
 def _changed(planned: WorkloadRef, old: str, new: str) -> str:
     if new == _UNKNOWN:  # not yet reconciled by its controller
-        return f"{planned} may have been recreated: it has no revision, the plan expected {old}"
-    return f"{planned} is being rolled out: revision {new}, the plan expected {old}"
+        return f"{planned} may have been recreated: it has no revision, but the plan expected {old}"
+    return f"{planned} is being rolled out: revision {new}, but the plan expected {old}"
 
 
 def _revision(workload: Workload) -> str:

@@ -90,7 +90,7 @@ def validate_step(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Ref
 
 
 def validate_later_steps(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
-    """Return why a rail would refuse a later step and make this one pointless, or None.
+    """Return the refusal that a later step would get, if that makes this step pointless; otherwise None.
 
     The refusal may have cleared by the time that step is due.
     """
@@ -149,7 +149,7 @@ def _order_overtaken(plan: Plan, context: EvictionContext) -> Refusal | None:
 def _placeholders_changed(plan: Plan, context: EvictionContext) -> Refusal | None:
     if plan.preempts_up_to is None or only_placeholders_up_to(plan.preempts_up_to, context):
         return None
-    message = f"the plan may preempt pods up to priority {plan.preempts_up_to}, and not all are placeholders any more"
+    message = f"the plan may preempt pods up to priority {plan.preempts_up_to}, but some are no longer placeholders"
     return Refusal(DRIFT, message, Scope.CLUSTER)
 
 
@@ -159,7 +159,7 @@ def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
     if pod is None or pod.ended:
         return Refusal(DRIFT, f"{entry} on {entry.source} is gone")
     if pod.node != entry.source:
-        return Refusal(DRIFT, f"{entry} is on {pod.node}, the plan expected it on {entry.source}")
+        return Refusal(DRIFT, f"{entry} is on {pod.node}, but the plan expected it on {entry.source}")
     if pod.terminating:
         return Refusal(DRIFT, f"{entry} on {entry.source} is already terminating")
     if _asks(Replacements(cluster).of(pod)) != Counter(entry.requests.amounts):
@@ -185,7 +185,7 @@ def _asks(pod: Pod) -> Counter[str]:
 
 
 def _miscounted(plan: Plan, cluster: Cluster) -> Iterator[Refusal]:
-    """Yield a refusal wherever the bound or pending pods of a kind differ in number from the plan's.
+    """Yield a refusal wherever the number of bound or pending pods differs from what the plan expects.
 
     Pods that need no eviction may have arrived already: the extender admits them before the plan is validated.
     """
@@ -244,7 +244,7 @@ def _expected_counts(plan: Plan) -> tuple[Counter[KindOnNode], Counter[PodKind]]
 
 
 def _pointless(plan: Plan, context: EvictionContext) -> Refusal | None:
-    """Refuse a plan that evicts more important pods than it places, or exceeds `plan.maxDisruptions`."""
+    """Refuse a plan whose evictions outweigh its placements, or that exceeds `plan.maxDisruptions`."""
     policy = context.policy.plan
     if len(plan.disruptions) > policy.max_disruptions:
         disruptions = format_count(len(plan.disruptions), "disruption")
@@ -272,7 +272,7 @@ def _lossy(plan: Plan, *, evict_for_count: bool) -> Refusal | None:
             return None
     return (
         Refusal(
-            NO_GAIN, f"the plan would evict {format_count(lost.total(), 'pod')} to place the same number", Scope.CLUSTER
+            NO_GAIN, f"the plan would evict {format_count(lost.total(), 'pod')} and place only as many", Scope.CLUSTER
         )
         if lost
         else None
@@ -340,7 +340,7 @@ def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
         return None
     if len(plan.entries) > (left := moves_left(context)):
         moves = format_count(len(plan.entries), "move")
-        return Refusal(ROOM_LIMITS, f"the plan has {moves}, plan.room currently allows {left}", Scope.CLUSTER)
+        return Refusal(ROOM_LIMITS, f"the plan has {moves}, but plan.room currently allows {left}", Scope.CLUSTER)
     for entry in plan.entries:
         if entry.action is not PlanAction.MOVE:
             return Refusal(ROOM_LIMITS, f"a keepRoom plan may only move pods, but would {entry.action} {entry}")
@@ -372,7 +372,7 @@ def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None
     stopped = kept_room(context, (*cluster.pods.values(), *replacements))
     if kept_room(context, state.cluster.pods.values()).counts > stopped.counts:
         return None
-    return Refusal(ROOM_GAIN, "the moves would not add any of the missing room for plan.keepRoom", Scope.CLUSTER)
+    return Refusal(ROOM_GAIN, "the moves would not free any of the room that plan.keepRoom needs", Scope.CLUSTER)
 
 
 def _candidate(entry: PlanEntry, cluster: Cluster) -> Candidate:

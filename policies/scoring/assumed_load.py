@@ -78,7 +78,7 @@ def assumed_node_load(changes: Iterable[LoadChange], *, sampling: SampleWindow, 
 
 
 def assumed_loads(changes: LoadChanges, *, newest: Floats, rate_window: float, full_capacity: Floats) -> Floats:
-    """Vectorise `assumed_node_load` over all nodes; `newest` and `full_capacity` are by node."""
+    """Compute `assumed_node_load` for all nodes; `newest` and `full_capacity` have one element per node."""
     with np.errstate(all="ignore"):  # non-finite results become 0 below
         age = newest[changes.rows] - changes.at
         seen = np.clip(age / rate_window, 0.0, 1.0) if rate_window > 0 else np.ones_like(age)
@@ -123,7 +123,7 @@ def newest_samples(saturation: Saturation, k: int) -> Floats:
 
 
 def loads_of(saturation: Saturation, signals: Signals, population: PodPopulation) -> Floats:
-    """Return the assumed load by resource and node, in the saturation's order; 0 for non-additive resources."""
+    """Return the assumed load by resource and node, ordered as in `Saturation`; 0 for non-additive resources."""
     loads = np.zeros((len(saturation.resources), len(saturation.nodes)))
     pods, gone = tuple(population.pods), tuple(population.gone)
     for k, resource in enumerate(saturation.resources):
@@ -249,11 +249,11 @@ class LoadEstimator:
         return {resource: use / rooms[resource] for resource, use in uses.items() if use > 0}
 
     def most(self, pods: Sequence[WorkloadPod], node: str) -> float:
-        """Return the largest relief of any resource, an upper bound on the headroom gained."""
+        """Return the largest drop in any resource's score, an upper bound on the headroom gained."""
         return max(self.relief(pods, node).values(), default=0.0)
 
     def of_node(self, node: str, turns: Sequence[PodTransition]) -> list[float]:
-        """Return one node's assumed load by resource, in the saturation's order."""
+        """Return one node's assumed load by resource, ordered as in `Saturation`."""
         row = self.saturation.row[node]
         return [self._load(k, node, row, turns) for k in range(len(self.saturation.resources))]
 

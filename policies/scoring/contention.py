@@ -52,8 +52,8 @@ def pod_buoyancy(slack: float | None, scores: Iterable[float]) -> float | None:
 class Trigger:
     """Debounce and hysteresis for a series of evaluations.
 
-    Trouble begins after `needed` consecutive values under `below`, and ends at the first value over `clear_above`. NaN
-    resets the count but does not end trouble.
+    A sustained breach begins after `needed` consecutive values under `below`, and ends at the first value over
+    `clear_above`. NaN resets the count but does not end the breach.
     """
 
     below: float
@@ -118,7 +118,7 @@ class ResourceArithmetic:
 class DepartedLoad:
     """The recent scores of a pod that left a node without being evicted by Bayplan.
 
-    The scores are measured, so they fade with the pod's samples. Earlier evaluations take the first score.
+    The scores are measured, so they fade with the pod's samples. Evaluations that precede the first score reuse it.
     """
 
     node: str
@@ -135,8 +135,9 @@ def without_departed(
 ) -> Saturation:
     """Return the saturation without the load of pods that have left.
 
-    Evaluations before an eviction lose the pod's `R_i` if the resource is additive, and are dropped otherwise. After it
-    the correction fades over the rate window, as assumed load does. `gone` is the measured load of other departures.
+    For an additive resource, the pod's score is subtracted from evaluations before its eviction; for other resources,
+    those evaluations are dropped. After the eviction, the correction fades over the rate window, as assumed load does.
+    `gone` is the measured load of other departures.
     """
     evicted = [departure for departure in departures if departure.node in saturation.row]
     left = [one for one in gone if one.node in saturation.row and len(one.scores)]
@@ -178,7 +179,7 @@ def _unseen(saturation: Saturation, k: int, row: int, at: float, *, window: floa
 
 
 def _taken(share: Floats, part: float | None) -> Floats:
-    """Return the part of a pod's score that each evaluation still contains; NaN if that is unknown."""
+    """Return how much of a departed pod's score each evaluation still includes; NaN if that is unknown."""
     known = np.nan if part is None or not np.isfinite(part) else part
     return np.where(share > 0, share * known, 0.0)
 

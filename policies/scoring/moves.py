@@ -1,7 +1,7 @@
 """The effect of moving a pod on the scores of its source and destination.
 
-Only additive resources with a known `R_i` can be computed. For the others, the destination must have 0.1 more headroom
-before the move than the filter requires.
+The effect can be computed only for additive resources for which the pod's score (`R_i`) is known. For the others, the
+destination must have 0.1 more headroom before the move than the filter requires.
 
 `move_effects` is `move_effect` vectorised over destinations, because every candidate is tried against every node. A
 property test checks that they agree.
@@ -44,8 +44,8 @@ class MoveScores:
 class MoveEffect:
     """The predicted effect of a move on its source and destination nodes.
 
-    `headroom` is the destination's `O_m` after the move over all its resources. `fits` says that the destination keeps
-    the headroom asked for, `gains` that the larger of the two nodes' scores gets strictly smaller.
+    `headroom` is the destination's headroom after the move. `fits` means that it is at least the required headroom, and
+    `gains` means that the larger of the two nodes' scores gets strictly smaller.
     """
 
     source: Mapping[str, float]
@@ -68,7 +68,7 @@ def put_on(score: float, pod: float, *, ratio: float = 1.0) -> float:
 def move_effect(move: MoveScores, *, keep: float) -> MoveEffect:
     """Predict the effect of a move. The destination must be left with a headroom of at least `keep`.
 
-    A destination without the contested resource's score, or without any, neither fits nor gains.
+    If the destination has no score for the contested resource, or no scores at all, `fits` and `gains` are False.
     """
     source = {name: _source_after(move, name) for name in move.source}
     destination = {name: _destination_after(move, name) for name in move.destination}
@@ -97,7 +97,7 @@ def _fits(move: MoveScores, name: str, score: float, *, keep: float) -> bool:
 
 
 def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mapping[str, float]) -> bool:
-    """Return whether the higher of both nodes' scores falls, considering the countable resources.
+    """Return whether the move lowers the higher of the two nodes' scores, for the countable resources.
 
     If the contested resource is not countable, the destination must have a strictly lower score for it.
     """

@@ -59,9 +59,9 @@ def node_scores(buoyancy: Floats) -> NDArray[np.int64]:
 
 
 def neutral_score(known: Iterable[int]) -> int:
-    """Return the score of unknown nodes: the median of the fully known nodes' scores in the request, 0 without any.
+    """Return the score for unmeasured nodes: the median of the request's fully measured nodes, or 0 if none.
 
-    Between two middle scores the lower one is taken: an unknown node must not win against one that is measured.
+    With an even count, the lower middle score is used, so that an unmeasured node does not beat a measured one.
     """
     ordered = sorted(known)
     return ordered[(len(ordered) - 1) // 2] if ordered else 0
@@ -171,7 +171,7 @@ class Standings(Mapping[str, NodeStanding]):
         return len(self.nodes)
 
     def after(self, node: str, loads: Sequence[float]) -> NodeStanding:
-        """Return a node's standing under a different assumed load, given in the order of `resources`."""
+        """Recompute a node's scores with a different assumed load, given in the order of `resources`."""
         return _standing(self.newest, self.row[node], loads)
 
     def marked(self, threshold: float) -> frozenset[str]:
@@ -191,7 +191,7 @@ def score_nodes(
     slacks: NodeSlacks = NO_SLACKS,
     loads: Floats | None = None,
 ) -> Standings:
-    """Score all nodes. `loads` is the assumed load `dR`, resources x nodes in the saturation's order."""
+    """Score all nodes. `loads` is the assumed load `dR`, resources x nodes, ordered as in `Saturation`."""
     newest = _newest(saturation, slacks, include_slack)
     assumed = np.zeros(newest.scores.shape) if loads is None else loads
     scores = with_load(newest.scores, assumed)

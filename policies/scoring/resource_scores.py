@@ -82,13 +82,13 @@ class Anchors:
 
     @property
     def span(self) -> float:
-        """The raw range `full - zero`: negative if less is worse, NaN if it is zero or not finite."""
+        """The raw range `full - zero`: negative if lower values are worse, NaN if it is zero or not finite."""
         width = self.full - self.zero
         return width if math.isfinite(width) and width != 0 else math.nan
 
 
 def normalise(raw: Floats, anchors: Anchors) -> Floats:
-    """Return the scores of raw values; NaN, infinity and anchors without a span give NaN."""
+    """Return the scores of raw values; the score is NaN for a non-finite value or if `full` equals `zero`."""
     with np.errstate(over="ignore", invalid="ignore"):
         score = np.maximum(0.0, (raw - anchors.zero) / anchors.span)
     return np.where(np.isfinite(score), score, np.nan)
@@ -107,7 +107,7 @@ def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
 
 
 def pressure_lacking(use: Floats, pressure: Floats, gate: float) -> Flags:
-    """Return where a gated score is only a lower bound: usage reaches the gate, but pressure is unknown."""
+    """Return a mask of the scores that are only lower bounds: usage reaches the gate, but pressure is unknown."""
     return np.asarray(np.isfinite(use) & ~below(use, gate) & ~np.isfinite(pressure), dtype=np.bool_)
 
 
@@ -122,9 +122,9 @@ def shares_of(use: Floats, capacity: Floats, anchors: Anchors) -> Floats:
 
 
 def trim_history(history: SignalHistory, *, span: float) -> SignalHistory:
-    """Return a history without its evaluations older than `span` before the newest one.
+    """Trim a history to the evaluations within `span` of the newest one.
 
-    Otherwise a loop, which keeps more history than a single run can query, would decide differently.
+    A long-running descheduler keeps more history than a single run can query, and would otherwise decide differently.
     """
     if not len(history.times):
         return history
@@ -155,10 +155,10 @@ class Saturation:
     """The saturation scores of every resource on every node over time.
 
     The arrays are K resources (alphabetical) x N nodes x T evaluation times (Unix seconds, oldest first). `scores` is
-    NaN where nothing is known. `states` says why a score is not whole. `whole` is False for a missing score and for one
-    that is only a lower bound. `verified` is False for a resource without an `age` query. `newest_sample` (K x N, Unix
-    seconds) is NaN where the age is not known. `pressure` is what pressure added to each score, and `gates` (K) the
-    score from which it does (NaN for a resource without a gate).
+    NaN where nothing is known. `states` says why a score is incomplete. `whole` is False for a missing score and for
+    one that is only a lower bound. `verified` is False for a resource without an `age` query. `newest_sample` (K x N,
+    Unix seconds) is NaN where the age is not known. `pressure` is the part of each score that comes from pressure, and
+    `gates` (K) is the score at which pressure starts to count (NaN for a resource without a gate).
     """
 
     times: Floats
@@ -182,7 +182,7 @@ class Saturation:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _Layer:
-    """One resource's part of a saturation: N x T arrays, and the newest sample by node."""
+    """One resource's slice of a `Saturation`: N x T arrays, and the newest sample by node."""
 
     scores: Floats
     states: States

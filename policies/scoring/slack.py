@@ -48,7 +48,7 @@ def samples_kept(window: float, step: float) -> int:
 def average_slack(slack: Floats, *, wanted: int, kept: int) -> Floats:
     """Return the average slack at each evaluation: the mean of the last `wanted` usable samples within `kept` columns.
 
-    `slack` is N x T with NaN for a sample that is not usable; so is the answer where the average is unknown.
+    `slack` is N x T, with NaN for unusable samples. The result has the same shape, with NaN for unknown averages.
     """
     averages = np.full(slack.shape, np.nan)
     if slack.size == 0 or kept < wanted:
@@ -103,8 +103,8 @@ class SoftLimit:
 class IndicatorSamples:
     """Indicator values, N x T, at evaluation times `step` apart (Unix seconds).
 
-    By row, samples before `since` are unusable because the pod was not Ready yet. Evaluations before `judged_from` are
-    ignored because an eviction has changed the load since.
+    In each row, samples before `since` are unusable because the pod was not Ready yet. Evaluations before `judged_from`
+    are ignored because an eviction has changed the load since.
     """
 
     values: Floats

@@ -43,7 +43,7 @@ def test_valid_policy_is_summed_up_with_its_warnings(file: Path) -> None:
     assert f"{file} is valid, hash " in result.output
     assert all(text in result.output for text in ("observe", "prometheus, every 15s", "web", "10 per cluster in 10m"))
     assert "eviction.onlyIfNodeBelow" in result.output
-    assert "so no SLO can evict" in result.output
+    assert "so SLOs cannot cause evictions" in result.output
 
 
 def test_a_query_that_nobody_can_read_makes_a_check_fail_and_no_service(file: Path) -> None:

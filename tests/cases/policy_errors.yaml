@@ -251,7 +251,7 @@
   - "p.yaml:8: signals.prometheus.basicAuth.username: expected at least 1 character, got '' (a string)"
   - "p.yaml:8: signals.prometheus.basicAuth.passwordFile: required field is missing"
   - "p.yaml:9: signals.prometheus.headers[\"X Tenant\"]: invalid header name 'X Tenant': expected letters, digits and -"
-  - "p.yaml:9: signals.prometheus.headers.X-Scope-OrgID: invalid header value 'a\\nb': expected printable ASCII in one line"
+  - "p.yaml:9: signals.prometheus.headers.X-Scope-OrgID: invalid header value 'a\\nb': expected one line of printable ASCII"
 
 - name: two ways to prove who asks, and a secret in a header
   body: |
@@ -461,7 +461,7 @@
   - "p.yaml:6: slos[0]: has no age query: no pod is ever evicted for this objective"
   - "p.yaml:7: slos[0].namespaces: 'kube-system' is not in scope: no pod is evicted there"
   - "p.yaml:7: slos[0].namespaces: 'billing' is not in scope: no pod is evicted there"
-  - "p.yaml:11: slos[0].window: 20s holds only one sample at step 15s, so the limit is hard"
+  - "p.yaml:11: slos[0].window: 20s holds only one sample at step 15s, so the indicator is not averaged"
 
 - name: an objective on nodes whose headroom nobody knows
   body: |
@@ -469,7 +469,7 @@
     eviction: {maxRecords: 6000}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: eviction.onlyIfNodeBelow: headroom is unknown without signals.resources, so no SLO can evict; add a resource, or set this to off"
+  - "p.yaml:4: eviction.onlyIfNodeBelow: headroom is unknown without signals.resources, so SLOs cannot cause evictions; add a resource, or set this to off"
 
 # --- buoyancy and eviction ---
 
@@ -484,7 +484,7 @@
   warnings:
   - "p.yaml:5: buoyancy.clearAbove: 0.2 is above filterBelow (0.1): a node takes new pods again while it still counts as oversubscribed"
   - "p.yaml:6: buoyancy.includeSlack: 'filter' has no effect without any SLO"
-  - "p.yaml:8: buoyancy.maxHold: with 0s, a pod that is refused everywhere never waits, despite maxRefusedNodes 100%"
+  - "p.yaml:8: buoyancy.maxHold: 0s means that no pod is kept pending, even though maxRefusedNodes is 100%"
 
 - name: limits and cool-down
   body: |
@@ -640,7 +640,7 @@
     plan: {trigger: periodic}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:3: plan.trigger: scope.schedulerNames lists only bayplan-scheduler: any pods of default-scheduler may take what a plan has reserved, which ends the plan"
+  - "p.yaml:3: plan.trigger: scope.schedulerNames lists only bayplan-scheduler: any pods of default-scheduler may take reserved capacity, which aborts the plan"
 
 - name: plans for a part of the pods
   body: |
@@ -651,8 +651,8 @@
     plan: {trigger: stable-queue}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:7: plan.trigger: scope.namespaces.include is set: pods in other namespaces may take what a plan has reserved, which ends the plan"
-  - "p.yaml:7: plan.trigger: scope.podSelector is not empty: pods that it does not match may take what a plan has reserved, which ends the plan"
+  - "p.yaml:7: plan.trigger: scope.namespaces.include is set: pods in other namespaces may take reserved capacity, which aborts the plan"
+  - "p.yaml:7: plan.trigger: scope.podSelector is not empty: pods that it does not match may take reserved capacity, which aborts the plan"
 
 - name: relief without anything that measures congestion
   body: |
@@ -675,7 +675,7 @@
     plan: {blocking: true, beforePreemption: 30s}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:3: plan.blocking: has no effect with trigger off and no relief"
+  - "p.yaml:3: plan.blocking: has no effect while trigger is off and relief is false"
   - "p.yaml:3: plan.beforePreemption: 30s has no effect with trigger off: no plan is computed"
 
 - name: preemption that does not wait long enough

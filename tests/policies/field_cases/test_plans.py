@@ -44,7 +44,7 @@ def test_fc_018_the_moves_of_a_plan_are_deducted_from_each_other() -> None:
 
     assert said(make_plan(cluster, move={"app0-0": "n3", "app1-0": "n3"}), cluster) is None
     assert said(make_plan(cluster, move={pod.name: "n3" for pod in pods}), cluster) == (
-        "plan-room: n3 would lack 500m of cpu with default/app0-0 on it"
+        "plan-room: n3 would be short of cpu by 500m with default/app0-0 on it"
     )
 
 

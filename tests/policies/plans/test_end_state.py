@@ -90,7 +90,10 @@ def test_without_any_pod_of_the_kind_the_entry_itself_is_counted() -> None:
     (stand_in,) = end_state(make_plan(before, move={"web-0": "n2"}), gone).coming
 
     assert (stand_in.name, stand_in.node, stand_in.requests) == ("web-0", "n2", before.pods["uid-web-0"].requests)
-    assert said(before, gone, move={"web-0": "n2"}) == "plan-room: n2 would lack 300m of cpu with default/web-0 on it"
+    assert (
+        said(before, gone, move={"web-0": "n2"})
+        == "plan-room: n2 would be short of cpu by 300m with default/web-0 on it"
+    )
 
 
 def test_bare_pods_are_counted_until_they_are_bound() -> None:
@@ -108,21 +111,27 @@ def test_room_that_others_took_is_missed() -> None:
 
     refusal = check_end_state(the_papers_plan(), now)
 
-    assert str(refusal) == "plan-room: n2 would lack 100m of cpu with default/big-0 on it"
+    assert str(refusal) == "plan-room: n2 would be short of cpu by 100m with default/big-0 on it"
 
 
 @pytest.mark.parametrize("changes", [{"node": None, "nominated_node": "n2"}, {"node": "n2", "terminating": True}])
 def test_nominated_and_terminating_pods_take_their_room(changes: dict[str, Any]) -> None:
     now = with_pods(the_paper(), make_pod("late", workload="late", cpu=1, **changes))
 
-    assert str(check_end_state(the_papers_plan(), now)) == "plan-room: n2 would lack 1m of cpu with default/big-0 on it"
+    assert (
+        str(check_end_state(the_papers_plan(), now))
+        == "plan-room: n2 would be short of cpu by 1m with default/big-0 on it"
+    )
 
 
 def test_a_node_that_shrank_has_no_room() -> None:
     before = the_paper()
     now = with_node(before, make_node("n2", cpu=999))
 
-    assert str(check_end_state(the_papers_plan(), now)) == "plan-room: n2 would lack 1m of cpu with default/big-0 on it"
+    assert (
+        str(check_end_state(the_papers_plan(), now))
+        == "plan-room: n2 would be short of cpu by 1m with default/big-0 on it"
+    )
 
 
 def test_a_node_over_its_capacity_where_nobody_goes_is_no_reason() -> None:

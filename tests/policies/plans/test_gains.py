@@ -378,5 +378,5 @@ def test_nobody_makes_room_for_a_gang_that_has_lost_a_pod() -> None:
 
     assert said(with_pods(the_paper(), big, second)) is None
     assert said(with_pods(the_paper(), big)) == (
-        "plan-absent: PodGroup default/train needs 2 more pods at once to start, and 1 can be placed"
+        "plan-absent: PodGroup default/train needs 2 more pods at once to start, but only 1 can be placed"
     )

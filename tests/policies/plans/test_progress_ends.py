@@ -22,7 +22,7 @@ def test_a_rollout_ends_it_also_where_pods_are_missing_for_it() -> None:
     now = replace(new, workload_of={**new.workload_of, "uid-web-new": VICTIM_WORKLOAD})
 
     assert seen(now).abort == (
-        "Deployment default/web is being rolled out: default/web-new is a pod of ReplicaSet web-rs2"
+        "Deployment default/web is being rolled out: default/web-new belongs to ReplicaSet web-rs2"
     )
     assert progress(the_papers_plan(), now).abort is None  # who knows no state before sees no rollout
 
@@ -64,7 +64,7 @@ def test_a_bare_pod_on_another_node_ends_it() -> None:
 
     abort = progress(plan, with_pods(before, bare(node="n2"))).abort
 
-    assert abort == "default/bare was bound to n2, the plan places it on n1"
+    assert abort == "default/bare was bound to n2, but the plan places it on n1"
 
 
 def test_pods_where_the_plan_does_not_want_them_end_it() -> None:

@@ -47,7 +47,7 @@ def test_a_new_revision_of_a_deployment_is_a_rollout() -> None:
 
     said = detect_rollout(the_papers_plan(), with_workload(the_paper(), first), with_workload(the_paper(), second))
 
-    assert said == "Deployment default/web is being rolled out: revision 2, the plan expected 1"
+    assert said == "Deployment default/web is being rolled out: revision 2, but the plan expected 1"
 
 
 def test_a_deployment_that_was_made_anew_and_has_no_revision_yet_is_not_called_a_rollout() -> None:
@@ -55,7 +55,7 @@ def test_a_deployment_that_was_made_anew_and_has_no_revision_yet_is_not_called_a
 
     said = detect_rollout(the_papers_plan(), with_workload(the_paper(), old), with_workload(the_paper(), new))
 
-    assert said == "Deployment default/web may have been recreated: it has no revision, the plan expected 1"
+    assert said == "Deployment default/web may have been recreated: it has no revision, but the plan expected 1"
 
 
 def test_a_new_revision_of_a_stateful_set_is_a_rollout() -> None:
@@ -63,13 +63,13 @@ def test_a_new_revision_of_a_stateful_set_is_a_rollout() -> None:
 
     said = detect_rollout(the_papers_plan(), with_workload(the_paper(), old), with_workload(the_paper(), new))
 
-    assert said == "Deployment default/web is being rolled out: revision web-b, the plan expected web-a"
+    assert said == "Deployment default/web is being rolled out: revision web-b, but the plan expected web-a"
 
 
 def test_a_pod_that_another_controller_made_is_a_rollout() -> None:
     said = detect_rollout(the_papers_plan(), the_paper(), of_web("web-new", "web-rs2", the_paper()))
 
-    assert said == "Deployment default/web is being rolled out: default/web-new is a pod of ReplicaSet web-rs2"
+    assert said == "Deployment default/web is being rolled out: default/web-new belongs to ReplicaSet web-rs2"
 
 
 def test_old_pods_ended_ones_and_those_of_others_are_no_rollout() -> None:

@@ -21,7 +21,7 @@ def test_the_papers_plan_is_valid() -> None:
 DRIFTED: Mapping[str, Cluster] = {
     "default/web-2 on n2 is gone": GONE,
     "default/web-2 on n2 is gone ": changed("web-2", phase=Phase.FAILED),
-    "default/web-2 is on n1, the plan expected it on n2": changed("web-2", node="n1"),
+    "default/web-2 is on n1, but the plan expected it on n2": changed("web-2", node="n1"),
     "default/web-2 on n2 is already terminating": changed("web-2", terminating=True),
     "default/web-2 on n2 has different requests than the plan expected": changed(
         "web-2", requests=make_resources(cpu=1)

@@ -15,7 +15,7 @@ from tests.policies.situations import make_record
 def test_what_cannot_stand_in_the_end_is_refused() -> None:
     small = with_node(the_paper(), make_node("n2", cpu=600))
 
-    assert said(the_papers_plan(), small) == "plan-room: n2 would lack 400m of cpu with default/big-0 on it"
+    assert said(the_papers_plan(), small) == "plan-room: n2 would be short of cpu by 400m with default/big-0 on it"
 
 
 def test_two_moves_are_valid_together() -> None:

@@ -63,7 +63,7 @@ def test_room_that_is_gone_stops_the_next_step() -> None:
     plan = make_plan(two_moves(), move=BOTH)
     later, known = after_the_first(with_node(two_moves(), make_node("n2", cpu=250)))
 
-    assert step(plan, later, 1, **known) == "plan-room: n2 would lack 50m of cpu with default/web-0 on it"
+    assert step(plan, later, 1, **known) == "plan-room: n2 would be short of cpu by 50m with default/web-0 on it"
 
 
 def test_a_step_looks_at_nothing_that_could_not_be_read() -> None:

@@ -36,7 +36,7 @@ def test_pods_do_not_go_for_one_of_their_own_priority() -> None:
 
 def test_with_the_switch_a_count_decides_within_a_priority() -> None:
     assert (
-        contest(high_priority=0, evict_for_count=True) == "no-gain: the plan would evict 1 pod to place the same number"
+        contest(high_priority=0, evict_for_count=True) == "no-gain: the plan would evict 1 pod and place only as many"
     )
     assert contest(high_priority=0, low=2, evict_for_count=True) == (
         "no-gain: the plan would evict 2 pods of priority 0 without placing more pods of a higher priority"

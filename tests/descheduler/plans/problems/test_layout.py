@@ -230,10 +230,10 @@ def test_pods_that_may_start_singly_are_no_gang() -> None:
     ("second", "known", "reason"),
     [
         ({}, {}, "belongs to PodGroup default/train, whose minimum size is unknown"),
-        ({}, {"minimum": 3}, "PodGroup default/train needs 3 more pods at once to start, and 2 can be placed"),
-        ({"gated": True}, {"minimum": 2}, "needs 2 more pods at once to start, and 1 can be placed"),
-        ({"cpu": 9000}, {"minimum": 2}, "needs 2 more pods at once to start, and 1 can be placed"),
-        ({"gated": True}, {"whole": True}, "needs 2 more pods at once to start, and 1 can be placed"),
+        ({}, {"minimum": 3}, "PodGroup default/train needs 3 more pods at once to start, but only 2 can be placed"),
+        ({"gated": True}, {"minimum": 2}, "needs 2 more pods at once to start, but only 1 can be placed"),
+        ({"cpu": 9000}, {"minimum": 2}, "needs 2 more pods at once to start, but only 1 can be placed"),
+        ({"gated": True}, {"whole": True}, "needs 2 more pods at once to start, but only 1 can be placed"),
     ],
     ids=["not read", "pods still to be made", "a gated one", "one too large for any node", "all there are"],
 )

@@ -154,7 +154,7 @@ def test_node_with_a_device_plugin_takes_a_resource_that_dra_serves_elsewhere():
     cluster = make_cluster(nodes, [asking(GPU), asking(GPU, name="web-1", node=None)], dra_resources=frozenset({GPU}))
 
     assert found(cluster) == ["n2"]
-    assert search(cluster).closed == {f"{GPU} is served by DRA (free devices are not read)": 1}
+    assert search(cluster).closed == {f"{GPU} is served by DRA (device availability is unknown)": 1}
     assert allowed(problem(cluster), web_1="n2")
     assert not allowed(problem(cluster), web_1="n3")
 
