@@ -194,7 +194,7 @@ def test_plan_neither_counts_nor_reserves_an_ignored_resource(owner):
 
 @pytest.mark.parametrize("name", ["cpu", "kubernetes.io/batch-cpu", "nvidia.com/*"])
 def test_only_extended_resources_can_be_ignored(name):
-    with pytest.raises(ValueError, match="is no extended resource"):
+    with pytest.raises(ValueError, match="invalid extended resource"):
         Scheduler(ignored_resources=(name,))
 
 
