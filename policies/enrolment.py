@@ -45,7 +45,7 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
 
 
 def labelled_namespaces(cluster: Cluster) -> list[str]:
-    """Return the namespaces that ask to be enrolled, sorted."""
+    """Return the sorted names of the namespaces that are labelled for enrolment."""
     return sorted(name for name, labels in cluster.namespace_labels.items() if labels.get(ENROLL) == "true")
 
 
@@ -93,7 +93,7 @@ def next_scheduler(pod: Pod, cluster: Cluster) -> str:
 
 
 def relies_on_enrolment(pod: Pod, policy: Policy) -> bool:
-    """Return whether a running pod can be in scope only because admission would enrol its replacement."""
+    """Return whether a running pod is in scope only if its replacement is enrolled at admission."""
     by_admission = pod.scheduler_name == DEFAULT_SCHEDULER or was_enrolled(pod)
     return by_admission and policy.scope.enrolment and DEFAULT_SCHEDULER not in policy.scope.scheduler_names
 

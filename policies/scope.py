@@ -77,7 +77,7 @@ class PodScope:
         if cluster is None or pod.node is None or not (self.scope.enrolment or was_enrolled(pod)):
             return ""
         if opts_out(pod, cluster):
-            return f"; its workload opts out by {ENROLL}=false"
+            return f"; its workload opts out with the label {ENROLL}=false"
         if pod.namespace in cluster.enrolled:
             return ""
         if cluster.namespace_labels.get(pod.namespace, {}).get(ENROLL) == "true":

@@ -78,7 +78,9 @@ def _still_needed(candidate: Candidate, overload: Overload, context: EvictionCon
 def _in_set(victim: Victim, *, count: int, outstanding: float) -> Victim:
     candidate = victim.candidate
     if count == 1:
-        return replace(victim, candidate=replace(candidate, reason=f"{candidate.reason}, the last of a set"))
+        return replace(
+            victim, candidate=replace(candidate, reason=f"{candidate.reason}; no more evictions should be needed")
+        )
     reason = f"{candidate.reason}, and {count - 1} more may follow"
     evidence = {**candidate.evidence, OUTSTANDING: outstanding}
     return replace(victim, candidate=replace(candidate, reason=reason, evidence=evidence))
@@ -165,8 +167,8 @@ class _SharedRoom:
 
 def _too_small(candidate: Candidate, overload: Overload) -> str:
     return (
-        f"{candidate.pod} scores {overload.share(candidate):.0%} on {overload.resource}, which is not additive; "
-        f"eviction.minRelief requires {overload.needed:.0%}"
+        f"{candidate.pod} scores {overload.share(candidate):.0%} on {overload.resource} (a non-additive resource), "
+        f"but eviction.minRelief requires {overload.needed:.0%}"
     )
 
 

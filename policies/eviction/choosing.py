@@ -54,7 +54,8 @@ def choose(
 ) -> tuple[Outcome, ...]:
     """Return the outcome of each proposal, in order, with all refusals.
 
-    `standings` are the newest node scores. Nodes in `troubled` (hysteresis included) cannot be destinations.
+    `standings` are the newest node scores. The nodes in `troubled` are overloaded or have not fully recovered, and
+    cannot be destinations.
     """
     proposed = frozenset(candidate.pod.uid for proposal in proposals for candidate in proposal.candidates)
     forecast = forecast_cluster(replace(context, proposed=proposed), standings, troubled)
@@ -92,7 +93,7 @@ def recheck(
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
     found = search_destinations(candidate, forecast_cluster(context, standings, troubled), only=victim.destination)
     if found.ranked and found.preempts_up_to is not None and PREEMPTS not in chosen.evidence:
-        return Refusal(NO_DESTINATION, f"the free room on {victim.destination} has been taken")
+        return Refusal(NO_DESTINATION, f"{victim.destination} no longer has enough free capacity")
     return found.refusal()
 
 
@@ -132,7 +133,7 @@ def _choose_victim(
 def _with_other_schedulers(
     outcome: Outcome, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Outcome:
-    """If a proposal has no victim, evaluate the candidates that are out of scope only by their scheduler name."""
+    """If a proposal has no victim, try the candidates that only their scheduler name keeps out of scope."""
     if outcome.victim is not None:
         return outcome
     scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace, forecast.context.cluster)
@@ -309,7 +310,8 @@ def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:
     )
     return Refusal(
         MOVED_IN_VAIN,
-        f"{last.pod} was moved off {last.node} and {came}: waiting for a destination other than {names}, "
-        f"one with {format_headroom(_best_headroom(vain) + MIN_HEADROOM_GAIN)}, "
-        f"or changed requests, for at most another {format_duration(left)}",
+        f"{last.pod} was moved off {last.node} and {came}; not retrying for {format_duration(left)} unless "
+        f"a destination other than {names} appears, "
+        f"a destination reaches {format_headroom(_best_headroom(vain) + MIN_HEADROOM_GAIN)}, "
+        "or the pod's requests change",
     )

@@ -80,7 +80,7 @@ class ClusterForecast:
 
     @cached_property
     def whole(self) -> Mask:
-        """The mask of the measured nodes."""
+        """A boolean mask that selects the fully measured nodes."""
         if isinstance(table := self.standings, Standings):  # its arrays save building an object for each node
             measured = table.full & ~np.isnan(table.filter_buoyancy)
             return self.occupancy.rows.named(compress(table.nodes, measured.tolist()))
@@ -274,13 +274,14 @@ class DestinationSearch:
         others = self.closed.total()
         reasons = _counted(self.closed) if others else "there is no other node"
         return Refusal(
-            NO_DESTINATION, f"0 usable destinations of {others}: {reasons}; the only feasible node is the source"
+            NO_DESTINATION, f"0/{others} other nodes are available: {reasons}; the pod can only stay where it is"
         )
 
     def _pointless(self) -> str:
         fits = self.useless.total()
         text = (
-            f"no useful move: {fits} of {fits + self.closed.total()} nodes could take the pod: {_counted(self.useless)}"
+            f"the pod fits on {fits} of {fits + self.closed.total()} nodes, but moving would not help: "
+            f"{_counted(self.useless)}"
         )
         if self.afterwards:
             best = ", ".join(f"{each.node} {format_share(each.headroom)}" for each in self.afterwards)
@@ -354,11 +355,11 @@ def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Rejected
     records = context.view.records_of.get(context.ref(candidate), ())
     steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
     yield RejectedNodes("with a recent eviction of this workload", rows.named(steered))
-    yield RejectedNodes("expects a pod of unknown size", rows.named(forecast.unsized))
+    yield RejectedNodes("awaiting a pod of unknown size", rows.named(forecast.unsized))
 
 
 def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:
-    """Reject the nodes where the move would not help, and return every node's headroom with the pod."""
+    """Reject the nodes where the move would not help, and return each node's headroom after adding the pod."""
     policy, moves = forecast.context.policy, forecast.moves(candidate)
     keep = policy.buoyancy.filter_below
     after = move_effects(moves, keep=keep)
@@ -398,7 +399,7 @@ def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForec
 def _ranked(
     mask: Mask, headroom: Floats, forecast: ClusterForecast, *, most: int | None = None
 ) -> tuple[Destination, ...]:
-    """Return the destinations, most headroom first. Ties are broken by name, the order of the rows."""
+    """Return the destinations, most headroom first. Ties are broken by node name."""
     rows = np.flatnonzero(mask)
     order = rows[np.argsort(-headroom[rows], kind="stable")]
     nodes = forecast.occupancy.rows.nodes

@@ -1,4 +1,4 @@
-"""Finds a workload's failed surges in the ledger. They cause no downtime, but suggest that another would fail too."""
+"""Finds a workload's failed surges in the ledger. A failed surge causes no downtime, but is likely to recur."""
 
 from dataclasses import dataclass
 

@@ -125,7 +125,11 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
         return record
     if pod.detached is None:
         # Not NOT_DETACHED, which uses no limit: the patch of a leader that froze may still arrive.
-        why = "it was interrupted before the patch" if surge.phase is SurgePhase.RECORDED else "its marks were removed"
+        why = (
+            "the surge was interrupted before the pod was detached"
+            if surge.phase is SurgePhase.RECORDED
+            else "the pod's surge metadata was removed"
+        )
         return giving_back(record, Cause.HALTED, why)
     return _while_detached(record, pod, state)
 
@@ -237,7 +241,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
         return in_phase(record, SurgePhase.EVICTING if evicting else SurgePhase.LANDED, message="")
     if waiting is None:
         # The ReplicaSet deletes its unready pod first, so the replacement stays.
-        return giving_back(record, Cause.POD_ENDED, "the pod is no longer Ready, and its replacement is")
+        return giving_back(record, Cause.POD_ENDED, "the replacement is Ready, but the old pod is no longer Ready")
     # An unready pod that is given back would outrank a replacement that is still starting.
     reason = (_drain(record, context) or _hopeless(new, state)) if pod.ready else None
     if reason is None and context.now >= surge_of(record).deadline:

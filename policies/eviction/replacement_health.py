@@ -29,7 +29,7 @@ class LandingTimes:
 
     @staticmethod
     def of(policy: Policy) -> "LandingTimes":
-        """Return the times that a policy sets."""
+        """Read both durations from a policy."""
         return LandingTimes(ready_for=policy.eviction.ready_for, timeout=policy.eviction.landing_timeout)
 
 

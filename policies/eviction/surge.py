@@ -97,7 +97,7 @@ def _pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
     elif not template.probed and not context.policy.eviction.surge.without_probe:
         yield "it has no readiness probe, and eviction.surge.withoutProbe is false"
     yield from (f"it belongs to {group}" for group in pod.groups)
-    yield from (f"its volume {disk.volume} attaches to one node" for disk in pod.disks)
+    yield from (f"its volume {disk.volume} can only be attached to one node" for disk in pod.disks)
     for name in pod.claims:
         claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
         # The replacement gets an ephemeral volume of its own.
@@ -113,7 +113,7 @@ def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
         if pdb.never_allows:
             yield f"PDB {pdb} never allows an eviction"
         if pdb.healthy < pdb.desired_healthy:
-            yield f"PDB {pdb} wants {pdb.desired_healthy} healthy pods and has {pdb.healthy}"
+            yield f"PDB {pdb} requires {pdb.desired_healthy} healthy pods but has only {pdb.healthy}"
 
 
 def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:

@@ -217,7 +217,7 @@ def _change(texts: tuple[str, ...], before: frozenset[str], after: frozenset[str
 def _nearest(
     case: EvictionCase, uid: str, variation: _Variation, before: frozenset[str]
 ) -> list[tuple[str, EvictionCase, frozenset[str]]]:
-    """Find by bisection the smallest value of a variation that removes or creates each obstacle."""
+    """Use bisection to find the smallest value of a variation that removes or creates each obstacle."""
 
     def ask(value: object) -> frozenset[str]:
         return judge_eviction(variation.apply(case, value), uid).obstacles

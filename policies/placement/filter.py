@@ -64,7 +64,8 @@ class PlacementView:
     """The state that the extender uses to answer one request.
 
     `steered` maps nodes the pod's workload was recently evicted from to the newest eviction time. `hold_over` means
-    that `maxHold` has passed for this pod, `emptied` that buoyancy left it no node in its last filter call.
+    that `maxHold` has expired for this pod. `emptied` means that its last filter call refused every node, at least
+    partly for low buoyancy.
 
     `plan` is the pod's view of the active plan, if there is one. `plan_first` means that preemption waits for a
     possible plan. `passing` means that the filter has just refused every node for a transient reason: a plan, a hold or
@@ -162,7 +163,7 @@ def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementVi
 
 
 def check_placeholders(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Restrict a pod that should preempt placeholders to the nodes checked for it, even if no node is left."""
+    """Restrict a pod that should preempt placeholders to the nodes checked for it, even if that leaves none."""
     expected = view.preemption
     return Reason.PLACEHOLDERS, [] if expected is None else [name for name in field.left if name not in expected.nodes]
 
@@ -219,10 +220,10 @@ def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
 
 
 def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Refuse the nodes where the pod would take kept room, as long as an uncongested node is left.
+    """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`, if an uncongested node remains.
 
-    Otherwise one of them passes, so that a burst of pods takes one place and not all. A pod that has been unschedulable
-    for `maxHold` is refused none: another extender may be rejecting the nodes that are left.
+    Otherwise only one of these nodes passes, so that a burst of pods does not fill them all. The check is skipped once
+    a pod has been unschedulable for `maxHold`, because another extender may be rejecting the remaining nodes.
     """
     shut = [name for name in view.kept_room if name in field.left]
     if not shut or (view.hold_over and pod.unschedulable_since is not None):

@@ -1,6 +1,7 @@
 """The preempt decision: veto a preemption, or choose one of kube-scheduler's candidate nodes.
 
-Victims are never added. Preemption evicts, so doubt means a veto; only unmeasured nodes pass, as in the filter.
+Bayplan never adds victims. Because preemption evicts pods, it is vetoed when in doubt. The one exception is that
+unmeasured nodes pass, as they do in the filter.
 """
 
 import math
@@ -16,12 +17,12 @@ from policies.scoring.resource_scores import TOLERANCE, below
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 
-EMPTIED: Final = "vetoed: the filter refused every node for buoyancy, and the pod's hold is not over"
+EMPTIED: Final = "vetoed: every node was filtered out for low buoyancy, and buoyancy.maxHold has not expired"
 PLANNED: Final = "vetoed: the active plan places this pod"
 HELD: Final = "vetoed: the pod waits until the active plan is carried out"
-PASSING: Final = "vetoed: the pod was refused only because of a plan or claims that have ended or soon will"
-PLAN_FIRST: Final = "vetoed: waiting for a plan until plan.beforePreemption has passed"
-PROMISED: Final = "dropped: the active plan reserves the node's room, or keeps pods like this one off the node"
+PASSING: Final = "vetoed: the pod was only blocked temporarily by a plan, so it does not need to preempt"
+PLAN_FIRST: Final = "vetoed: waiting up to plan.beforePreemption for a plan to place this pod"
+PROMISED: Final = "dropped: the active plan has reserved this node's capacity or keeps this pod off the node"
 UNEXPECTED: Final = "dropped: the pod may preempt only placeholders, on the nodes that its eviction record names"
 SUNK: Final = "dropped: buoyancy would stay below the threshold even with the victims removed"
 # Ranks last: an unknown victim may be the most important one.
@@ -33,7 +34,7 @@ OUTRANKED: Final = "dropped: another node costs less or gains more"
 
 
 class VictimRelief(NamedTuple):
-    """A candidate node's scores, and the load its victims would free: the sum of `R_i` per additive resource."""
+    """A candidate node's scores, and the total load that its victims would free on each additive resource."""
 
     standing: NodeStanding | None = None
     relief: Mapping[str, float] = MappingProxyType({})
@@ -62,7 +63,7 @@ class PreemptionOption(NamedTuple):
 class PreemptDecision:
     """The result of a preempt call: the nodes that remain candidates, and why the others do not.
 
-    `held` means that buoyancy alone left no node, which starts the pod's hold.
+    `held` means that every node was dropped for low buoyancy alone, which starts the pod's hold.
     """
 
     kept: Sequence[str] = ()
@@ -112,8 +113,9 @@ def _only_up_to(option: PreemptionOption, priority: int) -> bool:
 def _veto(view: PlacementView) -> str | None:
     """Return why the pod may not preempt now, or None.
 
-    kube-scheduler does not know the plan's victims and would delete more for a planned pod. A plan vetoes any other pod
-    only right after the filter refused it: the extender cannot wake a pod that kube-scheduler itself rejected.
+    A planned pod may not preempt, because kube-scheduler does not know the plan's victims and would delete extra pods.
+    Any other pod is vetoed for a plan only if the filter has just refused it, because the extender cannot trigger a
+    retry for a pod that kube-scheduler itself rejected.
     """
     if view.plan is not None and view.plan.planned:
         return PLANNED
@@ -125,7 +127,7 @@ def _veto(view: PlacementView) -> str | None:
 
 
 def _promised(options: Sequence[PreemptionOption], view: PlacementView) -> dict[str, str]:
-    """Return the candidate nodes that the active plan would close to the pod even after the preemption."""
+    """Return the candidate nodes that the active plan would deny to the pod even after the preemption."""
     plan = view.plan
     if plan is None:
         return {}
@@ -157,7 +159,8 @@ def _fewest_pdb_violations(options: Sequence[PreemptionOption]) -> list[Preempti
 def _weighed(group: Sequence[PreemptionOption], scales: "_GainScorer") -> dict[str, float | None]:
     """Return the gains of equal-cost candidates; None for a node that stays below the threshold.
 
-    Candidates are evaluated by descending upper bound until none can win. Free nodes are all evaluated.
+    Candidates are evaluated in order of their highest possible gain, until none of the rest can win. Nodes without
+    victims are always evaluated.
     """
     if not group[0].priorities:
         return {option.node: scales.gain(option.look()) for option in group}
@@ -182,8 +185,8 @@ def _outranked(options: Iterable[PreemptionOption], kept: Iterable[str]) -> dict
 def _by_cost(options: Iterable[PreemptionOption], steered: Container[str]) -> Iterator[list[PreemptionOption]]:
     """Yield groups of equal-cost candidates, cheapest first: by highest victim priority, then by the sum.
 
-    Steered nodes come after the others, to avoid deleting pods only to undo an eviction. Free nodes come last and are
-    passed to the next extender if nothing else is left.
+    Nodes that the workload was recently evicted from come after the others, to avoid deleting pods only to undo an
+    eviction. Nodes without victims come last, and are passed to the next extender if nothing else is left.
     """
     groups: dict[tuple[float, float, float], list[PreemptionOption]] = {}
     for option in options:
@@ -235,7 +238,7 @@ class _GainScorer:
 def buoyancy_without(victim_relief: VictimRelief, *, include_slack: bool) -> float | None:
     """Return a node's buoyancy without the victims: `1 - max(R_n - sum R_i)`, capped by slack if `include_slack`.
 
-    Only additive resources shrink: a victim has no score on the others.
+    Only the scores of additive resources are reduced, because victims have no score for other resources.
     """
     standing, relief = victim_relief
     if standing is None or standing.filter_buoyancy is None or not standing.scores:

@@ -1,6 +1,7 @@
 """Describe each node's filter verdict and score as JSON, with the smallest changes that would let more nodes pass.
 
-The extender's `/explain` and `bayplan explain` on a snapshot share this. A change's effect is found by filtering again.
+This module is used by the extender's `/explain`, and by `bayplan explain` on a snapshot. The effect of each change is
+found by running the filter again.
 """
 
 import math
@@ -50,9 +51,9 @@ def _changed_views(
     if view.steered:
         first = min(view.steered, key=view.steered.__getitem__)
         others = {name: at for name, at in view.steered.items() if name != first}
-        yield f"steering.avoidSource passes after the eviction from {first}", replace(view, steered=others)
+        yield f"steering.avoidSource expires for {first}", replace(view, steered=others)
     if decision.emptied:
-        yield "buoyancy.maxHold passes", replace(view, hold_over=True)
+        yield "buoyancy.maxHold expires", replace(view, hold_over=True)
     low, threshold = dict(view.ratings.below), view.buoyancy.filter_below
     congested = [name for name in decision.refused.get(Reason.BUOYANCY, ()) if name in low]
     if congested:

@@ -167,7 +167,7 @@ class RecordState(StrEnum):
 
 
 class Landing(StrEnum):
-    """The outcome of an accepted eviction, as determined by a later run."""
+    """What became of an evicted pod's replacement, as determined by a later run."""
 
     PENDING = "Pending"
     MOVED = "Moved"

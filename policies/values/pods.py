@@ -161,7 +161,7 @@ class SpreadConstraint:
 
     @property
     def counting(self) -> LabelSelector | None:
-        """The selector that pods are counted by. As in kube-scheduler, an empty one counts no pods."""
+        """The selector used to count pods. As in kube-scheduler, an empty selector counts no pods."""
         return self.selector if self.selector is not None and self.selector.requirements else None
 
 
@@ -196,7 +196,7 @@ class Constraints:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeVolume:
-    """An emptyDir or hostPath volume. `size_limit` is in bytes, None where there is no limit.
+    """An emptyDir or hostPath volume. `size_limit` is in bytes, or None if there is no limit.
 
     `mounts` are the paths at which any container mounts an emptyDir or a `subPath` of it; older snapshots have none.
     """

@@ -33,7 +33,7 @@ def parse_quantity(text: str | float) -> Fraction:
     """Return the exact value of a quantity such as `250m`, `1.5Gi` or `12e6`, in base units (cores, bytes).
 
     Raises:
-        QuantityError: the text has another form; the message shows it and an allowed form.
+        QuantityError: the text is not a valid quantity.
     """
     match = _QUANTITY_PATTERN.match(str(text).strip())
     if match is None:
@@ -65,7 +65,7 @@ class _Hashed:
 
 @dataclass(frozen=True, slots=True)
 class Resources(_Hashed):
-    """Amounts by resource name: `cpu` in milli-cores, every other resource in whole base units (bytes, pieces).
+    """Amounts by resource name: `cpu` in milli-cores, every other resource in whole base units (bytes, counts).
 
     An absent resource counts as 0: requests and allocatable capacity are declarations, not measurements. Do not mutate
     `amounts` after construction.
@@ -115,7 +115,7 @@ NOTHING: Final = Resources()
 
 
 def is_extended(name: str) -> bool:
-    """Return whether a resource is an extended one: its name has a domain outside `kubernetes.io`."""
+    """Return whether a name denotes an extended resource, that is, whether it has a domain outside `kubernetes.io`."""
     return "/" in name and "kubernetes.io/" not in name
 
 

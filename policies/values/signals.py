@@ -57,7 +57,7 @@ class Grid:
         return Grid(values=nothing, states=np.empty((0, columns), np.uint8), ages=nothing, verified=verified)
 
     def newest(self, name: str) -> float | None:
-        """Return the newest fresh value of an object, None where there is none."""
+        """Return an object's newest fresh value, or None if it has none."""
         at = self.row.get(name)
         if at is None or self.values.shape[1] == 0:
             return None

@@ -110,8 +110,8 @@ def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Ref
     if unusable <= most * nodes + 1e-9:
         return None
     message = (
-        f"{unusable} of {nodes} nodes are cordoned, not Ready or being removed, "
-        f"eviction.maxUnusableNodes is {format_share(most)}"
+        f"{unusable} of {nodes} nodes are cordoned, not Ready or being removed "
+        f"(eviction.maxUnusableNodes is {format_share(most)})"
     )
     return Refusal(UNUSABLE_NODES, message, Scope.CLUSTER)
 

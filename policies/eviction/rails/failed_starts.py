@@ -71,7 +71,7 @@ def _cluster_stop(context: EvictionContext, most: int, times: LandingTimes) -> R
     names = ", ".join(map(str, newest_first[:_NAMED]))
     more = f" and {len(newest_first) - _NAMED} more" if len(newest_first) > _NAMED else ""
     message = (
-        f"replacements did not start in {names}{more}, eviction.maxFailedWorkloads is {most}; "
+        f"replacements did not start in {names}{more} (eviction.maxFailedWorkloads is {most}); "
         "waiting for new pods to become Ready"
     )
     return Refusal(PODS_NOT_STARTING, message, Scope.CLUSTER)

@@ -108,8 +108,8 @@ def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | 
     """A workload with starting pods is left alone: it is scaling up, rolling out or recovering.
 
     A starting pod is unready and was bound (if unbound, created) less than `eviction.landingTimeout` ago. Older unready
-    pods count only for `ready-floor`. With `plan.eviction.victimsPerWorkload` above 1, plans tolerate fewer starting
-    pods than that and ignore unbound ones.
+    pods count only for `ready-floor`. If `plan.eviction.victimsPerWorkload` is above 1, plans ignore unbound pods
+    and are blocked only once that many pods are starting.
     """
     starting = starting_siblings(candidate, context)
     if len(starting) < context.per_workload:
@@ -132,7 +132,7 @@ def starting_siblings(candidate: Candidate, context: EvictionContext) -> list[st
 
 
 def _came_at(pod: Pod) -> float:
-    """Return when a pod was bound, or else created. It may have waited hours for a node or a scheduling gate."""
+    """Return when a pod was bound, or its creation time if unbound. Binding can come hours after creation."""
     return max(pod.created_at, pod.bound_at or 0.0)
 
 
@@ -161,7 +161,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     if left <= 0:
         return None
     ref = context.ref(candidate)
-    why = f", {streak} moves in a row did not help" if streak > 1 else ""
+    why = f", and {streak} moves in a row did not help" if streak > 1 else ""
     rule = f"{context.section}.coolDown"
     return Refusal(
         COOL_DOWN,

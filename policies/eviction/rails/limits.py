@@ -15,21 +15,21 @@ PER_CYCLE: Final = "victims-per-node"
 
 
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """At most `eviction.victimsPerNode` pods leave a node per cycle; more must wait for fresh samples."""
+    """At most `eviction.victimsPerNode` pods are evicted from a node per cycle; the rest wait for fresh samples."""
     most = context.policy.eviction.victims_per_node
     chosen = sum(1 for victim in context.victims if victim.candidate.node == candidate.node)
     if chosen < most:
         return None
     pods = format_count(chosen, "pod")
-    message = f"{pods} on {candidate.node} already chosen in this cycle, eviction.victimsPerNode is {most}"
+    message = f"{pods} on {candidate.node} already chosen in this cycle (eviction.victimsPerNode is {most})"
     return Refusal(PER_CYCLE, message, Scope.NODE)
 
 
 def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionContext) -> list[float]:
     """Return the times of the evictions within a limit's window and scope, oldest first.
 
-    These are the records that `EvictionContext.counts` accepts, from any writer, and this cycle's unrecorded victims,
-    dated now.
+    This includes every record that `EvictionContext.counts` accepts, whichever process wrote it. Victims of this cycle
+    that have no record yet count as evicted now.
     """
     records = _records(candidate, limit.scope, context)
     if not records and not context.victims:

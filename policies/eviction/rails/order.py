@@ -258,7 +258,7 @@ def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal |
     if grace <= most:
         return None
     message = (
-        f"{candidate.pod} has a grace period of {format_duration(grace)}, plan.maxGrace is {format_duration(most)}"
+        f"{candidate.pod} has a grace period of {format_duration(grace)}, but plan.maxGrace is {format_duration(most)}"
     )
     return Refusal(MAX_GRACE, message)
 

@@ -173,7 +173,7 @@ def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | 
     if candidate.pod.node is None:
         return Refusal(PENDING, f"{candidate.pod} is not bound to a node")
     if candidate.pod.phase is not Phase.RUNNING:
-        return Refusal(PENDING, f"phase {candidate.pod.phase}, only Running pods are moved")
+        return Refusal(PENDING, f"the pod is in phase {candidate.pod.phase}; only Running pods are moved")
     return None
 
 

@@ -29,7 +29,7 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     if pod.local_storage and (kept := _kept_volumes(candidate, context)):
         return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {_described(kept, pod)}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
-    return Refusal(LOCAL_STORAGE, f"claims that would be deleted with the pod: {', '.join(claims)}") if claims else None
+    return Refusal(LOCAL_STORAGE, f"these PVCs would be deleted with the pod: {', '.join(claims)}") if claims else None
 
 
 def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, list[str]]:
@@ -88,7 +88,8 @@ def check_stateful_set(candidate: Candidate, context: EvictionContext) -> Refusa
     """With `eviction.statefulSetsForLoad: opt-in`, a StatefulSet's pod is not moved for load or an SLO.
 
     The annotation `bayplan.dev/move-for-load: "true"` on the StatefulSet or its pod opts in; the pod's takes
-    precedence. Plans for pending pods or kept room need no annotation, and weigh `eviction.moveCost`.
+    precedence. Plans that place pending pods or apply `plan.keepRoom` need no annotation; they take
+    `eviction.moveCost` into account instead.
     """
     pod = candidate.pod
     if context.policy.eviction.stateful_sets_for_load == "always" or not is_stateful(pod):

@@ -36,10 +36,10 @@ FAILED_SURGE: Final = "failed-surge"
 def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A workload is left alone for `eviction.coolDown` after a surge failed; the time grows with each failure in a row.
 
-    A surge has failed if its replacement did not start or landed badly, or if the eviction was refused.
+    A surge has failed if its replacement did not start or landed on an unsuitable node, or if the eviction was refused.
     """
     rest = find_rest(context.ref(candidate), context)
     if rest is None:
         return None
-    message = f"{rest.record.pod} was given back: {rest.message}; in cool-down for another {rest.left:.0f} s"
+    message = f"the surge of {rest.record.pod} was undone: {rest.message}; in cool-down for another {rest.left:.0f} s"
     return Refusal(FAILED_SURGE, message, Scope.WORKLOAD)

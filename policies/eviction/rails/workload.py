@@ -47,7 +47,7 @@ def _cause(ref: WorkloadRef | None, context: EvictionContext) -> str:
     if all(one.kind != ref.kind for one in context.policy.eviction.scalable_owners):
         return ": eviction.scalableOwners does not list its kind"
     cause = context.cluster.unreadable.get(ref.kind + cluster.SCALE)
-    return ": its scale was not read" if cause is None else f"; first failure for this kind: {cause}"
+    return ": its scale subresource was not read" if cause is None else f"; first failure for this kind: {cause}"
 
 
 REVISION: Final = "revision"
@@ -65,14 +65,16 @@ def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | 
     runs, next_one = candidate.pod.labels.get(_REVISION_LABEL), workload.update_revision
     if runs is not None and runs == next_one:
         return None
-    return Refusal(REVISION, f"runs revision {runs or 'unknown'}, would come back as {next_one or 'unknown'}")
+    return Refusal(
+        REVISION, f"the pod runs revision {runs or 'unknown'} but would come back as {next_one or 'unknown'}"
+    )
 
 
 STATEFUL_SET_ORDER: Final = "stateful-set-order"
 
 
 def check_stateful_set_order(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """StatefulSet pods are evicted one at a time, highest proposed ordinal first.
+    """StatefulSet pods are evicted one at a time, starting with the candidate that has the highest ordinal.
 
     All other pods of the set must exist, be Ready and not be terminating. A protected candidate blocks lower ordinals.
     """
@@ -107,7 +109,7 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     """An eviction must leave `eviction.minReadyReplicas` Ready replicas, excluding terminating pods and victims.
 
     The default of 2 protects single replicas and pairs.
-    A surge takes no replica away, so it passes.
+    A surge always passes, because it does not reduce the number of Ready replicas.
     """
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)

@@ -72,7 +72,7 @@ def analyse_signals(
 ) -> SignalAnalysis:
     """Analyse a signal history as of its latest evaluation. Pod scores are added later by `with_pod_use`.
 
-    The history is trimmed to the policy's span, so that a long-running loop decides as a single run does.
+    The history is trimmed to the policy's span, so that a long-running loop and a single run decide the same way.
     Pass `bound_pods` to avoid indexing the cluster's pods again.
     """
     seen = trim_history(history, span=policy.history_span)

@@ -55,7 +55,7 @@ def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
         return None
     message = (
         f"only {format_share(share)} of {len(names)} Ready nodes have fresh signals, "
-        f"signals.minCoverage is {format_share(wanted)}"
+        f"but signals.minCoverage is {format_share(wanted)}"
     )
     return Refusal("coverage", message, Scope.CLUSTER)
 
@@ -97,7 +97,7 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
 
 
 def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy: Policy) -> list[Candidate]:
-    """Sort by `eviction.moveCost` the candidates that would each relieve the node on their own.
+    """Sort the candidates that are large enough to relieve the node on their own by `eviction.moveCost`.
 
     Candidates arrive largest first and keep that order at equal cost. Candidates that are too small stay at the end.
     """

@@ -58,7 +58,7 @@ class LiveBoundPods:
         return self.by_node.get(node, ())
 
     def workload(self, pod: Pod) -> WorkloadRef | None:
-        """Return the workload of a pod, None for a bare one."""
+        """Return a pod's workload, or None for a bare pod."""
         return self.workload_of.get(pod.uid)
 
 

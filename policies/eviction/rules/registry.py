@@ -46,7 +46,7 @@ class Rule:
     gain: PlacementGain | None = None
 
     def proposals(self, given: RuleInput) -> tuple[Proposal, ...]:
-        """Return the rule's proposals, with its name and its gain on each candidate."""
+        """Return the rule's proposals, with the rule's name and `gain` set on each candidate."""
         if self.needs_signals and given.analysis is None:
             return ()
         mark = partial(replace, rule=self.name, gain=self.gain, needs_extender=self.needs_signals)

@@ -60,8 +60,8 @@ def _whole_workload(analysis: SignalAnalysis, slo: Slo, readings: Sequence[SloRe
     if slo.per == "workload" or len(measured) < FEWEST_REPLICAS or not above(breaching / len(measured), allowed):
         return None
     message = (
-        f"not a placement problem: {breaching} of {len(measured)} measured replicas breach {slo.name} at once, "
-        f"eviction.maxBreachedShare is {format_share(allowed)}"
+        f"not a placement problem: {breaching} of {len(measured)} measured replicas breach {slo.name} at once "
+        f"(eviction.maxBreachedShare is {format_share(allowed)})"
     )
     return Refusal(NOT_PLACEMENT, message, Scope.WORKLOAD)
 

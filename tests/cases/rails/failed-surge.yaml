@@ -1,6 +1,6 @@
 - name: a replacement landed badly
   records: [{ago: 100, state: Refused, surge: &failed {phase: Undone, cause: bad-node}}]
-  refused: "was given back: bad-node; in cool-down for another 500 s"
+  refused: "was undone: bad-node; in cool-down for another 500 s"
   scope: workload
 - name: the cool-down has passed
   records: [{ago: 601, state: Refused, surge: *failed}]

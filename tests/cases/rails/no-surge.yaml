@@ -44,7 +44,7 @@
 - <<: *surge
   name: a budget that one more pod would not satisfy
   pdbs: [{name: web, allowed: 0, healthy: 3, desiredHealthy: 4}]
-  refused: wants 4 healthy pods and has 3
+  refused: requires 4 healthy pods but has only 3
 - {<<: *surge, name: a budget that says never, pdbs: [{name: web, allowed: 0, neverAllows: true}], refused: never allows}
 - <<: *surge
   name: a budget on the hash

@@ -3,7 +3,7 @@
   - {pod: api-9, workload: api, ago: 700, landing: TimedOut, replacement: api-0}
   - {pod: db-9, workload: db, ago: 800, landing: TimedOut, replacement: db-0}
   others: [&api {name: api-0, workload: api, ready: false}, &db {name: db-0, workload: db, ready: false}]
-  refused: replacements did not start in Deployment default/api, Deployment default/db, eviction.maxFailedWorkloads is 1
+  refused: replacements did not start in Deployment default/api, Deployment default/db (eviction.maxFailedWorkloads is 1)
   scope: cluster
 - name: the policy allows two
   policy: {maxFailedWorkloads: 2}

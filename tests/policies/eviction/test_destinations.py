@@ -88,7 +88,10 @@ def test_a_bigger_node_feels_the_pod_less() -> None:
 def test_node_that_is_not_measured_in_full_is_no_destination(changes: dict[str, Any]) -> None:
     found = _search({"n1": make_standing("n1", 4.6), "n2": make_standing("n2", 1.0, **changes)})
 
-    assert _message(found) == "no-useful-move: no useful move: 1 of 1 nodes could take the pod: 1 not fully measured"
+    assert (
+        _message(found)
+        == "no-useful-move: the pod fits on 1 of 1 nodes, but moving would not help: 1 not fully measured"
+    )
 
 
 def test_node_without_any_standing_is_no_destination() -> None:
@@ -222,7 +225,7 @@ def test_destination_of_a_move_in_flight_of_unknown_size_is_closed() -> None:
 
     found = _search(make_standings(n1=4.6, n2=1.0, n3=3.9), records=(record,))
 
-    assert "1 expects a pod of unknown size" in _message(found)
+    assert "1 awaiting a pod of unknown size" in _message(found)
 
 
 def test_victim_without_a_destination_takes_no_room() -> None:
@@ -244,7 +247,7 @@ def test_cluster_of_one_node_has_no_destination() -> None:
     found = _search(make_standings(n1=4.6))
 
     assert _message(found) == (
-        "no-destination: 0 usable destinations of 0: there is no other node; the only feasible node is the source"
+        "no-destination: 0/0 other nodes are available: there is no other node; the pod can only stay where it is"
     )
 
 
@@ -253,7 +256,7 @@ def test_refusal_counts_every_reason_the_most_frequent_first() -> None:
 
     found = _search(make_standings(n1=4.6), nodes=nodes)
 
-    assert _message(found).startswith("no-destination: 0 usable destinations of 3: 2 not enough cpu, 1 cordoned")
+    assert _message(found).startswith("no-destination: 0/3 other nodes are available: 2 not enough cpu, 1 cordoned")
 
 
 def test_useless_and_infeasible_nodes_are_told_apart() -> None:
@@ -263,7 +266,8 @@ def test_useless_and_infeasible_nodes_are_told_apart() -> None:
     found = _search(standings, nodes=nodes)
 
     assert _message(found) == (
-        "no-useful-move: no useful move: 5 of 6 nodes could take the pod: 5 less than 10% headroom left; "
+        "no-useful-move: the pod fits on 5 of 6 nodes, but moving would not help: "
+        "5 less than 10% headroom left; "
         "buoyancy after the move: n2 -7.5%, n3 -10%, n4 -12%; not feasible: 1 cordoned"
     )
 

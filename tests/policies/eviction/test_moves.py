@@ -92,7 +92,7 @@ def test_move_waits_until_its_deadline(changes, message, cause, phase):
         ({"observing": True}, Cause.HALTED, "observe"),
         ({"policy": make_policy()}, Cause.HALTED, "enabled is false"),
         ({"policy": make_policy(), "unreadable": {"pods": "500"}}, Cause.HALTED, "enabled is false"),
-        ({"old": {"detached": None}}, Cause.HALTED, "marks were removed"),
+        ({"old": {"detached": None}}, Cause.HALTED, "surge metadata was removed"),
         ({"old": UNREADY}, Cause.POD_ENDED, "no longer Ready"),
     ],
 )

@@ -95,7 +95,10 @@ def test_surge_that_is_no_longer_possible_does_not_become_a_plain_eviction():
 
 
 def test_inline_disk_prevents_a_surge():
-    assert why_no_surge(*situation(disks=(Attachment("ebs", "vol-1"),))) == "its volume vol-1 attaches to one node"
+    assert (
+        why_no_surge(*situation(disks=(Attachment("ebs", "vol-1"),)))
+        == "its volume vol-1 can only be attached to one node"
+    )
 
 
 def test_controller_without_the_hash_would_adopt_the_pod():

@@ -32,7 +32,7 @@ def test_fc_005_pod_too_big_for_any_headroom_stays_however_often_one_looks() -> 
         outcomes = run(case, now=NOW + 60 * cycle)
 
         assert chosen(outcomes) == []
-        assert refusals(outcomes)["big-0"].startswith("no-useful-move: no useful move: 2 of 3 nodes could take the pod")
+        assert refusals(outcomes)["big-0"].startswith("no-useful-move: the pod fits on 2 of 3 nodes, but moving")
         assert "buoyancy after the move: n2 -20%, n3 -20%" in refusals(outcomes)["big-0"]
 
 
@@ -92,7 +92,7 @@ def test_fc_010_pod_that_may_only_run_where_it_is_stays() -> None:
     outcomes = run(case)
 
     assert chosen(outcomes) == []
-    assert refusals(outcomes)["ui-0"].endswith("the only feasible node is the source")
+    assert refusals(outcomes)["ui-0"].endswith("the pod can only stay where it is")
 
 
 def test_fc_012_pod_that_just_moved_stays_and_another_goes() -> None:

@@ -18,7 +18,7 @@ def test_fc_063_cordoned_node_is_no_free_node() -> None:
 
     assert chosen(shut) == []
     assert refusals(shut)["web-0"].startswith(
-        "no-destination: 0 usable destinations of 3: 1 cordoned, 1 not enough cpu, 1 taint case/rest"
+        "no-destination: 0/3 other nodes are available: 1 cordoned, 1 not enough cpu, 1 taint case/rest"
     )
     assert chosen(opened) == [("web-0", "n2")]
 
@@ -32,7 +32,7 @@ def test_fc_064_node_that_is_not_ready_is_neither_source_nor_destination() -> No
 
     assert refusals(source)["web-0"] == "source-node: node n1 is not Ready"
     assert "1 not Ready" in refusals(destination)["web-0"]
-    assert refusals(destination)["stuck-0"] == "pending: phase Pending, only Running pods are moved"
+    assert refusals(destination)["stuck-0"] == "pending: the pod is in phase Pending; only Running pods are moved"
 
 
 def test_fc_066_refusal_names_the_dimension_that_decided() -> None:

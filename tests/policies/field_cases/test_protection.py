@@ -101,7 +101,7 @@ def test_fc_043_at_most_one_victim_a_node_and_cycle_by_default() -> None:
     assert len(chosen(outcomes)) == 1
     assert (
         refusals(outcomes[1:])["w1-0"]
-        == "victims-per-node: 1 pod on n1 already chosen in this cycle, eviction.victimsPerNode is 1"
+        == "victims-per-node: 1 pod on n1 already chosen in this cycle (eviction.victimsPerNode is 1)"
     )
 
 

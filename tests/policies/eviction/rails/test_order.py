@@ -94,7 +94,9 @@ def test_pods_that_take_longer_to_end_than_a_plan_waits_are_fixed(grace: float, 
 
     said = refusal_of(make_candidate(slow), make_plan_situation(slow, *make_replicas()[1:]))
 
-    assert said == (None if allowed else "max-grace: default/web-0 has a grace period of 61 s, plan.maxGrace is 1 min")
+    assert said == (
+        None if allowed else "max-grace: default/web-0 has a grace period of 61 s, but plan.maxGrace is 1 min"
+    )
 
 
 def test_what_a_plan_failed_with_rests() -> None:

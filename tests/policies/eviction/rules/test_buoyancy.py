@@ -172,7 +172,7 @@ def test_low_coverage_refuses_every_hot_node() -> None:
 
     assert proposal.refusal is not None
     assert str(proposal.refusal) == (
-        "coverage: only 20% of 5 Ready nodes have fresh signals, signals.minCoverage is 80%"
+        "coverage: only 20% of 5 Ready nodes have fresh signals, but signals.minCoverage is 80%"
     )
     assert proposal.refusal.scope is Scope.CLUSTER
 

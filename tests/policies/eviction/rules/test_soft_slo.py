@@ -72,7 +72,7 @@ def test_a_breach_of_most_replicas_is_refused_for_the_whole_workload() -> None:
     assert proposal.refusal is not None
     assert proposal.refusal.scope is Scope.WORKLOAD
     assert proposal.refusal.message == (
-        "not a placement problem: 2 of 3 measured replicas breach p99 at once, eviction.maxBreachedShare is 50%"
+        "not a placement problem: 2 of 3 measured replicas breach p99 at once (eviction.maxBreachedShare is 50%)"
     )
 
 
