@@ -120,7 +120,7 @@ class Recheck:
     at: float
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
-        """Return the victim, or why it must stay."""
+        """Return the victim if it may still be evicted, or else the refusal."""
         try:
             fresh = self.deps.clusters.fresh(victim)
         except api.ApiError as error:
@@ -139,7 +139,8 @@ class Recheck:
             now = self.again(cluster, ledger)
             if not _proposes(now, victim, rules):
                 return Refusal(
-                    NO_LONGER_PROPOSED, f"decided {age:.0f} s ago; current signals no longer justify the eviction"
+                    NO_LONGER_PROPOSED,
+                    f"the eviction was decided {age:.0f} s ago; current signals no longer justify it",
                 )
         elif not all(rule.needs_signals for rule in rules) and not _proposes(now, victim, rules):
             return Refusal(NO_LONGER_PROPOSED, f"the cluster has changed; {victim.candidate.rule} no longer applies")

@@ -112,7 +112,7 @@ class CycleMoves:
             self._deps.metrics.strays.inc(len(self.mover.sweep(others, halted=self._is_halted())))
 
     def rescue(self, cause: str) -> None:
-        """Advance or undo unfinished surges when no cycle can run, without evicting any pod."""
+        """Advance or undo unfinished surges without evicting any pod. Used when a full cycle cannot run."""
         try:
             ledger: Ledger | LedgerUnreadable = self._deps.keeper.read()
         except LedgerUnreadable as error:

@@ -66,7 +66,9 @@ class EnrolmentKeeper:
         except ApiError as error:
             if policy is not None and policy.scope.enrolment:
                 absent = isinstance(error, Forbidden | NotFound)
-                self._log(f"enrolment is not in force{'; is its component installed?' if absent else ':'} {error}")
+                self._log(
+                    f"enrolment is not in force{' (is the enrolment component installed?)' if absent else ''}: {error}"
+                )
             return None
         if enrolment is not None:
             self._log("enrolment works" if enrolment.working else f"enrolment is not in force: {enrolment.message}")
@@ -92,8 +94,8 @@ class EnrolmentKeeper:
         return wanted
 
     def _probe(self, namespaces: list[str], *, patient: bool) -> str:
-        """Return why admission is not known to work, or an empty string if it works."""
-        trouble = f"no namespace that may be enrolled has the label {ENROLL}=true"
+        """Test that admission enrols pods. Return an error message, or an empty string on success."""
+        trouble = f"no namespace eligible for enrolment has the label {ENROLL}=true"
         for namespace in namespaces[:_PROBED_NAMESPACES]:
             try:
                 if patient:
@@ -101,7 +103,7 @@ class EnrolmentKeeper:
                 if kube.admission_enrols(self.api, namespace):
                     return ""
             except ApiError as error:
-                trouble = f"admission cannot be probed in {namespace}: {error}"
+                trouble = f"failed to test pod admission in namespace {namespace}: {error}"
             else:
                 trouble, patient = f"the MutatingAdmissionPolicy has no effect in {namespace}", False
         return trouble

@@ -69,7 +69,7 @@ class EvictionAttempt:
 
     @property
     def happened(self) -> bool:
-        """Whether this eviction counts against later ones. It does unless it was definitely refused."""
+        """Whether this eviction counts towards the limits. It does unless it was definitely refused."""
         return self.answer is not None and self.answer.state is not RecordState.REFUSED
 
 
@@ -77,7 +77,7 @@ class Revalidate(Protocol):
     """Checks a victim again on fresh state."""
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
-        """Return the victim, perhaps with another destination, or why it must stay."""
+        """Return the victim, possibly with a new destination, or a refusal if it may no longer be evicted."""
         ...
 
 
@@ -121,7 +121,7 @@ class EvictionDependencies:
 def evict_victims(
     victims: Iterable[Victim], *, options: EvictionOptions, deps: EvictionDependencies, revalidate: Revalidate
 ) -> tuple[EvictionAttempt, ...]:
-    """Try to evict every victim, counting each eviction against the following ones.
+    """Try to evict every victim. Each eviction counts towards the limits for the remaining victims.
 
     Victims are first tried in order. One that is temporarily refused is retried after a backoff, without delaying the
     others.
@@ -171,7 +171,7 @@ class _PendingEviction:
         """Try once, then set the result or schedule a retry."""
         now = self._deps.clock.monotonic()
         if self._began is None and now > self._good_until:
-            text = f"decided more than {self._options.good_for:.0f} s ago; the next cycle will decide again"
+            text = f"the decision is more than {self._options.good_for:.0f} s old; the next cycle will decide again"
             self.attempt = EvictionAttempt(victim=self._victim, refusal=Refusal(STALE, text, Scope.CLUSTER))
             return
         self._began = now if self._began is None else self._began

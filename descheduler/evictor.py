@@ -104,7 +104,7 @@ class EvictionAnswer:
 
     @property
     def state(self) -> RecordState:
-        """The state that this answer gives the eviction record.
+        """The state of the eviction record after this answer.
 
         An answer counts as refused unless it is known to mean something else.
         """
@@ -220,7 +220,7 @@ class ApiEvictor:
         )
 
     def _too_late(self) -> EvictionAnswer | None:
-        """Check `barred` right before the call: the lease may have expired while the pod was read."""
+        """Run the last check before the eviction request, as the lease may have expired while the pod was read."""
         why = self._barred()
         return (
             None if why is None else EvictionAnswer(AnswerKind.NOT_CALLED, f"{why} (detected after the pod was read)")
@@ -304,7 +304,7 @@ def _read(api: KubeApi, pod: Pod) -> Mapping[str, Any] | EvictionAnswer:
     except ApiError as error:
         passing = isinstance(error, Unreachable | Unanswered | ServerError)
         kind = AnswerKind.NOT_REACHED if passing else AnswerKind.NOT_CALLED
-        return EvictionAnswer(kind, f"the pod could not be read before the call: {error}")
+        return EvictionAnswer(kind, f"the pod could not be read before the eviction request: {error}")
 
 
 def check_unchanged(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:

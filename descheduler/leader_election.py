@@ -72,7 +72,7 @@ class Elector:
         self._closed = False
 
     def leads(self) -> bool:
-        """Return whether this process leads: its last successful renewal began less than `deadline` ago."""
+        """Return whether this process is the leader, i.e. its last renewal began less than `deadline` ago."""
         renewed = self._renewed
         return renewed is not None and self._clock.monotonic() - renewed < self.terms.deadline
 
@@ -82,7 +82,7 @@ class Elector:
         return None if self._seen is None else self._seen.holder
 
     def step(self) -> bool:
-        """Try once to acquire or renew the Lease, and return whether this process leads.
+        """Try once to acquire or renew the Lease, and return whether this process is the leader.
 
         An API error does not end the leadership; only the deadline does.
         """

@@ -187,7 +187,9 @@ class LedgerKeeper:
             if malformed:
                 raise malformed[0]
         except (api.ApiError, MalformedObject) as error:
-            raise LedgerUnreadable(f"the eviction records of {self._namespace} cannot be read: {error}") from error
+            raise LedgerUnreadable(
+                f"the eviction records in namespace {self._namespace} cannot be read: {error}"
+            ) from error
         now = self._clock.now() if page.date is None else page.date
         return Ledger(records=tuple(_dated(record, now) for record in records), now=now)
 
@@ -225,7 +227,7 @@ class LedgerKeeper:
         return _dated(custom_resources.decode_record(answer.body), record.at if answer.date is None else answer.date)
 
     def calling(self, record: EvictionRecord) -> None:
-        """Note that a record's eviction call is starting, so the pod may be evicted from now on."""
+        """Mark a record's eviction call as started. From this point the pod may have been evicted."""
         self._called[record.name] = self._clock.monotonic()
 
     def conclude(self, record: EvictionRecord, answer: EvictionAnswer) -> EvictionRecord:
@@ -275,7 +277,9 @@ class LedgerKeeper:
             return self.conclude(record, self._unwritten.pop(record.name))
         if record.state is RecordState.INTENT and record.name not in self._called:
             # The create call got no response, so the attempt stopped there and nothing was evicted.
-            return self.conclude(record, EvictionAnswer(AnswerKind.NOT_CALLED, "creating the record got no response"))
+            return self.conclude(
+                record, EvictionAnswer(AnswerKind.NOT_CALLED, "the request to create the record got no response")
+            )
         if record.state in {RecordState.INTENT, RecordState.UNKNOWN} and record.name in self._called:
             return self._settle_call(record, runs)
         return record
@@ -287,13 +291,13 @@ class LedgerKeeper:
         since = self._clock.monotonic() - self._called[record.name]
         match settled(runs=still, since_call=since):
             case RecordState.ACCEPTED:
-                return self.conclude(record, EvictionAnswer(AnswerKind.ACCEPTED, "no answer, but the pod is gone"))
+                return self.conclude(record, EvictionAnswer(AnswerKind.ACCEPTED, "no response, but the pod is gone"))
             case RecordState.REFUSED if record.name in self._timed_out:
                 # Our timeout is shorter than a webhook's, so a hanging webhook never shows up in the response.
-                text = f"timed out, perhaps in an admission webhook; the pod still runs {since:.0f} s later"
+                text = f"timed out, perhaps in an admission webhook; the pod is still running {since:.0f} s later"
                 return self.conclude(record, EvictionAnswer(AnswerKind.DENIED, text))
             case RecordState.REFUSED:
-                text = f"no answer, and the pod still runs {since:.0f} s later"
+                text = f"no response, and the pod is still running {since:.0f} s later"
                 return self.conclude(record, EvictionAnswer(AnswerKind.OTHER, text))
             case _:
                 return record
@@ -317,7 +321,7 @@ class LedgerKeeper:
         try:
             self._patch(replace(record, verification=verification), _LANDING_FIELDS)
         except api.ApiError as error:
-            _LOG.warning("failed to write the landing of record %s: %s", record.name, error)
+            _LOG.warning("failed to update record %s with the replacement's outcome: %s", record.name, error)
             return False
         return True
 

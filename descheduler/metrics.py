@@ -48,7 +48,7 @@ class Metrics:
         self.refusals = counter("refusals", "Candidates and proposals refused, by rail.", "rail", "rule")
         self.evictions = counter("evictions", "Eviction requests, by the API's response.", "rule", "answer", "mode")
         self.outcomes = counter(
-            "outcomes", "Accepted evictions by the outcome for the replacement pod.", "rule", "outcome"
+            "outcomes", "Accepted evictions, by what happened to the replacement pod.", "rule", "outcome"
         )
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
         self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
@@ -65,19 +65,24 @@ class Metrics:
         self.state = gauge("state", "1 for the descheduler's state, 0 for the others.", "state")
         self.evictable = gauge("candidates_evictable", "Candidates of the last cycle that passed every rail.")
         self.candidates = gauge("candidates", "Candidates that the rules proposed in the last cycle.")
-        self.signal_age = gauge("signal_age_seconds", "Largest age of any object's latest sample.", "signal")
-        self.signal_state = gauge("signal_objects", "Objects of a signal by the state of its value.", "signal", "state")
+        self.signal_age = gauge("signal_age_seconds", "Age of the latest sample of the stalest node or pod.", "signal")
+        self.signal_state = gauge(
+            "signal_objects", "Number of measured objects, by signal and state.", "signal", "state"
+        )
         self.signal_failed = gauge("signal_failed", "1 for a query that returned no usable data.", "signal")
         self.budget_used = gauge(
-            "budget_used", "Highest usage of a limit by any one member of its scope.", "scope", "window"
+            "budget_used",
+            "Highest number of evictions counted against each limit, such as for the busiest node.",
+            "scope",
+            "window",
         )
         self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
         self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
         self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
         self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
-        self.unreadable = gauge("unreadable", "1 for a kind that could not be listed.", "kind")
-        self.policy_changes = gauge("policy_changes", "Changes of the policy file since the start.", "result")
-        self.policy = gauge("policy_info", "1 for the content hash of the active policy.", "hash")
+        self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
+        self.policy_changes = gauge("policy_changes", "Policy file changes since the process started.", "result")
+        self.policy = gauge("policy_info", "Always 1. The label is the content hash of the active policy.", "hash")
         self.cycle_seconds = Histogram(
             "bayplan_descheduler_cycle_seconds",
             "Duration of a cycle, by step.",

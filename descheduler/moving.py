@@ -70,7 +70,7 @@ class Mover(Undoer):
         return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
 
     def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
-        """Return the record to write for a surge, or why it must not start."""
+        """Return the eviction record for a new surge, or a refusal if the surge must not start."""
         if (why := self.obstacle(candidate.pod, fresh=True)) is not None:
             return Refusal(NO_SURGE, why)
         context = self._read(draft).context
@@ -155,7 +155,7 @@ class Mover(Undoer):
     def _evict(
         self, record: EvictionRecord, step: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str
     ) -> tuple[EvictionRecord, EvictionRecord]:
-        """Evict the pod if the rails allow it. Return the stored record and the step that follows."""
+        """Evict the pod if the rails allow it. Return the stored record and the surge's next step."""
         pods = state.context.cluster.pods
         candidate = moves.candidate_of(step, pods[step.pod_uid])
         try:

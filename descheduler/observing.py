@@ -32,7 +32,7 @@ from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 
-_UNTRACED: Final = "recent pod usage could not be read; not evaluated, as the load may come from departed pods"
+_UNTRACED: Final = "skipped because recent pod usage could not be read; the load may come from departed pods"
 
 SEVERAL_CLUSTERS: Final = "several-clusters"
 Landed: TypeAlias = tuple[tuple[EvictionRecord, Verification], ...]
@@ -66,7 +66,7 @@ class CycleState:
 
     @property
     def troubled(self) -> frozenset[str]:
-        """The nodes in trouble, which cannot be destinations."""
+        """The nodes that are in trouble and must not receive moved pods."""
         return frozenset() if self.analysis is None else self.analysis.contention.troubled
 
     @property
@@ -266,7 +266,7 @@ def propose(state: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal,
 
 
 def measure_landed(state: CycleState) -> Landed:
-    """Measure headroom and slack after each completed move that is due, and return the results by record."""
+    """Measure headroom and slack for the completed moves that are ready to be measured, keyed by record."""
     waiting = _unmeasured(state)
     if state.analysis is None or not waiting:
         return ()

@@ -51,7 +51,7 @@ class ObstacleFinder:
             ApiError, MalformedObject: something could not be read.
         """
         if patching and reviews.may_patch_pods(self._api, pod.namespace) is False:
-            return f"the descheduler may not patch pods in {pod.namespace}; install the surge component"
+            return f"the descheduler lacks permission to patch pods in {pod.namespace}; install the surge component"
         raw = detaching.read_pod(self._api, pod)
         if raw is None or not detaching.is_attached(raw):
             return f"{pod} has changed or is gone"

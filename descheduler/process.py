@@ -60,11 +60,11 @@ _UNSYNCED_EVERY: Final = 30.0  # seconds between reports of a loop that cannot l
 
 
 class NotLeading(Exception):  # noqa: N818  # named after the condition
-    """Another process holds the Lease, so a single enforcing run does nothing."""
+    """Raised by a `--once` run in enforce mode when another process holds the Lease."""
 
 
 class CrdsMissing(Exception):  # noqa: N818  # named after the condition
-    """Bayplan's CRDs are not installed, so a single enforcing run does nothing."""
+    """Raised by a `--once` run in enforce mode when Bayplan's CRDs are not installed."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -145,7 +145,7 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
     """Record in the report that the policy was rejected at start-up, unless another process leads.
 
     Raises:
-        ApiError: the report does not exist (so it cannot look healthy) or cannot be read.
+        ApiError: the report does not exist or cannot be read.
     """
     api.request("GET", custom_resources.reports_path(namespace, reporting.NAME), timeout=2.0)
     elector = Elector(api, LeaseSettings(namespace=namespace, holder=holder), clock=SystemClock())

@@ -114,9 +114,9 @@ class EvictionRight:
             if allowed is None:
                 return None
             if not allowed:
-                return f"the descheduler may not create pods/eviction in the namespace {namespace}"
+                return f"the descheduler lacks permission to create pods/eviction in the namespace {namespace}"
             self._granted[namespace] = now
-        return None if namespaces else "the descheduler may not create pods/eviction cluster-wide"
+        return None if namespaces else "the descheduler lacks permission to create pods/eviction cluster-wide"
 
 
 def _namespaces_in_scope(context: EvictionContext) -> set[str]:

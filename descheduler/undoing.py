@@ -102,7 +102,7 @@ class Undoer:
             return None
 
     def _store(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
-        """Write a step unless the record has changed, and return the record as it is stored."""
+        """Write a surge's step to its record unless the record has changed. Return the stored record."""
         if step == record:
             return record
         try:

@@ -90,7 +90,7 @@ def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: 
 def measure(
     records: Iterable[EvictionRecord], figures: HeadroomAndSlack
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
-    """Return each record with a verification that holds the headroom and slack after the move.
+    """Return each record with its verification, updated with the headroom and slack measured after the move.
 
     Only values that are known now and were also recorded before the move are included.
     """

@@ -366,7 +366,7 @@ def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
 
 
 def _sizes_differ(members: tuple[int, ...], layout: ProblemLayout) -> bool:
-    """Return whether pods of one template need different amounts, which would make their replacements ambiguous."""
+    """Return whether pods of one template differ in their requests, which makes their replacements ambiguous."""
     pods, templates = (layout.pods[at] for at in members), layout.cluster.templates
     return len({layout.requests_on_arrival(pod) for pod in pods if pod.owner and pod.owner.uid in templates}) > 1
 

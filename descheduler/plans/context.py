@@ -40,16 +40,16 @@ class PlanMetrics:
 
         self.plans = counter("plans", "Plans by trigger and outcome.", "trigger", "outcome")
         self.ends = counter("plan_ends", "Plans that did not complete, by reason.", "reason")
-        self.repairs = counter("plan_repairs", "Revisions of plans that cluster changes had invalidated.")
-        self.solves = counter("plan_solves", "Solves by solver and proof status.", "solver", "proof")
+        self.repairs = counter("plan_repairs", "Plans that were revised after the cluster changed.")
+        self.solves = counter("plan_solves", "Solver runs, by solver and proof status.", "solver", "proof")
         self.rejected = counter("plan_rejected", "Solutions that failed the independent check.", "solver")
         self.disruptions = counter("plan_disruptions", "Pods evicted for plans, by action.", "action")
-        self.skipped = counter("plan_skips", "Triggers that fired without a solve, by reason.", "reason")
+        self.skipped = counter("plan_skips", "Planning attempts that produced no plan, by reason.", "reason")
         self.in_force = Gauge(
-            "bayplan_descheduler_plan_in_force", "1 while a plan of this process is in the slot.", registry=registry
+            "bayplan_descheduler_plan_in_force", "1 while this process has an active plan.", registry=registry
         )
         self.pending = Gauge(
-            "bayplan_descheduler_plan_pending_pods", "Pending pods at the last solve.", registry=registry
+            "bayplan_descheduler_plan_pending_pods", "Number of pending pods in the last solver run.", registry=registry
         )
         self.solve_seconds = Histogram(
             "bayplan_descheduler_plan_solve_seconds",
@@ -108,7 +108,7 @@ class ClusterReader(Protocol):
         ...
 
     def now(self) -> float:
-        """Return Unix seconds by the API server's clock."""
+        """Return the API server's time as a Unix timestamp."""
         ...
 
 

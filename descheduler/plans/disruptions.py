@@ -65,7 +65,7 @@ class PlanProgressMonitor:
         return cluster, seen[2]
 
     def end(self, progress: Progress, late: str) -> PlanEnd | None:
-        """Return how a waiting plan must end, or None to keep waiting. `late` is the message for a timeout."""
+        """Return the plan's final phase and reason, or None to keep waiting. `late` is the timeout message."""
         stop_reason = self.check(progress)
         if stop_reason is not None:
             return aborted(stop_reason)
@@ -230,5 +230,5 @@ class DisruptionRunner:
             happened = step not in self._watch.progress(self._deps.reader.consistent()).standing
         except api.ApiError as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
-        text = f"the watch of pods does not show the eviction of {step} after {_SEEN_WITHIN:.0f} s"
+        text = f"the pod watch still does not show the eviction of {step} after {_SEEN_WITHIN:.0f} s"
         return StopReason(word="unreadable", reason=text, passing=True) if happened else None

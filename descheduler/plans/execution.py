@@ -39,7 +39,7 @@ POLL: Final = 0.25
 APPROVALS_IN_FLIGHT: Final = 1.0
 _PHASE_WRITE_TRIES: Final = 4
 _PHASE_UNWRITTEN: Final = StopReason(
-    word="plan", reason="the phase could not be written, so the evictions would go unreported"
+    word="plan", reason="the plan's status could not be updated, so its evictions would go unreported"
 )
 _BOUND: Final = "every wanted pod is bound"
 
@@ -216,7 +216,7 @@ class PlanExecutor:
         return None
 
     def _realise(self) -> PlanEnd:
-        """Wait until all wanted pods are bound."""
+        """Wait until every pod that the plan places is bound."""
         self._status.enter(PlanPhase.REALISING)
         self._watch.since = self._deps.clock.monotonic()
         while True:

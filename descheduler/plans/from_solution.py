@@ -105,7 +105,7 @@ def _ranks(problem: Problem, assignment: Assignment, stepping: set[int]) -> list
 
 
 def _follow(affinity: PodAffinity, assignment: Assignment, stepping: set[int], ranks: list[int]) -> None:
-    """Rank the pods that have an affinity term after the first matching pod to arrive in their domain.
+    """Order each pod with an affinity term after the first matching pod that arrives in its topology domain.
 
     A pod's rank is unchanged if its domain already has a matching pod.
     """
@@ -146,9 +146,9 @@ class EntryReasons:
         return EntryReasons(built=built, assignment=assignment, coming=_frozen(coming), going=_frozen(going))
 
     def of_placement(self, at: int) -> str:
-        """Return why a pending pod gets its node."""
+        """Return the reason for placing a pending pod on its target node."""
         site = self.assignment[at]
-        assert site is not None, "only pods with a place are placed"  # noqa: S101  # for the type checker
+        assert site is not None, "a placed pod must have a target node"  # noqa: S101  # for the type checker
         going = self.going.get(site, ())
         node = self.built.nodes[site]
         return (
@@ -158,9 +158,9 @@ class EntryReasons:
         )
 
     def of_disruption(self, at: int) -> str:
-        """Return why a running pod leaves its node."""
+        """Return the reason for moving or evicting a running pod."""
         item, target = self.built.problem.items[at], self.assignment[at]
-        assert item.node is not None, "only running pods are disrupted"  # noqa: S101  # for the type checker
+        assert item.node is not None, "a disrupted pod must have a current node"  # noqa: S101  # for the type checker
         source, coming = self.built.nodes[item.node], self.coming.get(item.node, ())
         where = "" if target is None else f", and fits on {self.built.nodes[target]}"
         if item.must_leave:
@@ -227,7 +227,7 @@ def quotas_and_headcounts(
 
 
 def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
-    """Return an item with the requests of its replacement."""
+    """Return an item's pod, with the resource requests that its replacement will have."""
     return replace(pod, requests=built.arriving[pod.uid]) if pod.uid in built.arriving else pod
 
 

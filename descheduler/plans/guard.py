@@ -98,7 +98,9 @@ class PlanGuard:
             return StopReason(word=POLICY_REJECTED, reason=f"the newest policy was rejected: {rejection}")
         if self.deps.clock.monotonic() > max(self.good_until, self.confirmed_until()):
             old = self.deps.policy().policy.signals.stale_after
-            return StopReason(word=STALE, reason=f"the nodes to relieve were measured more than {old:.0f} s ago")
+            return StopReason(
+                word=STALE, reason=f"the measurements of the contended nodes are more than {old:.0f} s old"
+            )
         return None
 
     def check_slot_held(self) -> StopReason | None:
@@ -223,7 +225,7 @@ class GuardedEvictor:
         return self._retryable(ApiEvictor(self.guard.deps.api, barred=self._barred, halted=self._halted).evict(pod))
 
     def _retryable(self, answer: EvictionAnswer) -> EvictionAnswer:
-        """Make the answer retryable if the call was withheld only because reading the pod was slow."""
+        """Mark the answer as retryable if the eviction was skipped only because reading the pod took too long."""
         slow = self.stop_reason is not None and self.stop_reason.passing
         return replace(answer, kind=AnswerKind.NOT_REACHED) if slow else answer
 
@@ -353,7 +355,7 @@ class PlanEvictions:
         return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
 
     def _lost_replica(self) -> Refusal | None:
-        """Return the guard's reason why no extender is alive, or None if waiting may help.
+        """Return the guard's stop reason when no extender replica is alive, or None if waiting may help.
 
         Unlike the rail, the guard knows which replica held the plan.
         """

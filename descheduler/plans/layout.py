@@ -140,7 +140,7 @@ def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) 
 
 
 def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal | None:
-    """Return why a pending pod is not placed by a plan."""
+    """Return why a plan cannot place this pending pod, if there is a reason."""
     why = _state(pod, context.now) or scope.explained(pod)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
@@ -289,7 +289,7 @@ class ProblemLayout:
 
 
 def gangs(layout: ProblemLayout) -> tuple[Gang, ...]:
-    """Return the gangs that constrain the problem: those that need more than one pod placed."""
+    """Return the gangs that need more than one pod placed. Other gangs do not constrain the problem."""
     return tuple(
         Gang(name=str(need.group), members=layout.numbers(need.waiting), least=need.least)
         for need in _needs(layout)

@@ -81,7 +81,7 @@ class ExecutionResult:
         return self.end.overtaken and not self.evicted
 
 
-FAILED = PlanEnd(phase=PlanPhase.ABORTED, word="failed", reason="the descheduler failed while it carried out the plan")
+FAILED = PlanEnd(phase=PlanPhase.ABORTED, word="failed", reason="the descheduler failed while executing the plan")
 
 
 def aborted(stop_reason: StopReason) -> PlanEnd:

@@ -240,7 +240,7 @@ class PlanRun:
         )
 
     def _dropped(self, empty: Plan, stop_reason: StopReason) -> PlanningResult:
-        """Abort a blocking run's plan before it has entries."""
+        """Abort the plan of a blocking run while the plan is still empty."""
         deps = self.deps
         ended = closed(empty, PlanPhase.ABORTED, stop_reason.reason, at=deps.reader.now())
         found = deps.store.close(ended)
@@ -338,7 +338,7 @@ class Planner:
         if not observing and self.memory.recovery.stopped_by_hand(self.deps.reader.now()):
             return PlanningResult(outcome=RESTING, detail="an operator aborted a plan less than five minutes ago")
         if request.trigger == KEEP_ROOM and self.memory.recovery.room_plan_failed(self.deps.reader.now()):
-            return PlanningResult(outcome=RESTING, detail="a plan for room failed less than five minutes ago")
+            return PlanningResult(outcome=RESTING, detail="a plan for plan.keepRoom failed less than five minutes ago")
         ledger = self._ledger()
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
@@ -373,7 +373,7 @@ class Planner:
         if not switches.get(request.trigger, policy.plan.trigger != "off"):
             return PlanningResult(outcome=UNWANTED, detail=f"trigger {request.trigger} has been switched off")
         if request.trigger == RELIEF and self.deps.clock.monotonic() > good_until(request, policy):
-            return PlanningResult(outcome=OUTDATED, detail="the nodes to relieve were measured too long ago")
+            return PlanningResult(outcome=OUTDATED, detail="the measurements of the contended nodes are too old")
         return None
 
     def ready(self) -> bool:
@@ -409,7 +409,7 @@ class Planner:
         return result
 
     def _report_no_plan(self, result: PlanningResult, request: PlanRequest) -> None:
-        """Publish the reason why there is no plan in events and in the report, or clear an outdated reason."""
+        """Explain in events and in the report why there is no plan, or clear an outdated explanation."""
         deps = self.deps
         if result.outcome == NOTHING_PENDING:
             self._withdraw_no_plan()

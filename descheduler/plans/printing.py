@@ -23,7 +23,7 @@ from sources.kube.custom_resources import encode_plan_status
 PROOFS: Final[Mapping[Proof, str]] = {
     Proof.IMPROVED_PROVEN: "improved, proven optimal",
     Proof.IMPROVED: "improved, not proven optimal",
-    Proof.NOTHING_BETTER: "proven that nothing is better than doing nothing",
+    Proof.NOTHING_BETTER: "proven that no plan improves on the current placement",
     Proof.NOTHING_FOUND: "nothing better found within the time limit",
 }
 
@@ -47,7 +47,7 @@ class ObjectiveRow:
 
     @property
     def gap(self) -> float | None:
-        """How far the plan is from the bound."""
+        """The difference between the plan's value and the lower bound."""
         return None if self.bound is None else max(0.0, self.plan - self.bound)
 
 
@@ -94,7 +94,7 @@ def as_json(
     *,
     room: RoomDryRun | None = None,
 ) -> str:
-    """Return everything about an attempt as one JSON object."""
+    """Return the full result of a planning attempt as one JSON object."""
     built, solution = computed.built, computed.solution
     whole: dict[str, Any] = {
         "plan": [_entry(entry) for entry in computed.plan.entries] if computed.plan else [],
@@ -250,7 +250,7 @@ def _answer(computed: ComputedPlan, verdict: PendingExplanation | None) -> Itera
         pending = f"; {left} left pending" if left else ""
         yield f"{done}{pending}{f': {verdict}' if verdict else ''}"
     elif verdict or _why(computed):
-        unasked = "; no time was left to find out why" if left and verdict is None else ""
+        unasked = "; the time limit was reached before the cause was found" if left and verdict is None else ""
         yield f"no plan: {verdict or _why(computed)}{unasked}"
 
 

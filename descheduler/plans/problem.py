@@ -75,7 +75,7 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
 
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
-    """Return whether each node accepts pods. A node does not if its buoyancy is below the filter's threshold."""
+    """Return whether each node accepts new pods. Nodes with buoyancy below the filter's threshold do not."""
     least = layout.context.policy.buoyancy.filter_below
     standings = (measured.standings.get(node.name) for node in layout.rows.nodes)
     return tuple(standing is None or rate_node(standing, filter_below=least).below is None for standing in standings)
@@ -210,10 +210,13 @@ def _without_requests_of(placeholders: Collection[Pod], partition: PodPartition)
 
     Pods that cannot preempt the placeholders are fixed in place too.
     """
-    spare = {pod.uid: Refusal(PLACEHOLDER, f"{pod} only holds room, and may be preempted") for pod in placeholders}
+    spare = {
+        pod.uid: Refusal(PLACEHOLDER, f"{pod} is a placeholder for spare capacity and may be preempted")
+        for pod in placeholders
+    }
     fixed = spare | {
         pod.uid: Refusal(
-            PLACEHOLDER, f"{pod} has preemptionPolicy Never, and the plan counts on preempting placeholders"
+            PLACEHOLDER, f"{pod} has preemptionPolicy Never, but the plan relies on preempting placeholder pods"
         )
         for pod in partition.movable
         if not pod.preempts and pod.uid not in spare

@@ -50,7 +50,7 @@ class PlanRecovery:
     _trouble: str = ""
 
     def ready(self) -> bool:
-        """Return whether this process leads and has closed the plans left open by a predecessor or a failure."""
+        """Return whether this process is the leader and has closed all abandoned plans."""
         if not self.deps.leads():
             self._settled = False
             return False
@@ -126,7 +126,7 @@ class PlanRecovery:
         if not deps.leads():
             return False
         if left.plan is not None:
-            _LOG.info("cleared the slot, which held plan %s of %s", left.plan, left.holder)
+            _LOG.info("removed plan %s from the slot; it was held by %s", left.plan, left.holder)
         ends = [self._close(plan, cluster) for plan in unfinished if cluster is not None]
         done = {plan.uid: plan for plan in ends if plan is not None}
         self._recent = tuple(done.get(plan.uid, plan) for plan in plans)

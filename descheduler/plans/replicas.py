@@ -96,7 +96,7 @@ class Replicas:
         return self._looked_at is None or any(not one.renewed_within(LIVES_FOR, now=now) for one in self.live())
 
     def lacking(self, version: str) -> str | None:
-        """Return a message if there is no live replica or one does not obey this plan version."""
+        """Return a message if no replica is alive, or if one has not acknowledged this version of the plan."""
         live = self.live()
         if not live:
             return "no extender replica is alive"
@@ -118,7 +118,7 @@ class Replicas:
         return f"{_short(live[0].name)} dropped the plan"
 
     def sampled(self, version: str) -> str | None:
-        """Return a message if kube-scheduler did not offer a planned pod its node."""
+        """Return a message if kube-scheduler left a planned pod's target node out of the candidate nodes."""
         node = next((one.left_out for one in self.live() if one.plan == version and one.left_out), None)
         if node is None:
             return None
@@ -139,7 +139,9 @@ class Replicas:
         now, live = self._clock.monotonic(), self.live()
         unseen = next((one for one in live if not one.renewed_within(LIVES_FOR, now=now)), None)
         if unseen is not None:
-            return f"{_short(unseen.name)} was not seen to renew its Lease {'lately' if unseen.changed else 'yet'}"
+            return (
+                f"{_short(unseen.name)} has not been seen renewing its Lease {'recently' if unseen.changed else 'yet'}"
+            )
         with self._lock:
             obeyed = {name for name, plan in self._obeyed.items() if plan == _uid(version)}
         lost = obeyed - {one.name for one in live}
@@ -167,7 +169,7 @@ class Replicas:
 
 
 def _uid(version: str) -> str:
-    """Return a version's plan UID, so that a replica lost between two revisions still counts as lost."""
+    """Return the plan UID from a version string, so that replicas are tracked across revisions of a plan."""
     return version.partition("/")[0]
 
 

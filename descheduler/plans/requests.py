@@ -133,12 +133,12 @@ class PlanRequestQueue:
 
 @dataclass(frozen=True, slots=True)
 class StopOnRequest:
-    """The stop signal of optional solves, which yield to any waiting request."""
+    """A stop signal that interrupts an optional solve as soon as a plan request is queued."""
 
     queue: PlanRequestQueue
 
     def is_set(self) -> bool:
-        """Return whether the solve is cancelled, or another request waits."""
+        """Return whether the solve is cancelled or another request is queued."""
         return self.queue.is_set() or self.queue.waits
 
 
@@ -201,7 +201,7 @@ class Triggers:
         """Handle a watch event: a pod that becomes unschedulable is a scheduling failure.
 
         kube-scheduler updates the condition whenever its message changes; that does not count as a new failure. When
-        a pod frees room it tries the waiting ones again, often with the same message, although a plan may exist now.
+        capacity is freed, it retries pending pods, often with the same message, even if a plan is now possible.
         """
         if change.kind != cluster.PODS:
             return

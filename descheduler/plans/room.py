@@ -44,7 +44,7 @@ def build_for_room(
 
 
 def _held_by_lookalikes(context: EvictionContext, measured: LoadMeasurements) -> dict[str, Resources]:
-    """Return, by node, the requests that count as kept room but that this plan cannot preempt."""
+    """Return, by node, the requests of placeholder pods that hold spare capacity but cannot be preempted."""
     held: dict[str, Resources] = {}
     if context.policy.eviction.placeholder_room:
         free = {pod.uid for pod in find_placeholders(context, is_idle=measured.is_idle)}

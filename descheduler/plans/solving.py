@@ -162,7 +162,10 @@ class PlanSolver:
                 return (
                     built,
                     solution,
-                    Refusal(NO_SURGE, f"{stuck[0]} can move only by surging, which the solution does not allow"),
+                    Refusal(
+                        NO_SURGE,
+                        f"{stuck[0]} can only be moved by a surge, but the solution requires evicting it first",
+                    ),
                 )
             built = narrowings.pop(0)(built, stuck)
             left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
@@ -291,7 +294,7 @@ class PlannerState:
         self.recovery = PlanRecovery(self.deps)
 
     def learn(self, computed: ComputedPlan, *, again: bool = False) -> None:
-        """Count a solve, and remember its state unless it is to be solved again."""
+        """Update the solve metrics, and remember the cluster state unless it needs to be solved again."""
         solution = computed.solution
         if solution is None:
             return

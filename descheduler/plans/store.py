@@ -94,7 +94,7 @@ class PlanStore:
     def close(self, plan: Plan) -> Plan | None:
         """Write a plan's final status and return the finished plan; None if the outcome is unknown.
 
-        A final status written by another process wins. A deleted plan counts as closed as requested.
+        A final status written by another process wins. A deleted plan is treated as successfully closed.
         """
         try:
             self._noted(self._update(plan, {"status": custom_resources.encode_plan_status(plan)}), as_=plan)
@@ -255,7 +255,7 @@ class SlotKeeper:
         with self._lock:
             seen = self.read()
             if seen.plan is not None and seen.holder != self.holder:
-                raise SlotTaken(f"the slot holds the plan {seen.plan} of {seen.holder}")
+                raise SlotTaken(f"the slot already holds plan {seen.plan}, owned by {seen.holder}")
             self._put(replace(seen, plan=plan.name, plan_uid=plan.uid, revision=plan.revision, holder=self.holder))
 
     def renew(self) -> bool:
@@ -360,7 +360,9 @@ def _loss_reason(seen: PlanSlot) -> str:
         return "the slot was deleted"
     if seen.plan is None:
         return "another client emptied the slot"
-    return f"the slot names the plan {seen.plan}, revision {seen.revision}, of {seen.holder or 'an unknown holder'}"
+    return (
+        f"the slot now holds plan {seen.plan} (revision {seen.revision}), owned by {seen.holder or 'an unknown holder'}"
+    )
 
 
 def _emptied(slot: PlanSlot) -> PlanSlot:

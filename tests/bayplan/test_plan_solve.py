@@ -131,7 +131,7 @@ def test_without_a_policy_rails_have_their_defaults(snapshot: str) -> None:
 
     assert (found["plan"], found["fixed"]) == ([], {"ready-floor": 3})
     assert found["waiting"] == ["default/pod4"]
-    assert found["why"] == "proven that nothing is better than doing nothing"
+    assert found["why"] == "proven that no plan improves on the current placement"
 
 
 def test_a_masked_snapshot_gives_the_same_plan_under_other_names(tmp_path: Path, snapshot: str, policy: str) -> None:

@@ -71,7 +71,7 @@ def test_many_records_are_read_in_pages_of_one_version(server: ApiServer) -> Non
 def test_a_ledger_that_cannot_be_listed_is_unreadable(server: ApiServer, fault: Fail) -> None:
     server.faults.add(fault, method="GET", path=RECORDS)
 
-    with pytest.raises(LedgerUnreadable, match="the eviction records of bayplan-system cannot be read"):
+    with pytest.raises(LedgerUnreadable, match="the eviction records in namespace bayplan-system cannot be read"):
         keeper(server).read()
 
 
@@ -173,7 +173,7 @@ def test_our_own_unanswered_call_is_refunded_only_when_the_pod_still_runs_70_sec
     ledger.settle(ledger.read(), runs=runs(True))
 
     assert (early, states(server)["uid-web-0"]) == ("Unknown", "Refused")
-    assert ledger.read().records[0].answer == "refused: no answer, and the pod still runs 70 s later"
+    assert ledger.read().records[0].answer == "refused: no response, and the pod is still running 70 s later"
 
 
 def test_nothing_is_settled_on_a_pod_that_cannot_be_read(server: ApiServer, clock: ManualClock) -> None:
@@ -210,7 +210,7 @@ def test_a_record_whose_creation_gave_no_answer_was_never_called_for(server: Api
     ledger.settle(ledger.read(), runs=runs(True))
 
     assert states(server) == {"uid-web-0": "Refused"}
-    assert ledger.read().records[0].answer == "not called: creating the record got no response"
+    assert ledger.read().records[0].answer == "not called: the request to create the record got no response"
 
 
 def test_the_landing_and_the_outcome_do_not_undo_each_other(server: ApiServer) -> None:

@@ -222,7 +222,7 @@ def test_waiting_for_a_budget_does_not_outlast_the_reason() -> None:
     (line,) = site.process().run().decisions
 
     assert (line.kind, line.rail, site.witness.evicted) == (DecisionKind.REFUSED, "no-longer-proposed", {})
-    assert "current signals no longer justify the eviction" in line.message
+    assert "current signals no longer justify it" in line.message
     assert site.records()["web-0"]["state"] == "Refused"
     assert site.clock.monotonic() < 120
 

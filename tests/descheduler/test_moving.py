@@ -305,7 +305,7 @@ OBSTACLES = {
     "ResourceQuota small has no room for another pod: requests.cpu": lambda site: site.server.put(
         manifest("resourcequotas", name="small") | {"spec": {"hard": {"requests.cpu": "150m"}}}
     ),
-    "may not patch pods in default": lambda site: setattr(site, "rights", rights("descheduler")),
+    "lacks permission to patch pods in default": lambda site: setattr(site, "rights", rights("descheduler")),
     "a dry run of the patch failed: 403": lambda site: site.server.faults.add(
         Fail(Failure(403, "Forbidden", "denied")), method="PATCH", path=POD
     ),

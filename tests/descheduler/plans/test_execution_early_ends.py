@@ -54,7 +54,7 @@ def test_slot_of_another_process_stops_a_plan() -> None:
 
     result = process.attempt()
 
-    assert (result.outcome, result.detail) == ("Aborted", "the slot holds the plan other of b")
+    assert (result.outcome, result.detail) == ("Aborted", "the slot already holds plan other, owned by b")
     assert site.slot().plan == "other"
 
 

@@ -33,7 +33,7 @@ def test_process_that_fails_on_the_way_closes_its_plan() -> None:
     with pytest.raises(LookupError):
         process.attempt()
 
-    assert site.plan().reason == "the descheduler failed while it carried out the plan"
+    assert site.plan().reason == "the descheduler failed while executing the plan"
     released(site)
     with process.gate.single() as refusal:
         assert refusal is None

@@ -51,7 +51,7 @@ def test_slot_that_was_taken_late_stops_one_plan_and_no_other() -> None:
     assert process.planner.ready()
     late_slot(site, Plan(name="closed", uid="u"))
 
-    assert process.attempt().detail == "the slot holds the plan closed of dead"
+    assert process.attempt().detail == "the slot already holds plan closed, owned by dead"
     assert site.evictions() == []
     assert process.attempt().outcome == "Completed"
     released(site)

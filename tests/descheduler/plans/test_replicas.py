@@ -33,7 +33,7 @@ def test_lease_that_was_just_found_counts_as_living_but_proves_nothing(server: A
     replicas.look()
 
     assert replicas.lacking("u/1") is None
-    assert replicas.silent("u/1") == "replica one was not seen to renew its Lease yet"
+    assert replicas.silent("u/1") == "replica one has not been seen renewing its Lease yet"
     assert replicas.unsure()
 
 

@@ -16,7 +16,7 @@ PHASES = (PlanPhase.INSTALLING, PlanPhase.EVICTING, PlanPhase.REALISING)
 WORDS = {
     "slot deleted": ("slot", "the slot was deleted"),
     "slot emptied": ("slot", "another client emptied the slot"),
-    "slot taken": ("slot", "the slot names the plan other, revision 1, of b"),
+    "slot taken": ("slot", "the slot now holds plan other (revision 1), owned by b"),
     "plan deleted": ("plan", "the plan was deleted"),
     "plan made again": ("plan", "the plan was deleted"),
     "plan changed": ("plan", "another client edited the plan's pods or nodes"),

@@ -167,7 +167,7 @@ WAYS: Final = {
     ),
     "what was measured is old": Way(
         "stale-decision",
-        "measured more than",
+        "measurements of the contended nodes are more than",
         lambda site, _: site.wait(61),
         EVICTION,
         site=relief,
@@ -189,7 +189,7 @@ WAYS: Final = {
         end=PlanPhase.TIMED_OUT,
         idle=True,
     ),
-    "it breaks down": Way("failed", "the descheduler failed while it carried out the plan", crash, EVICTION),
+    "it breaks down": Way("failed", "the descheduler failed while executing the plan", crash, EVICTION),
     "its creation is not confirmed": Way(
         "unconfirmed",
         "the plan could not be created: ",

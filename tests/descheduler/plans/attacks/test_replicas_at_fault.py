@@ -72,7 +72,7 @@ def test_change_that_was_not_seen_as_it_happened_proves_no_life(
     replicas.look()
 
     assert replicas.lacking("u/1") is None
-    assert replicas.silent("u/1") == "replica one was not seen to renew its Lease lately"
+    assert replicas.silent("u/1") == "replica one has not been seen renewing its Lease recently"
     assert replicas.unsure()
 
 
