@@ -66,7 +66,7 @@ def settings(**eviction):
         (reject, "policy-rejected", "eviction.pasued"),
         (may_evict_in, "no-right-to-evict", "pods/eviction in the namespace default"),
         (signals(failed={"cpu.node": "connection refused"}), "blind", "connection refused"),
-        (signals(nodes={"n1": 0.2}), "blind", "coverage: 25%"),
+        (signals(nodes={"n1": 0.2}), "blind", "coverage: only 25%"),
         (signals(remembers=15), "blind", "no-history"),
         (hot_for_a_minute(before=None), "blind", "no-history: n1 is hot, but was not measured"),
         (hot_for_a_minute(before=0.2), "acting", "eviction.mode is enforce"),

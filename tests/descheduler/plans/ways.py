@@ -180,7 +180,7 @@ WAYS: Final = {
         INSTALLING,
         end=PlanPhase.TIMED_OUT,
     ),
-    "nobody is bound": Way("timed-out", "pods of ReplicaSet", end=PlanPhase.TIMED_OUT, idle=True),
+    "nobody is bound": Way("timed-out", "0 of 1 pod of ReplicaSet", end=PlanPhase.TIMED_OUT, idle=True),
     "a node is not offered": Way(
         "timed-out",
         "; kube-scheduler did not offer n2; if it samples nodes, set percentageOfNodesToScore: 100, or plan.nominate",
