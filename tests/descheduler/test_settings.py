@@ -21,7 +21,7 @@ from tests.builders import NOW
 from tests.descheduler.builders import landed, make_policy, make_record
 from tests.descheduler.scripted import At, ScriptedSignals
 from tests.descheduler.site import CPU, EXTENDER, OWN, WIDE, Site
-from tests.raw import raw_claim, raw_volume
+from tests.raw import raw_claim, raw_stateful_set, raw_volume
 
 SLO: Final = {"name": "p99", "selector": {}, "indicator": "p99", "age": "p99_age", "atMost": 0.2, "window": "60s"}
 BASE: Final[Raw] = {
@@ -100,6 +100,14 @@ def second_web(site: Site) -> None:
     """Put another replica of `web` on n1 and two more beside."""
     site.add("web", "n1", "rest", "rest", "rest", "n1")
     site.signals.pods_use = {**site.signals.pods_use, "default/web-4": 1.1}
+
+
+def database(site: Site) -> None:
+    """Let a StatefulSet's pod use most of n1."""
+    site.place = lambda pod: "n1" if pod["metadata"]["name"] == "db-0" else "rest"
+    site.server.put(raw_stateful_set("db"))
+    site.clock.advance(600)
+    site.signals.pods_use = {**site.signals.pods_use, "default/db-0": 1.5}
 
 
 def never_placed(site: Site) -> None:
@@ -198,6 +206,8 @@ SCENARIOS: Final = (
         values=({}, {"all": True}),
         prepare=edit("pods", "web-0", {"spec": {"volumes": [{"name": "tmp", "emptyDir": {}}]}}),
     ),
+    Scenario(setting="eviction.moveCost", values=({}, {"claims": 3}), prepare=claimed),
+    Scenario(setting="eviction.statefulSetsForLoad", values=("always", "opt-in"), prepare=database),
     Scenario(setting="eviction.protectedNamespaces", values=([], ["default"])),
     Scenario(setting="eviction.retryFor", values=("0s", "10m"), prepare=busy),
     Scenario(

@@ -486,7 +486,10 @@ def test_malformed_pod_raises_nothing_else(path: tuple[Any, ...], odd: Any, lean
     ("raw", "text"),
     [
         ("text", "an object without metadata: TypeError"),
-        (raw_pod(spec__containers=[{"resources": {"requests": {"cpu": "lots"}}}]), "shop/web-0: QuantityError: 'lots'"),
+        (
+            raw_pod(spec__containers=[{"resources": {"requests": {"cpu": "lots"}}}]),
+            "shop/web-0: QuantityError: invalid quantity 'lots'",
+        ),
         (raw_pod(metadata__namespace=None, spec=None), "web-0: KeyError: 'spec'"),
     ],
     ids=["no object", "quantity", "spec missing"],

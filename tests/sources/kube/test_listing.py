@@ -85,7 +85,7 @@ def test_malformed_object_is_skipped_and_named(api: ApiServer, caplog: pytest.Lo
     listed = list_kind(api, listing.NODES)
 
     assert "odd" not in listed.values
-    assert "QuantityError: 'lots'" in listed.skipped["odd"]
+    assert "QuantityError: invalid quantity 'lots'" in listed.skipped["odd"]
     assert "1 malformed nodes skipped: odd: QuantityError" in caplog.text
 
 
