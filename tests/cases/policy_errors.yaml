@@ -757,3 +757,18 @@
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
   - "p.yaml:3: plan.maxHeld: with 0, 'hold: all' acts like 'hold: reservations'"
+
+- name: two profiles of one scheduler
+  body: |
+    scheduler:
+      profiles:
+      - schedulerName: batch
+      - schedulerName: batch
+  errors:
+  - "p.yaml:6: scheduler.profiles[1].schedulerName: expected one profile for each scheduler, got 'batch' twice"
+
+- name: excluding every node
+  body: |
+    scope: {excludeNodes: [{}]}
+  errors:
+  - "p.yaml:3: scope.excludeNodes[0]: expected matchLabels or matchExpressions, got an empty selector, which matches every node"

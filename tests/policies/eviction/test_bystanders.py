@@ -108,3 +108,7 @@ def test_relief_is_asked_only_for_a_pod_that_suffices():
     (found,) = outcomes([HOG, (replace(large, name="large"), 0.2), *rest])
 
     assert without_destination(found) == (large.uid,)
+
+
+def test_set_needs_no_room_if_destinations_are_not_checked():
+    assert chosen(outcomes(small(3, cpu=2500), others=3.2, destination="off")) == [("w0", "n2")]

@@ -86,3 +86,19 @@ def test_veto_on_the_placeholder_stops_an_eviction_that_was_decided():
     assert outcome.victim.candidate.evidence[PREEMPTS] == -10
     assert recheck(outcome.victim, situation(web), STANDINGS, {"n1"}) is None
     assert recheck(outcome.victim, situation(web, VETOED), STANDINGS, {"n1"}).rail == "no-destination"
+
+
+def test_pod_cannot_take_the_room_of_a_placeholder_of_its_own_priority():
+    web = make_replicas(nodes=["n1"] * 3)
+    low = replace(web[0], priority=SPARE.priority, pauses=True)
+
+    assert chosen(choose([make_proposal(low)], situation((low, *web[1:])), STANDINGS, {"n1"})) == []
+
+
+def test_eviction_decided_for_free_room_stops_when_a_placeholder_takes_it():
+    web = make_replicas(nodes=["n1"] * 3)
+    (outcome,) = choose([make_proposal(web[0])], situation(web, replace(SPARE, node=None)), STANDINGS, {"n1"})
+
+    refusal = recheck(outcome.victim, situation(web), STANDINGS, {"n1"})
+
+    assert str(refusal) == "no-destination: n2 no longer has enough free capacity"

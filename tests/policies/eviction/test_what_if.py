@@ -8,12 +8,14 @@ from policies.eviction import what_if
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAILS, Rail
 from policies.eviction.what_if import EvictionCase, judge_eviction, nearest_changes
+from policies.model.scope import Namespaces, Scope
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState, Refusal
 from policies.values.pods import NodeVolume
-from tests.builders import NOW, make_pod
+from tests.builders import NOW, make_node, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_record, make_slo, steady
 from tests.policies.scoring.histories import make_grid
+from tests.policies.situations import make_standings
 
 UID = "uid-web-0"
 VETOES = {"bayplan.dev/no-evict": "true", "karpenter.sh/do-not-evict": "true", "karpenter.sh/do-not-disrupt": "false"}
@@ -91,3 +93,66 @@ def test_a_node_without_signals_is_not_taken_for_idle(load, proposed):
 def test_the_mount_paths_that_would_release_a_volume_are_named():
     case = make_case(local_storage=("work",), node_volumes=(NodeVolume(name="work", mounts=("/srv/{a}", "/work")),))
     assert leaves(case)["eviction.discardEmptyDirs.matching lists /srv/{a}, /work"] == ()
+
+
+def changed(case, **changes):
+    return replace(case, context=replace(case.context, **changes))
+
+
+@pytest.mark.parametrize(
+    ("replicas", "read", "annotations", "obstacles"),
+    [
+        pytest.param(3, True, {}, set(), id="evictable"),
+        pytest.param(1, True, {}, {"bystander"}, id="last replica"),
+        pytest.param(1, False, {}, set(), id="workload not read"),
+        pytest.param(1, False, VETOES, {"bystander"}, id="workload not read, veto"),
+    ],
+)
+def test_a_small_pod_may_go_only_if_its_neighbour_could_follow(replicas, read, annotations, obstacles):
+    api = (make_pod(f"api-{at}", workload="api", annotations=annotations) for at in range(replicas))
+    given = Given(scores={"cpu": {"n1": steady(1.3)}}, pods=[*(make_pod(f"web-{at}") for at in range(3)), *api])
+    cluster = given.cluster()
+    workloads = {ref: one for ref, one in cluster.workloads.items() if read or ref.name == "web"}
+    context = EvictionContext(cluster=replace(cluster, workloads=workloads), policy=given.policy, observing=False)
+    use = {"cpu": make_grid({"default/web-0": [0.4], "default/api-0": [0.3]})}
+    case = EvictionCase(context=context, history=given.history(), pod_use=use, measured=("n1",))
+
+    assert judge_eviction(case, UID).obstacles == obstacles
+
+
+@pytest.mark.parametrize(("cpu", "destination"), [(4000, None), (0, "n2")])
+def test_recorded_usage_counts_only_if_the_node_has_a_capacity(cpu, destination):
+    case = replace(make_case(), history=None, standings=make_standings(n1=4.6, n2=0.1), use={"cpu": {UID: 3.9}})
+    nodes = {"n1": make_node("n1", cpu=cpu), "n2": make_node("n2")}
+    case = changed(case, cluster=replace(case.context.cluster, nodes=nodes), policy=make_policy("cpu"))
+
+    assert judge_eviction(case, UID).destination == destination
+
+
+def test_no_change_releases_a_bare_pod():
+    assert leaves(replace(make_case(owner=None), history=None)) == {}
+
+
+def test_an_slo_without_readings_is_not_varied():
+    case = make_case(load=0.8)
+
+    assert leaves(replace(case, history=replace(case.history, slos={}))) == {"cpu on n1 stays 26% higher": ()}
+
+
+def test_a_threshold_that_is_off_is_not_varied():
+    case = changed(
+        make_case(load=0.5, slack=-1), policy=make_policy("cpu", slos=[make_slo()], only_if_node_below="off")
+    )
+
+    found = leaves(case)
+
+    assert found["eviction.minReadyReplicas is 3"] == ("ready-floor",)
+    assert not any("onlyIfNodeBelow" in change for change in found)
+
+
+def test_a_namespace_that_is_not_included_can_be_added():
+    policy = make_policy("cpu", scope=Scope(namespaces=Namespaces(include=("shop",))))
+
+    assert leaves(changed(replace(make_case(), history=None), policy=policy)) == {
+        "default is added to scope.namespaces.include": ()
+    }

@@ -17,7 +17,7 @@ from policies.feasibility.occupancy import (
     why_attach_limits_unknown,
 )
 from policies.values import cluster
-from policies.values.pods import PodTerm
+from policies.values.pods import Constraints, PodTerm
 from policies.values.volumes import ATTACHMENTS, Attachment, Claim, CsiNode, StorageClass, Volume, VolumeAttachment
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.feasibility.places import HOST, labelled
@@ -149,3 +149,14 @@ def test_namespace_with_unknown_labels_matches_only_when_assumed_to() -> None:
 
     assert index.matching(term) == index.spoken_of(term) == (ours,)
     assert index.matching(term, assume_unknown=True) == index.feared_by(term) == (ours, unknown)
+
+
+@pytest.mark.parametrize("selector", [labelled(app="web"), labelled()], ids=["by label", "every pod"])
+def test_removed_pod_no_longer_opposes_others(selector) -> None:
+    constraints = Constraints(anti_affinity=(PodTerm(HOST, selector, frozenset({"default"})),))
+    pods = [make_pod(name, constraints=constraints) for name in ("web-0", "web-1")]
+    index = PodIndex(make_cluster([], pods), pods)
+
+    index.remove(pods[0])
+
+    assert [group.pods for group in index.opposing(make_pod("new"))] == [[pods[1]]]

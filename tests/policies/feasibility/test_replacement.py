@@ -10,6 +10,8 @@ from sources.kube.decode_pods import decode_pod
 from sources.kube.workloads import assemble_cluster, decode_replica_set
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import ADAPTER, Snapshot, dump_snapshot, snapshot_of
+from tests.builders import make_cluster, make_pod
+from tests.policies.feasibility.places import labelled
 
 GPU = "nvidia.com/gpu"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
@@ -167,3 +169,14 @@ def test_a_masked_snapshot_gives_the_same_replacement_and_no_name():
 
     assert (made.requests["cpu"], len(made.constraints.node_selector)) == (4100, 1)
     assert b"secret" not in saved
+
+
+def test_a_bare_pod_keeps_its_size_and_is_spread_by_its_own_labels():
+    pod = make_pod(owner=None)
+    profile = {"schedulerName": pod.scheduler_name, "defaultConstraints": [BY_HOST]}
+    replacements = Replacements(make_cluster(pods=[pod]), Scheduler.model_validate({"profiles": [profile]}))
+
+    made = replacements.of(pod)
+
+    assert made.requests == pod.requests
+    assert [one.selector for one in made.constraints.spread] == [labelled(app="web")]

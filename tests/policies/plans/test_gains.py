@@ -8,12 +8,19 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.plans.end_state import check_end_state
-from policies.plans.gains import NOBODY, check_absent_pods, left_by_itself, still_wanted, why_step_is_needless
+from policies.plans.gains import (
+    NOBODY,
+    check_absent_pods,
+    gang_needs,
+    left_by_itself,
+    still_wanted,
+    why_step_is_needless,
+)
 from policies.plans.progress import progress
 from policies.plans.reservations import remaining_counts
 from policies.values.cluster import Cluster
 from policies.values.plans import Plan, PlanEntry
-from policies.values.pods import Group, Owner
+from policies.values.pods import Group, Owner, Phase
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
 from tests.policies.plans.test_validation_steps import step
@@ -380,3 +387,13 @@ def test_nobody_makes_room_for_a_gang_that_has_lost_a_pod() -> None:
     assert said(with_pods(the_paper(), big)) == (
         "plan-absent: PodGroup default/train needs 2 more pods at once to start, but only 1 can be placed"
     )
+
+
+@pytest.mark.parametrize(("state", "least"), [({}, 2), ({"terminating": True}, 3), ({"phase": Phase.FAILED}, 3)])
+def test_gang_member_that_is_leaving_does_not_count_as_placed(state: dict[str, Any], least: int) -> None:
+    groups = (Group(kind="PodGroup", namespace="default", name="train", minimum=3),)
+    waiting = [make_pod(f"train-{at}", node=None, groups=groups) for at in range(3)]
+
+    (need,) = gang_needs(waiting, make_cluster(pods=[*waiting, make_pod("old", groups=groups, **state)]))
+
+    assert need.least == least

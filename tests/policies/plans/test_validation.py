@@ -6,12 +6,16 @@ from typing import Any
 
 import pytest
 
+from policies.model.scope import Scope, Selector
+from policies.plans.validation import check_room_plan
 from policies.values.cluster import Cluster
+from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Phase
 from tests.builders import make_cluster, make_node, make_pod, make_resources, make_workload
+from tests.policies.eviction.rails.test_order import make_plan_policy
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_pods
 from tests.policies.plans.under_way import GONE
-from tests.policies.plans.validity import BARE, changed, said
+from tests.policies.plans.validity import BARE, changed, said, situation_of
 
 
 def test_the_papers_plan_is_valid() -> None:
@@ -118,3 +122,26 @@ def test_what_could_not_be_read_is_unknown(kind: str) -> None:
     blind = replace(the_paper(), unreadable={kind: "403"})
 
     assert said(the_papers_plan(), blind) == f"unreadable: {kind} could not be read: 403"
+
+
+def test_move_to_an_excluded_node_is_refused() -> None:
+    scope = Scope(exclude_nodes=(Selector(match_labels={"kubernetes.io/hostname": "n1"}),))
+    policy = make_plan_policy().model_copy(update={"scope": scope})
+
+    assert said(the_papers_plan(), the_paper(), policy) == (
+        "plan-node: n1, the target of default/web-2, is left out (matches scope.excludeNodes)"
+    )
+
+
+def test_plan_that_preempts_is_refused_once_an_ordinary_pod_has_that_priority() -> None:
+    assert said(the_papers_plan(preempts_up_to=-10), changed("api-0", priority=-10)) == (
+        "plan-drift: the plan may preempt pods up to priority -10, but some are no longer placeholders"
+    )
+
+
+def test_plan_for_room_may_only_move_pods() -> None:
+    plan = make_plan(the_paper(), evict=["web-2"], trigger=KEEP_ROOM)
+
+    assert str(check_room_plan(plan, situation_of(the_paper()))) == (
+        "room-limits: a keepRoom plan may only move pods, but would evict default/web-2"
+    )

@@ -42,6 +42,7 @@ from policies.values.formatting import (
         (format_quantity, ["cpu", 2000], "2"),
         (format_quantity, ["memory", 3 * 2**29], "1.5Gi"),
         (format_quantity, ["memory", 1000 * 2**20], "1000Mi"),
+        (format_quantity, ["memory", 512], "512"),
         (format_quantity, ["nvidia.com/gpu", 2048], "2048"),
         (format_count, [1, "pod"], "1 pod"),
         (format_count, [0, "pod"], "0 pods"),

@@ -9,12 +9,12 @@ import pytest
 
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
-from policies.eviction.rules.departures import evidence, pod_scores_in, possible_departures, read_ledger
+from policies.eviction.rules.departures import departed_loads, evidence, pod_scores_in, possible_departures, read_ledger
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Traces
-from tests.builders import make_cluster, make_pod
+from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_record, make_slo, rails, steady, victims
 from tests.policies.scoring.histories import NOW, STEP, Series, make_grid, make_times
 
@@ -184,3 +184,11 @@ def test_whose_samples_tell_of_load_that_is_gone() -> None:
         True,
         True,
     ]
+
+
+def test_load_on_a_deleted_node_is_left_out() -> None:
+    traces, signal = make_traces({GONE: FADING}, batch="n1 deleted"), POLICY.signals.resources["cpu"]
+
+    ((name, load),) = departed_loads(traces, make_cluster([make_node("n1")]), resource="cpu", signal=signal)
+
+    assert (name, load.node, list(load.scores)) == (GONE, "n1", pytest.approx([0.4, 0.4, 0.4, 0.3]))
