@@ -65,7 +65,7 @@ class WorkingPlan:
         """Return `price`, capped at what remains of the plan's disruption limit."""
         if self._limit is None:
             return price
-        return min(price, max(0, self._limit - self._disruptions) * int(self.tables.weight.max()))
+        return min(price, max(0, self._limit - self._disruptions) * int(self.tables.weight.max(initial=0)))
 
     def mark(self) -> int:
         """Return a checkpoint for `undo`."""

@@ -121,6 +121,10 @@ def test_stops_before_the_next_pod_when_it_is_told_to(tier: int) -> None:
     assert filled(problem, Options(), asked=[True, False]) == (0, None)
 
 
+def test_problem_without_pods_has_the_empty_plan_under_a_limit() -> None:
+    assert filled(make_problem([], SITES, max_disruptions=0), Options(), evicting=True) == ()
+
+
 @given(problems(), options(0.1))
 def test_every_plan_keeps_every_rule(problem: Problem, allowed: Options) -> None:
     assert check(problem, filled(problem, allowed, evicting=True), allowed) == ()
