@@ -179,7 +179,7 @@ class Gauges(Collector):
         room = self._memory.room.kept
         places = GaugeMetricFamily(
             "bayplan_extender_room_places",
-            "Spare capacity in pods for each plan.keepRoom entry: requested (wanted) and reserved (kept).",
+            "Pods to keep room for, by plan.keepRoom entry: configured (state=wanted) and reserved (state=kept).",
             labels=["entry", "requests", "state"],
         )
         for index, (entry, count) in enumerate(zip(room.entries, room.counts, strict=True)):

@@ -357,8 +357,7 @@ def _scaled(grid: Grid, row: str, percent: int) -> Grid:
 
 
 def _scale_node(resource: str, node: str, case: EvictionCase, percent: int) -> EvictionCase:
-    if case.history is None:
-        return case
+    assert case.history is not None  # noqa: S101  # narrows the type
     readings = case.history.resources[resource]
     resources = {**case.history.resources, resource: replace(readings, node=_scaled(readings.node, node, percent))}
     return replace(case, history=replace(case.history, resources=resources))

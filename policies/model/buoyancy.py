@@ -25,8 +25,9 @@ class Buoyancy(Section):
     deschedule_below: Number = Field(
         default=0.0,
         le=1,
-        description="A node with less headroom is oversubscribed, and heavy users of its contested resource become "
-        "candidates. At most `filterBelow`. Default 0: demand exceeds capacity.",
+        description="A node whose headroom is below this value is oversubscribed, and the heaviest users of its "
+        "contested resource may be evicted. Must not exceed `filterBelow`. Default 0, so that this happens only when "
+        "demand exceeds capacity.",
     )
     deschedule_after: Seconds = Field(
         default=180.0,

@@ -277,8 +277,8 @@ class Eviction(Section):
     )
     net_gain: Literal["required", "off"] = Field(
         default="required",
-        description="Whether a move must leave both nodes less loaded than the busier one was. `off` is the paper's "
-        "rule. Default `required`; otherwise the problem only moves.",
+        description="Whether a move must leave both nodes less loaded than the busier one was. With `off`, as in the "
+        "preset `paper`, a move may just shift the overload to another node. Default `required`.",
     )
     min_relief: Share = Field(
         default=0.5,
