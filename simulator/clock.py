@@ -123,7 +123,7 @@ class CooperativeThreads:
         turn.sleep()
 
     def poll(self, ready: Callable[[], bool], *, every: float, at_most: float) -> None:
-        """Suspend the calling cooperative thread until `ready()` is true.
+        """Suspend the calling cooperative thread until `ready()` is true, or for `at_most` seconds.
 
         The clock evaluates `ready` itself, which avoids switching threads for each check.
         """
@@ -154,7 +154,7 @@ class CooperativeEvent(threading.Event):
         self._turns = turns
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Yield for `timeout` seconds, unless the event is already set."""
+        """Suspend the calling thread for `timeout` virtual seconds, unless the event is already set."""
         if timeout is None:
             raise ValueError("wait() needs a timeout: on virtual time it would block forever")
         if not self.is_set():

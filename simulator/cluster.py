@@ -133,7 +133,8 @@ class SimulatedCluster:
     def set_second_scheduler(self, *, running: bool) -> None:
         """Start or stop bayplan-scheduler. While it is stopped, its Lease is not renewed.
 
-        It is simulated by restarting kube-scheduler with or without that additional scheduler name.
+        There is no second process: kube-scheduler is restarted, and also schedules the pods of bayplan-scheduler if
+        `running` is true.
         """
         self.server.leave(self.kube_scheduler)
         self.kube_scheduler = KubeScheduler(
@@ -178,7 +179,7 @@ class SimulatedCluster:
     def throttle(self, seconds: float, *, user: str = "*", path: str = "*") -> None:
         """Reject matching API calls with 429 for `seconds`.
 
-        The services' user names are `descheduler` and `extender-0`.
+        `user` and `path` are `fnmatch` patterns. Bayplan calls the API as the users `descheduler` and `extender-0`.
         """
         fault = Fail(too_many_requests())
         self.server.faults.add(fault, user=user, path=path, times=math.inf)

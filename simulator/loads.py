@@ -77,9 +77,9 @@ class NodeDemand:
 
 @dataclass
 class DemandModel:
-    """The demand of every pod over time: its workload's profile, a per-pod oscillation, and surges.
+    """The demand of every pod over time: the profile of its workload, a per-pod oscillation, and load spikes.
 
-    `surges` holds extra demand by a pod's `namespace/name`.
+    `surges` maps a pod's `namespace/name` to the extra demand of its load spike.
     """
 
     profiles: Mapping[str, Profile] = field(default_factory=dict)

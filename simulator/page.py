@@ -1,4 +1,4 @@
-"""Record frames of a simulated cluster, and write them as a self-contained HTML page with a time slider."""
+"""Records snapshots (frames) of a simulated cluster, and writes them as a standalone HTML page with a time slider."""
 
 import threading
 from collections import Counter
@@ -29,7 +29,7 @@ _OUTCOME_KEYS: Final = ("id", "kind", "answer", "outcome")
 class PageRecorder:
     """Collects the frames of one run, starting at the current time. It writes nothing to the cluster.
 
-    Headroom and slack are computed with the installed policy or, without Bayplan, with the YAML text `policy`.
+    Headroom and slack are computed with the installed policy. If Bayplan is not installed, `policy` (YAML) is used.
 
     Raises:
         ValueError: there is neither an extender nor a policy.
@@ -124,7 +124,7 @@ def _encodable(text: str) -> str:
 
 
 class _VersionedRows:
-    """Rows that rarely change. Each version is stored once, with its validity period (`from` and `until`)."""
+    """The history of table rows that rarely change. Each version of a row is stored once, with `from` and `until`."""
 
     def __init__(self) -> None:
         self.versions: list[Json] = []

@@ -1,4 +1,4 @@
-"""A simulated Prometheus: periodic scrapes with lag, noise and gaps, served to the services' own readers.
+"""A simulated Prometheus: periodic scrapes with lag, noise and gaps, served to Bayplan's real signal readers.
 
 No PromQL is evaluated. A query is recognized by its text in the policy and answered with the simulated metric of the
 same name, such as `cpu.node`. This way any policy's queries work, and the real code handles ages, gaps and staleness.
@@ -53,7 +53,10 @@ class SimulatedScrape:
     _vectors: dict[str, tuple[list[str], Floats]] = field(default_factory=dict, init=False, compare=False, repr=False)
 
     def vector(self, metric: str) -> tuple[list[str], Floats]:
-        """Return the objects and samples of a metric. The result is cached, as hundreds of queries read each scrape."""
+        """Return the names of the measured objects and their samples of a metric.
+
+        The result is cached, because hundreds of queries read each scrape.
+        """
         if metric not in self._vectors:
             row = self.values.get(metric, {})
             self._vectors[metric] = [*row], np.fromiter(row.values(), np.float64, len(row))
@@ -292,11 +295,10 @@ class SimulatedPrometheus:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _QuerySpec:
-    """Describes how to answer a named query, with either a metric's mean over `window` or its sample age.
+    """How to answer a named query: with the mean of `metric` over `window` or, if `age` is set, with its sample age.
 
-    A `window` of 0 selects the newest sample.
-
-    `labels` returns the labels by which the policy identifies a series' node, pod or workload.
+    A `window` of 0 selects the newest sample. `labels` turns the name of a node, pod or workload into the series labels
+    that the policy expects.
     """
 
     metric: str
@@ -380,7 +382,7 @@ class SequentialQueries:
 
 
 def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider, clock: Clock) -> PrometheusReader:
-    """Return the services' real signal reader, connected to the simulated Prometheus."""
+    """Return Bayplan's real signal reader, connected to the simulated Prometheus."""
     source = SimulatedPrometheus(policy, scraper)
     return PrometheusReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
 

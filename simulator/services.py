@@ -38,8 +38,8 @@ _SOLVE_TIME_LIMIT: Final = 120.0  # real-time limit of a solve in seconds, enoug
 class SolvePace:
     """How long a simulated solver run takes.
 
-    `seconds` is its duration in virtual time, and `effort` is its search budget in deterministic seconds. If `resident`
-    is set, the solver runs in a worker process.
+    `seconds` is its duration in virtual time, and `effort` is its search budget in CP-SAT's deterministic time, which
+    is the same on every machine. If `resident` is set, the solver runs in a worker process.
     """
 
     seconds: float = 1.0
@@ -64,7 +64,7 @@ def own_pod(name: str) -> Raw:
 class WatchPollTrigger:
     """Decides when to poll watches: after a write, or once a second otherwise.
 
-    Writes to Leases, events and reports do not trigger a poll, and are picked up by the next one.
+    Writes to Leases, events and reports do not trigger a poll, so they are seen only at the next poll.
     """
 
     def __init__(self, server: ApiServer) -> None:
@@ -118,7 +118,7 @@ class SimulatedExtender:
 class SimulatedDescheduler:
     """One descheduler process, whose cycle and plan loops run as cooperative threads on virtual time.
 
-    `name` is its user in the call log and in fault patterns; two processes need two names.
+    `name` is its API user name, which appears in the call log and in fault patterns. Give each process its own name.
     """
 
     def __init__(
@@ -217,7 +217,7 @@ class PacedSolver:
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
         """Solve the problem, then wait in virtual time.
 
-        If the solver reports its `search` time, the wait is proportional to the share of the effort that it used.
+        If the solver reports its `search` time, the wait shrinks to the share of `effort` that the search used.
         """
         share = min(1.0, options.time_limit / self.seconds) if self.seconds else 1.0
         repeatable = replace(options, deterministic=self.effort * share, time_limit=_SOLVE_TIME_LIMIT)

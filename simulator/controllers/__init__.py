@@ -1,4 +1,4 @@
 """Simulated Kubernetes controllers, kubelets and a minimal scheduler.
 
-Each is triggered by a change but reconciles against the current state, so it may run late.
+A change triggers a controller, which then reconciles against the current state. A delayed reaction is therefore safe.
 """

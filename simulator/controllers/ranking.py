@@ -21,7 +21,10 @@ def ready_since(pod: Raw) -> float | None:
 
 
 def in_deletion_order(pods: Iterable[Raw], *, related: Iterable[Raw], now: float) -> list[Raw]:
-    """Sort pods in the order in which they would be deleted. `related` holds the active pods of all revisions."""
+    """Sort pods in the order in which a ReplicaSet would delete them.
+
+    `related` holds the active pods of all revisions of the workload. It is used to prefer pods that share a node.
+    """
     per_node = Counter(pod["spec"].get("nodeName") for pod in related)
 
     def rank(pod: Raw) -> tuple[bool, int, bool, int, int]:

@@ -32,9 +32,9 @@ class DisruptionController:
     """Keeps each PDB's `disruptionsAllowed` up to date as the pods in its namespace change."""
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Recompute the PDBs that select a changed pod, or all in the namespace if a workload or PDB changed.
+        """Recompute the PDBs that select a changed pod. If a workload or PDB changed, recompute all in its namespace.
 
-        PDBs with `disruptedPods` are always recomputed, because those entries expire.
+        PDBs with `disruptedPods` are always recomputed, because the entries of that field expire.
         """
         if change.kind not in _PDB_INPUT_KINDS or (change.kind is not PODS and not _changes_spec(change)):
             return

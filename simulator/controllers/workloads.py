@@ -333,7 +333,7 @@ class StatefulSets:
     def _revision(self, owner: Raw) -> str:
         """Return the revision of a StatefulSet's current template.
 
-        The first template seen is assigned the revision that is already in the status.
+        If the status already names an `updateRevision`, the first template seen under that revision keeps the name.
         """
         uid, template = owner["metadata"]["uid"], owner["spec"]["template"]
         named = (owner.get("status") or {}).get("updateRevision")

@@ -79,7 +79,7 @@ class Connection:
         return self._server.watches.events(opened, timeout)
 
     def _review(self, review: Raw) -> Raw:
-        """Return the status of this user's self-review request. Reviews are neither stored nor logged."""
+        """Return the `status` of a SelfSubjectReview or SelfSubjectAccessReview, without storing or logging it."""
         if review["kind"] == "SelfSubjectReview":
             return {"userInfo": {"username": self.user}}
         return {"allowed": self._rights is None or self._rights.allow(review["spec"]["resourceAttributes"])}

@@ -18,8 +18,8 @@ _NAMESPACES = kind_named("namespaces")
 def enrol(kind: ServedKind, raw: Raw, store: Store) -> Raw:
     """Apply the enrolment admission policy to a new object, and return the result.
 
-    An enrolled pod is assigned to bayplan-scheduler and labelled as enrolled. The Event with which the descheduler
-    tests admission only gets the label.
+    An enrolled pod is assigned to bayplan-scheduler and labelled as enrolled. The descheduler tests admission by
+    creating an Event, which gets only the label.
     """
     metadata, is_pod = raw["metadata"], kind.plural == "pods"
     if not is_pod and (kind.plural, metadata.get("name")) != ("events", PROBE):

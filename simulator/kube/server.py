@@ -133,8 +133,8 @@ class ApiServer:
     """An in-memory API server, usable as a `KubeApi` for the user `test`. Use `connect` for other users.
 
     `controllers` see every change in order, either before the call that made it returns or `reaction_time` simulated
-    seconds later. `skew` offsets the server's wall clock (Date header, creation times) from `clock`. Users in
-    `share_lists` receive the stored objects instead of copies when they list, and must not modify them.
+    seconds later. `skew` offsets the server's wall clock (Date header, creation times) from `clock`. For the users in
+    `share_lists`, list calls return the stored objects instead of copies. These objects must not be modified.
     """
 
     def __init__(
@@ -267,7 +267,7 @@ class ApiServer:
 
     @contextmanager
     def writing(self) -> Iterator[Writer]:
-        """Yield the writer with the server's lock held. Controllers and watches see the changes when the block ends."""
+        """Lock the server and yield its `Writer`. Controllers and watches see the changes when the block ends."""
         with self._changed:
             yield self._writer
             self._settle()
@@ -290,7 +290,7 @@ class ApiServer:
         return self.watches.each(path, end)
 
     def break_watches(self, path: str = "*") -> int:
-        """Break the connections of watches."""
+        """Reset the connection of every watch whose path matches, and return how many were reset."""
 
         def snap(stream: Stream) -> None:
             stream.broken = Interrupted(f"watch of {stream.path}: connection reset")

@@ -36,7 +36,7 @@ _FIELDS: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StoreChange:
-    """One write to the store: its watch event `type`, the new object (`now`) and the previous one."""
+    """One write to the store: its watch event `type`, and the object after (`now`) and `before` the write."""
 
     version: int
     kind: ServedKind
@@ -113,7 +113,7 @@ class Store:
         return [objects[key] for key in sorted(self._owned.get((kind, uid), ()))]
 
     def dependents(self, uid: str) -> list[tuple[ServedKind, Key]]:
-        """Return the objects that have an owner with this UID, in the order of kinds and keys."""
+        """Return the objects that have an owner with this UID, sorted by kind and then by key."""
         return sorted(self._dependents.get(uid, ()), key=lambda one: (KINDS.index(one[0]), one[1]))
 
     def add(self, kind: ServedKind, raw: Raw) -> Raw:

@@ -293,7 +293,7 @@ def _composed(kind: ServedKind, current: Raw, raw: Raw, subresource: str) -> Raw
 
 
 def _ungated(current: Raw, wanted: Raw) -> Raw | None:
-    """Return the current pod spec, keeping only the scheduling gates that are still in `wanted`.
+    """Return the spec of the pod `current`, without the scheduling gates that the update `wanted` removes.
 
     Removing gates is the only change to a pod's spec that this server allows.
     """

@@ -1,7 +1,7 @@
 """The controller that makes a simulated cluster follow a recording, in place of the workload controllers.
 
-Each recorded pod has one simulated counterpart: at first a copy of the pod, and a replacement once the replay has
-evicted that copy. During a surge, the detached pod stays the counterpart until it is evicted.
+Each recorded pod has one simulated counterpart. At first this is a copy of the pod. If the replay evicts the copy, its
+replacement becomes the counterpart. During a surge, the detached pod stays the counterpart until it is evicted.
 """
 
 from collections import Counter
@@ -79,7 +79,7 @@ class ReplayController:
         self._pdbs = self._sync(map(pdb_object, state.pdbs), self._pdbs)
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Track a recorded pod's simulated copy, and replace it if it is deleted while the original still runs."""
+        """Track the counterpart of a recorded pod, and replace it if it is deleted while the recorded pod runs."""
         meta = change.now["metadata"]
         if change.kind is not PODS or (uid := self._origins.get(meta["uid"])) is None:
             return
@@ -137,7 +137,7 @@ class ReplayController:
         return pod is None or pod.node is None or pod.ready
 
     def displaced(self) -> Iterator[DisplacedPod]:
-        """Yield the pods whose name or node differs from the recording. An evicted pod stops running at once."""
+        """Yield the pods whose name or node differs from the recording. An evicted pod is yielded with no node."""
         for uid, pod in self.state.pods.items():
             raw = self._counterparts.get(uid)
             if raw is None or "deletionTimestamp" in raw["metadata"]:

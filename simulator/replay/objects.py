@@ -48,7 +48,7 @@ def recorded_states(recording: Recording) -> Iterator[Cluster]:
 def _with_replica_set_names(cluster: Cluster) -> Cluster:
     """Restore ReplicaSet names of the form `<deployment>-<hash>`.
 
-    The extender relies on this form, and masking destroys it.
+    The extender relies on this form, which is lost if the names in a recording were masked.
     """
     pods = dict(cluster.pods)
     for uid, pod in cluster.pods.items():
@@ -79,7 +79,7 @@ def _rewound(cluster: Cluster, at: float) -> Cluster:
 def _placeholder(pod: Pod) -> Pod:
     """Return an immovable placeholder pod that reserves capacity for a pod that is created later.
 
-    A pod that is missing from the recording may have used that capacity in the meantime.
+    The capacity may not have been free until then: a pod that is missing from the recording may have used it.
     """
     return Pod(
         namespace="kube-system",

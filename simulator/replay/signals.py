@@ -26,7 +26,7 @@ from sources.signals.reader import Inventory
 
 
 class _CorrectedSeries:
-    """A query's recorded values, and corrected copies of the rows that the replay has changed."""
+    """A query's recorded values, one row per series. Rows that the replay changes are copied and then corrected."""
 
     def __init__(self, recorded: RecordedSeries) -> None:
         self._recorded = recorded
@@ -121,9 +121,9 @@ class ReplayedSignals:
             series.correct(node, self._column, float(np.maximum(value, 0.0)))
 
     def _load(self, resource: str, pod: Pod, node: str) -> float:
-        """Return a pod's contribution to its node's raw value.
+        """Return how much a pod adds to the result of the node query for a resource.
 
-        It is taken from the pod's own sample, or else estimated from its replicas' samples or from its request.
+        This is the pod's own sample. Without one, it is estimated from the other replicas, or else from the request.
         """
         known = self._pods.state.nodes.get(node)
         allocatable = (known.allocatable[resource] if known else 0) or math.nan

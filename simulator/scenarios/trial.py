@@ -59,7 +59,8 @@ class _NumberingReplicaSets(ReplicaSets):
 class _ProbeBlindDeployments(Deployments):
     """A Deployment controller that leaves probes out of the template hash.
 
-    Changing a scenario's `readiness` then affects neither pod names nor the noise that is derived from them.
+    Changing a scenario's `readiness` then affects neither pod names nor the simulated noise, which depends on pod
+    names.
     """
 
     def digest(self, template: Raw) -> str:
@@ -162,7 +163,7 @@ class ScenarioTrial:
             self.cluster.restart_extender()
 
     def _assign_surges(self) -> None:
-        """Assign each demand surge to its pods.
+        """Choose the pods that get the extra demand of each `SurgeAction`.
 
         A replacement inherits the extra demand, because evicting a busy pod does not make its work go away.
         """
@@ -237,7 +238,7 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
 
 
 def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
-    """Remove the parts of a policy that are not simulated. A policy without SLOs gets those of the scenario."""
+    """Remove the parts of a policy that are not simulated. If it has no SLOs, add the scenario's SLOs."""
     slos = tuple(slo for slo in policy.slos if slo.per == "pod" and slo.at_most is not None)
     if not policy.slos and policy.signals.source == "prometheus":
         slos = tuple(

@@ -63,7 +63,7 @@ class ClusterEventKind(StrEnum):
 class Event:
     """A cluster event with the old and new state of its object.
 
-    `most` is the highest pod priority that it can requeue; None means no limit.
+    The event requeues only pods whose priority is `most` or lower; None means no limit.
     """
 
     what: ClusterEventKind
@@ -77,8 +77,8 @@ class Event:
 class SchedulerOccupancy(Occupancy):
     """A mutable `Occupancy` that tracks the nodes and their pods, including assumed pods.
 
-    Unlike the base class it also frees the resources of removed pods. Aggregates are computed once and then updated pod
-    by pod, like kube-scheduler's NodeInfos.
+    Unlike the base class it also frees the resources of removed pods. Per-node totals are computed once and then
+    updated pod by pod, like kube-scheduler's NodeInfos.
     """
 
     def __init__(self, cluster: Cluster) -> None:
@@ -124,7 +124,7 @@ class SchedulerOccupancy(Occupancy):
     # ------------------------------------------------------------------ node changes
 
     def renew(self) -> None:
-        """Rebuild the node index and drop cached aggregates, after nodes have changed."""
+        """Rebuild the node index and drop the cached per-node totals, after nodes have changed."""
         before, self.rows = self.rows.row, NodeRows(self.cluster.nodes)
         self._masks.clear()
         for amounts in (self._free, self._room, self._counted):

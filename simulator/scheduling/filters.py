@@ -1,7 +1,7 @@
 """Filter plugins: the predicates of `policies.feasibility`, in kube-scheduler's order and with its messages.
 
-A rejection that preemption cannot fix (UnschedulableAndUnresolvable) is called `unresolvable` or `lasting`. A trial
-filters one node with some pods added or removed, which is needed for preemption and nominated pods.
+A rejection that preemption cannot fix (UnschedulableAndUnresolvable) is called `unresolvable` or `lasting`. A
+`NodeTrial` runs the filters on one node with some pods added or removed. Preemption and nominated pods need this.
 """
 
 from collections import Counter
@@ -63,8 +63,8 @@ def _pod_affinity(pod: Pod, occupancy: Occupancy) -> Iterable[RejectedNodes]:
 class Plugin:
     """A kube-scheduler filter plugin.
 
-    Given its predicate's reason for a rejection, `says` returns kube-scheduler's message and `lasting` returns whether
-    the rejection is unresolvable.
+    `says` and `lasting` both take the reason for which `predicate` rejected a node. `says` returns kube-scheduler's
+    message, and `lasting` returns True if preemption cannot help.
     """
 
     name: str
@@ -234,7 +234,7 @@ def _needs_only_room(info: PodInfo, standing: SchedulerOccupancy) -> bool:
 
 
 class ResourcesTrial:
-    """A trial that checks only resource requests, on a node that has passed all other filters.
+    """A `NodeTrial` that checks only resource requests, on a node that has passed all other filters.
 
     This fast path covers most pods. It matters because a preemption dry run tries each pod of a hundred nodes.
     """
@@ -267,7 +267,10 @@ class ResourcesTrial:
 
 
 class AllFiltersTrial:
-    """A trial that runs every filter. It modifies the shared occupancy, so removed pods must be added back."""
+    """A `NodeTrial` that runs every filter.
+
+    It modifies the shared `SchedulerOccupancy`, so the caller must add back the pods that it removes.
+    """
 
     def __init__(self, info: PodInfo, node: str, standing: SchedulerOccupancy, nominated: Sequence[PodInfo]) -> None:
         self._info, self._standing, self._nominated = info, standing, nominated

@@ -31,7 +31,7 @@ class SoftConstraints:
 class PodInfo:
     """A decoded pod and its latest API object.
 
-    `counted` holds the requests used for scoring, with defaults filled in for missing ones.
+    `counted` holds the requests used for scoring, with defaults filled in for missing requests.
     """
 
     pod: Pod
@@ -62,7 +62,7 @@ def read_pod(raw: Raw) -> PodInfo:
 
 
 def _counted(spec: Raw, status: Raw, requests: Resources) -> Resources:
-    """Return requests for scoring, with defaults for missing ones (`calculatePodResourceRequest`)."""
+    """Return requests for scoring, with defaults for missing requests (`calculatePodResourceRequest`)."""
     every = [*spec["containers"], *(spec.get("initContainers") or ())]
     if all(_LEAST_COUNTED.keys() <= ((each.get("resources") or {}).get("requests") or {}).keys() for each in every):
         return requests
@@ -78,7 +78,7 @@ def _filled(container: Raw) -> Raw:
 def _read_soft_constraints(
     affinity: Raw | None, spread: list[Raw] | None, namespace: str, labels: Mapping[str, str]
 ) -> SoftConstraints:
-    """Decode a pod's preferred terms, reusing the decoders for required terms, which have the same shape."""
+    """Decode a pod's soft constraints. They have the same shape as hard constraints, so the same decoders are used."""
     affinity = affinity or {}
     soft = [
         one | {"whenUnsatisfiable": "DoNotSchedule"}

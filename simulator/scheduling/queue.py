@@ -37,7 +37,7 @@ def _yes(_pod: Pod, _event: Event) -> bool:
 
 
 def _opened(allows: Callable[[Pod, Node], bool]) -> Hint:
-    """Return a queueing hint that fires when a node is added or changed so that it newly passes `allows`."""
+    """Return a queueing hint that fires when `allows` accepts a new node, or a changed node that it used to reject."""
 
     def hint(pod: Pod, event: Event) -> bool:
         now, before = event.node, event.old_node
@@ -208,7 +208,10 @@ class QueuedPodInfo:
 
     @property
     def sleep_ends(self) -> float:
-        """Return when the pod is retried anyway: at the first flush (every 30 s) after 5 min as unschedulable."""
+        """Return when an unschedulable pod is retried without any event.
+
+        This happens at the first queue flush after the pod has waited 5 min. The queue is flushed every 30 s.
+        """
         return (math.floor((self.since + LONGEST_SLEEP) / _FLUSH_EVERY) + 1) * _FLUSH_EVERY
 
 

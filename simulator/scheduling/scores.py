@@ -59,7 +59,7 @@ def _defaults(siblings: LabelSelector | None) -> tuple[SpreadConstraint, ...]:
 
 
 def _near(pod: Pod, constraint: SpreadConstraint, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Count the matching, non-terminating pods in the topology domain of each chosen node."""
+    """Count the matching, non-terminating pods in the topology domain of each node in `chosen`."""
     term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
     staying = [standing.row_of(other) for other in standing.crowd.matching(term) if not other.terminating]
     rows, codes = np.array(staying, np.intp), standing.rows.codes(constraint.topology_key)
@@ -80,7 +80,10 @@ def _least_first(raw: Scores, counts: NDArray[np.bool_]) -> Scores:
 
 
 def affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Score by the pod's preferred terms and the terms of existing pods that match it (InterPodAffinity)."""
+    """Score by pod affinity (InterPodAffinity).
+
+    This counts the pod's own preferred terms, and the terms of bound pods that select the pod.
+    """
     sums = np.zeros(len(chosen), np.int64)
     for weight, term in info.wishes.pods:
         rows = np.array([standing.row_of(other) for other in standing.crowd.matching(term)], np.intp)
@@ -95,7 +98,7 @@ def affinity_scores(info: PodInfo, standing: SchedulerOccupancy, chosen: Feasibl
 
 
 def _shared(pods: Scores, term: PodTerm, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
-    """Sum the per-node counts in `pods` over each chosen node's domain."""
+    """For each node in `chosen`, return the sum of the per-node counts `pods` over that node's topology domain."""
     codes = standing.rows.codes(term.topology_key)
     sums = np.bincount(codes + 1, weights=pods, minlength=2).astype(np.int64)
     sums[0] = 0  # nodes without the topology key are in no domain
@@ -103,7 +106,7 @@ def _shared(pods: Scores, term: PodTerm, standing: SchedulerOccupancy, chosen: F
 
 
 def score(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows, siblings: LabelSelector | None) -> Scores:
-    """Return the weighted sum of all plugins' scores for the chosen nodes, with weights from `getDefaultPlugins`.
+    """Return the weighted sum of all plugins' scores for each node in `chosen`, with weights from `getDefaultPlugins`.
 
     `siblings` is the default spread selector, used if the pod has no spread constraints.
     """

@@ -25,7 +25,7 @@ class ReportedDecision:
 class RecordedMove:
     """One eviction record: the pod, why it was evicted, and where its replacement is.
 
-    `surge` is the phase of its surge, and empty for a plain eviction.
+    `surge` is the surge phase if the replacement was started first, and empty for a plain eviction.
     """
 
     pod: str

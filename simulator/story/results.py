@@ -34,7 +34,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
 
 
 def minutes(story: ScenarioRun, what: str) -> float:
-    """Return the number of minutes during which the cluster state's attribute named `what` was truthy."""
+    """Return for how many minutes of a run the `GroundTruth` attribute named `what` was truthy."""
     return sum(bool(getattr(frame.moment, what)) for frame in story.frames) * STEP / 60
 
 

@@ -1,4 +1,4 @@
-"""One run of the demo scenario: injects load on schedule and records what the services do."""
+"""One run of the demo scenario: injects load on schedule and records what Bayplan does."""
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
@@ -159,7 +159,7 @@ class ScenarioRun:
             yield from self._refusals(decisions(report["status"]), at)
 
     def _refusals(self, found: Iterable[ReportedDecision], at: float) -> Iterator[str]:
-        """Record new refusals, and yield one line per rail and node."""
+        """Record the evictions that rails have newly refused, and yield one line of output per rail and node."""
         new: dict[tuple[str, str], list[ReportedDecision]] = {}
         for one in found:
             if one.kind == "refused" and one.rail not in _EXPECTED and (one.pod, one.rail) not in self.refused:

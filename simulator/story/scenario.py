@@ -1,4 +1,4 @@
-"""The demo's nodes, workloads, load surges and policy."""
+"""The demo's nodes, workloads, load spikes and policy."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -98,16 +98,16 @@ PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INI
 
 
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose a load surge that slows a frontend pod by making its node busy, but not oversubscribed."""
+    """Choose a load spike that slows a frontend pod by making its node busy, but not oversubscribed."""
     here = tuple(pods)
     pod = next(one for one in here if one.app == IMPORTER.name)
     return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose a load surge that oversubscribes a node that has no frontend pod.
+    """Choose a load spike that oversubscribes a node that has no frontend pod.
 
-    The excess is smaller than the usage of the node's largest movable pod, so one eviction can remove it.
+    Demand exceeds capacity by less than the largest movable pod uses, so one eviction is enough to end the overload.
     """
     here = tuple(pods)
     served = {one.node for one in here if one.app in {FRONTEND.name, IMPORTER.name}}

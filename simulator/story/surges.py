@@ -1,4 +1,4 @@
-"""Load surges, which the simulated and the real-cluster demos use to put a node under pressure."""
+"""Load spikes, which put a node under pressure in the simulated demo and in the demo on a real cluster."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -23,6 +23,6 @@ class PodSurge:
 def size_surge(
     pod: RunningPod, ratio: float, *, pods: Iterable[RunningPod], profiles: Mapping[str, Profile], machine: Machine
 ) -> PodSurge:
-    """Return the surge of `pod` that brings its node's CPU demand to `ratio` of its capacity."""
+    """Return the load spike of `pod` that brings its node's CPU demand to `ratio` of its capacity."""
     usual = sum(profiles[other.app].cores for other in pods if other.node == pod.node)
     return PodSurge(pod, ratio * machine.cores - usual, ratio)

@@ -71,7 +71,10 @@ class Pareto:
         return self._moment(2.0) / self._moment(0.0)
 
     def length_biased(self) -> "Pareto":
-        """Return the length-biased distribution, which describes the lifetimes of workloads running at one time."""
+        """Return this distribution weighted by length.
+
+        It describes the lifetimes of the workloads running at a given moment, where long lifetimes are more common.
+        """
         return Pareto(self.low, self.high, self.exponent - 1)
 
     def _moment(self, power: float) -> float:

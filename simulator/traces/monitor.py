@@ -53,7 +53,7 @@ class TraceMetrics:
 
 
 class TraceMonitor:
-    """A controller that writes nothing, and records the history of each pod and the end of each plan."""
+    """A read-only controller that records the history of each pod and the final state of each plan."""
 
     def __init__(self, trace: WorkloadTrace) -> None:
         self.trace = trace
@@ -112,7 +112,10 @@ class TraceMonitor:
         return self._mean_share([(min(pod.started, pod.created + seconds), pod.deleted, pod.workload) for pod in pods])
 
     def _mean_share(self, spans: list[tuple[float, float, TraceWorkload]]) -> float:
-        """Return the time average of min(1, max(CPU, memory) / capacity), counting each pod for its own time span."""
+        """Return the average share of the cluster's CPU or memory that pods request, capped at 1.
+
+        At each moment the larger of the two shares counts. `spans` has the start, end and workload of each pod.
+        """
         end = self.trace.seconds
         changes = sorted(
             (min(at, end), sign * one.milli_cpu, sign * one.memory_bytes)

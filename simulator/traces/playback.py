@@ -76,7 +76,7 @@ class TracePlayback:
 
 @contextmanager
 def _rare_collections() -> Iterator[None]:
-    """Raise the garbage collector's threshold, as each list call allocates thousands of acyclic objects."""
+    """Make Python's garbage collector run less often, because each list call allocates thousands of acyclic objects."""
     thresholds = gc.get_threshold()
     gc.set_threshold(100_000)
     try:

@@ -17,7 +17,10 @@ _SAME_TIME = 5.0  # seconds within which two events count as the same
 
 @dataclass(frozen=True, slots=True)
 class PodDifference:
-    """A pod that two trials treated differently. `kind` is `eviction` or `waiting`; `sides` has one text per trial."""
+    """A pod that two trials treated differently.
+
+    `kind` is `eviction` or `waiting`. `sides` describes what happened to the pod in each trial.
+    """
 
     at: float
     pod: str

@@ -21,7 +21,7 @@ from sources.kube.custom_resources import decode_plan, decode_record
 
 
 class Trial(Protocol):
-    """A simulated cluster that is ready to run for `duration` seconds. `measures` are filled in as it runs."""
+    """A simulated cluster that is ready to run for `duration` seconds. The run fills in `measures`."""
 
     cluster: SimulatedCluster
     policy: Policy
