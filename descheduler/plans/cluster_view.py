@@ -1,4 +1,4 @@
-"""The `ClusterReader` implementations: backed by the watch in the loop, and by lists in a single run."""
+"""The `ClusterReader` implementations. The long-running descheduler reads from watches; a single run uses lists."""
 
 import math
 import threading
@@ -213,7 +213,7 @@ class WatchingClusterReader:
 
 @dataclass(slots=True)
 class ListingClusterReader:
-    """Reads the cluster by listing it. `snapshot` reuses a list for a second, or longer where listing is slow."""
+    """Reads the cluster with list calls. `snapshot` reuses the result for a second, or longer if listing is slow."""
 
     api: KubeApi
     clock: Clock
@@ -273,9 +273,10 @@ class ListingClusterReader:
 
 @dataclass(slots=True)
 class ScalableOwnersReader:
-    """Wraps a `ClusterReader` and adds the owners in `eviction.scalableOwners`, and the enrolled namespaces.
+    """Wraps a `ClusterReader` and adds the enrolled namespaces and the owners that `eviction.scalableOwners` names.
 
-    The owners in a running plan are read even while they have no pods, and never from the cache before an eviction.
+    The owners of a running plan's pods are read even while they have no pods. Before an eviction, owners are read from
+    the API rather than from the cache.
     """
 
     reader: ClusterReader

@@ -1,8 +1,8 @@
 """Kubernetes' scheduling constraints and the policy's disruption limits, translated for the solver.
 
-Constraints against nodes and fixed pods, including their host ports and anti-affinity, become each item's set of
-eligible sites. Host ports, anti-affinity, affinity and topology spread between items become constraints of the problem,
-as do budgets.
+The solver calls a pod that it may place or move an item, and a node a site. Constraints that involve only nodes and
+immovable pods determine each item's eligible sites. Constraints between items (host ports, affinity, anti-affinity and
+topology spread) are passed to the solver, as are the disruption budgets.
 """
 
 import math
@@ -33,7 +33,7 @@ _ONE_BY_ONE: Final = "StatefulSet"  # its rail allows the next eviction only onc
 
 @dataclass(frozen=True, slots=True)
 class Eligibility:
-    """The distinct sets of eligible sites, and the set that each item uses."""
+    """The eligible nodes of each pod. `sets` has the distinct node sets; `of` is each pod's index in it."""
 
     sets: tuple[tuple[int, ...], ...]
     of: tuple[int, ...]
@@ -105,8 +105,8 @@ def _topologies(pod: Pod) -> frozenset[str]:
 def host_port_constraints(layout: ProblemLayout) -> tuple[HostPortConflict, ...]:
     """Return a conflict for each host port and address that more than one item uses.
 
-    A pod that binds a port on all addresses is in the conflict of every address. Pods with different specific addresses
-    do not conflict.
+    A pod that binds a port on all addresses conflicts with every other pod that uses the port. Pods that bind it on
+    different specific addresses do not conflict.
     """
     wanted = grouped((port, at) for at, pod in enumerate(layout.pods) for port in set(pod.constraints.host_ports))
     rows = (HostPortConflict(name=_port_name(port), members=_clashing(port, wanted)) for port in _narrowest(wanted))
@@ -166,15 +166,15 @@ AffinityTerms = tuple[PodTerm, ...]
 def affinity_constraints(layout: ProblemLayout) -> tuple[PodAffinity, ...]:
     """Return a constraint for each required pod affinity term.
 
-    A carrier is a pod that has the term. Carriers that match their own terms get a separate constraint.
+    The pods that have the term are its `carriers`. Each needs, in its topology domain, a pod that matches all of its
+    terms: either a pod that the solver places or moves, or an immovable pod that is not terminating.
 
-    In each term's domain a carrier needs a pod that matches all its terms: an item, or a fixed pod that is not
-    terminating.
+    Pods that match their own terms get a separate constraint, because kube-scheduler exempts the first such pod while
+    no pod matches anywhere. That exemption covers all terms at once, but a constraint has only one term, so the
+    exemption is withheld if a node has only some of the topology keys.
 
-    The first pod of a self-matching group is exempt while no pod matches anywhere. That exemption spans all terms, but
-    constraints are per term, so it is withheld if a node has only some of the topology keys. It is also withheld while
-    a match is terminating, which kube-scheduler still counts; an all-pending group may then start only in that match's
-    domain.
+    It is also withheld while a matching pod is terminating, since kube-scheduler still counts that pod. A group of
+    pending pods may then start only in the terminating pod's domain.
     """
     wanting = ((at, pod) for at, pod in enumerate(layout.pods) if pod.constraints.affinity)
     groups = grouped(((pod.constraints.affinity, _matches_itself(pod, layout)), at) for at, pod in wanting)
@@ -271,7 +271,8 @@ class _Areas:
 def spreads(layout: ProblemLayout) -> tuple[Spread, ...]:
     """Return the hard topology spread constraints, one per constraint, namespace and set of eligible nodes.
 
-    As in kube-scheduler, terminating pods and pods on nodes that are not eligible for the carrier are not counted.
+    As in kube-scheduler, two groups of pods are not counted: terminating pods, and pods on nodes that are not eligible
+    for the pod that has the constraint.
     """
     areas = _Areas()
     wishes = grouped(_spread_keys(layout, areas))
@@ -314,8 +315,9 @@ def _counted(wish: _SpreadKey, crowd: PodIndex) -> tuple[Pod, ...]:
 def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
     """Return the disruption budgets that follow from PDBs, workloads and the remaining eviction limits.
 
-    Budgets that no plan could exceed are left out. Pods whose budget is exhausted have already been excluded by a rail.
-    So if a plan disrupts at most one pod per workload, the workload's Ready floor and limit need no constraint.
+    Budgets that no plan could exceed are left out. For example, if a plan may disrupt only one pod per workload, a
+    workload's minimum of Ready pods and its eviction limit need no budget: a rail has already excluded the pods that
+    have no allowance left.
     """
     found = (*_pdbs(layout), *_workloads(layout), *_limits(layout))
     most = most_disruptions(layout)

@@ -116,9 +116,10 @@ class ClusterReader(Protocol):
 class PlanDependencies:
     """The collaborators for computing and executing plans.
 
-    `keeper` is separate from the cycles' ledger keeper, which would otherwise settle a record whose eviction a plan is
-    about to request. `policy` returns the current policy, which may be newer than the plan's. `pause` sleeps and
-    returns True if the process is stopping. `rejection` returns what is wrong with the newest policy, if anything.
+    Plans have their own ledger `keeper`, because the keeper of the descheduling cycles would settle a record just
+    before a plan requests its eviction. `policy` returns the current policy, which may be newer than the plan's.
+    `pause` sleeps and returns True if the process is stopping. `rejection` returns what is wrong with the newest
+    policy, if anything.
     """
 
     api: KubeApi
@@ -143,7 +144,7 @@ class PlanDependencies:
 
     @property
     def controls(self) -> ControlsReader:
-        """The reader of the pause and the other controls."""
+        """A reader for the operator's controls over evictions, such as pausing them."""
         return ControlsReader(api=self.api, namespace=self.namespace, clock=self.clock, rejection=self.rejection)
 
     def mover(self) -> Mover:

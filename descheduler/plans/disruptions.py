@@ -222,7 +222,8 @@ class DisruptionRunner:
     def _stale_watch(self, step: PlanEntry) -> StopReason | None:
         """Return a stop reason if the watch is stale: a list shows the last eviction and the watch does not.
 
-        A background eviction (a virtual machine's migration) shows in neither and does not stop the plan.
+        An eviction that completes in the background, such as a virtual machine's migration, is not yet visible in the
+        list either, so it does not stop the plan.
         """
         if step not in self._watch.look()[1].standing:
             return None

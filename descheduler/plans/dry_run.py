@@ -23,7 +23,7 @@ _TEMPLATE: Final = Plan(name="tried", trigger="by hand", observing=True)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PricePoint:
-    """The result at one price: pods placed, moved and evicted, the proof status and the solve time."""
+    """The result at one price: the pods placed, moved and evicted, whether it is proven optimal, and the solve time."""
 
     price: Price
     placed: int = 0
@@ -40,7 +40,11 @@ class PricePoint:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RoomDryRun:
-    """A dry run for `plan.keepRoom`: the room before and after, the moves allowed, and any reason to wait."""
+    """A dry run for `plan.keepRoom`.
+
+    `now` and `after` are the spare capacity without and with the plan. `moves_left` is how many moves are still
+    allowed, and `waits` is why the plan would have to wait, if it would.
+    """
 
     now: KeptRoom
     after: KeptRoom
@@ -66,9 +70,9 @@ class DryRunner:
         return self._solver.compute(self._question(policy), replace(_TEMPLATE, hold=policy.plan.hold), stop)
 
     def attempt_room(self, stop: Stop) -> RoomDryRun | None:
-        """Compute only the plan that restores the spare capacity of `plan.keepRoom`, or None if that is not set.
+        """Compute only the plan that restores the spare capacity of `plan.keepRoom`; return None if that is not set.
 
-        The cluster is assumed to be quiet.
+        The plan is computed even if recent scheduling activity would make a real run wait.
         """
         if not self.policy.plan.keep_room:
             return None

@@ -1,7 +1,7 @@
-"""Run a plan through its stages: install, validate, evict, wait for the victims to terminate and the pods to bind.
+"""Run a plan: install it, validate it, evict, then wait for the victims to terminate and the planned pods to bind.
 
-The checks come from `policies.plans` and the `PlanGuard`; `installation` and `disruptions` do the work of two stages.
-Whatever the outcome, the plan is closed and the slot is freed.
+The checks come from `policies.plans` and `PlanGuard`. The `installation` module installs the plan, and `disruptions`
+evicts. Whatever the outcome, the plan is closed and the slot is freed.
 """
 
 from collections.abc import Callable, Mapping
@@ -48,7 +48,7 @@ Repair: TypeAlias = Callable[[Plan, EvictionContext, Stop], Plan | None]
 
 
 class PlanExecutor:
-    """Executes one plan. The caller has created its object and entered the eviction gate.
+    """Executes one plan. The caller must have created the PlacementPlan and acquired the eviction lock.
 
     With `repair`, a plan that fails validation because pods or nodes changed gets up to `plan.repairs` new revisions.
     """

@@ -1,4 +1,4 @@
-"""Conversion of a checked solution into a plan: ordered entries with their reasons, quotas and headcounts."""
+"""Converts a checked solution into a plan: its ordered entries, the reason for each, and its target pod counts."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -37,9 +37,9 @@ class StepOrder:
 def order_steps(problem: Problem, assignment: Assignment) -> StepOrder:
     """Order an assignment's steps: all disruptions, then all placements.
 
-    Since evictions come first, two pods can swap nodes. A move whose target already has room precedes one that waits
-    for room, and a plain eviction is chosen only when no move fits, so an aborted plan wastes few disruptions. The
-    targets of required affinity precede the pods that depend on them.
+    Since evictions come first, two pods can swap nodes. Moves whose target node already has room go first, and a pod is
+    evicted without a target only when no move fits, so an aborted plan wastes few disruptions. A pod with required
+    affinity comes after the pods that it must run near.
     """
     places = tuple(enumerate(zip(problem.items, assignment, strict=True)))
     leaving = [at for at, (item, node) in places if item.node is not None and _leaves(item.must_leave, item.node, node)]
@@ -181,7 +181,7 @@ def _frozen(groups: Mapping[int, list[int]]) -> dict[int, tuple[int, ...]]:
 
 @dataclass(slots=True)
 class _Count:
-    """The planned counts for one kind of pod. `sample` is an example pod, preferably one that is arriving."""
+    """The planned counts for one group of interchangeable pods. `sample` is a member, preferably an arriving pod."""
 
     sample: Pod
     wanted: Counter[str] = field(default_factory=Counter)
@@ -197,10 +197,10 @@ class _Count:
 def quotas_and_headcounts(
     built: BuiltProblem, assignment: Assignment, kinds: Iterable[PodKind]
 ) -> tuple[tuple[Quota, ...], tuple[Headcount, ...]]:
-    """Return the quotas (pods per node) and headcounts (unplaced pods) of these kinds, sorted by controller.
+    """Return the quotas (pods per node) and headcounts (unplaced pods) for each `PodKind`, sorted by controller.
 
-    The numbers are absolute and include pods that stay, because outstanding placements are computed as wanted minus
-    bound. Terminating pods are not counted.
+    The counts include pods that stay where they are, so that the placements still outstanding equal the wanted pods
+    minus the bound pods. Terminating pods are not counted.
     """
     chosen, places = set(kinds), _places(built, assignment)
     cluster, items = built.context.cluster, {pod.uid: pod for pod in built.pods}

@@ -1,8 +1,9 @@
 """A plan's evictions and the checks that precede each of them.
 
-The timeouts must satisfy 6 + 2 + 2 <= 10: every replica was seen to obey the plan less than 6 s ago, the slot was
-renewed less than 2 s ago, the call ends within 2 s, and a replica drops the plan 10 s after the last renewal. So no
-eviction happens after a replica has dropped the plan, regardless of clock skew or process pauses.
+The timeouts ensure that no eviction happens after an extender replica has dropped the plan, regardless of clock skew or
+process pauses. A replica drops the plan 10 s after the slot's last renewal. An eviction requires that every replica was
+seen to follow the plan less than 6 s ago and that the slot was renewed less than 2 s ago, and the call ends within 2 s.
+Any change to these timeouts must preserve 6 + 2 + 2 <= 10.
 """
 
 import math
@@ -53,8 +54,9 @@ _TRANSIENT_RAILS: Final = frozenset(
 class PlanGuard:
     """The preconditions for continuing a plan. Each method returns a `StopReason`, or None to go on.
 
-    `policy_hash` identifies the policy the plan was made under. `good_until` (monotonic seconds) is when the signals
-    behind it become stale; `confirmed_until` returns the same for newer signals that ask for the same relief.
+    `policy_hash` identifies the policy the plan was made under. `good_until` (monotonic seconds) is when the
+    measurements behind the plan become stale. `confirmed_until` returns a later deadline if newer measurements call for
+    the same relief.
     """
 
     deps: PlanDependencies
@@ -178,7 +180,7 @@ class RepairStop:
 
 @dataclass(frozen=True, slots=True)
 class BlockingSolveStop:
-    """The stop signal of a blocking solve: set when the request is cancelled or the plan must stop."""
+    """The stop signal for a solve under `plan.blocking`: set if the request is cancelled or the plan must stop."""
 
     cancelled: Stop
     abort_watcher: AbortWatcher
@@ -208,16 +210,16 @@ def retry_transient(deps: PlanDependencies, attempt: Callable[[], StopReason | N
 
 @dataclass(slots=True)
 class GuardedEvictor:
-    """An evictor that runs the guard's full checks before reading the pod, and its cached checks after.
+    """An evictor that runs `PlanGuard.check_all` before it reads the pod, and `PlanGuard.check_cached` afterwards.
 
-    `stop_reason` is the reason why the guard stopped the last eviction, if it did.
+    `stop_reason` is why those checks stopped the last eviction, if they did.
     """
 
     guard: PlanGuard
     stop_reason: StopReason | None = None
 
     def evict(self, pod: Pod) -> EvictionAnswer:
-        """Evict the pod if the guard allows it; a refusal is returned as an answer."""
+        """Evict the pod if the `PlanGuard` checks pass; otherwise return an answer that says why it was not evicted."""
         self.stop_reason = self.guard.check_all()
         if self.stop_reason is not None:
             kind = AnswerKind.NOT_REACHED if self.stop_reason.passing else AnswerKind.NOT_CALLED
@@ -245,10 +247,11 @@ class GuardedEvictor:
 
 
 class PlanEvictions:
-    """Revalidates and evicts one plan's victims, counting each eviction against the following steps.
+    """Revalidates and evicts one plan's victims. Each eviction counts towards the limits when later steps are checked.
 
-    `guard` is None for an observed plan. `overtaken` is checked before every try, because the cluster can change while
-    a step waits for a budget. A surge is only started here, and its record is stored in `detached` under the pod's UID.
+    `guard` is None if the plan is only observed. `overtaken` reports cluster changes that invalidate the plan; it is
+    called before every try, because a step may have waited for a budget. This class starts a surge but does not finish
+    it: the surge's record is stored in `detached` under the pod's UID.
     """
 
     def __init__(
@@ -348,16 +351,16 @@ class PlanEvictions:
         return replace(victim, candidate=replace(victim.candidate, pod=pod))
 
     def _check_guard(self) -> Refusal | None:
-        """Run the guard's checks before detaching a pod, since detaching bypasses the evictor that runs them."""
+        """Run the `PlanGuard` checks before detaching a pod, since detaching bypasses `GuardedEvictor`."""
         stop_reason = None if self._guard is None else self._guard.check_all()
         if stop_reason is None:
             return None
         return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
 
     def _lost_replica(self) -> Refusal | None:
-        """Return the guard's stop reason when no extender replica is alive, or None if waiting may help.
+        """Return a refusal that stops the plan when no extender replica is alive, or None if waiting may help.
 
-        Unlike the rail, the guard knows which replica held the plan.
+        A rail has already refused the eviction, but only `PlanGuard` knows which replica had acknowledged the plan.
         """
         stop_reason = None if self._guarded is None else self._guarded.guard.check_all()
         if self._guarded is None or stop_reason is None or stop_reason.passing:

@@ -1,4 +1,4 @@
-"""Install a plan: enter the eviction gate, take the slot and wait for the extender's replicas to acknowledge it."""
+"""Install a plan: acquire the eviction lock, take the slot and wait for the extender replicas to acknowledge it."""
 
 from typing import Final
 

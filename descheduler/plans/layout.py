@@ -61,9 +61,10 @@ class PodPartition:
     """The live pods of a cluster, grouped by their role in a plan. Each tuple is sorted by namespace and name.
 
     `movable` pods are running and may be moved. `leaving` pods must move to relieve their nodes. `pending` pods may be
-    placed. `standing` pods occupy a node and stay there: they are bound, nominated, or expected from an earlier
-    eviction. `fixed` explains why a bound pod stays, and `left_out` why a pending pod is not placed. Both are keyed by
-    UID. `surge_only` has the UIDs of pods that can move only by surging, because of the Ready floor or a PDB.
+    placed. `standing` pods occupy a node and stay there: they are bound or nominated, or they are the expected
+    replacements of evicted pods. `fixed` explains why a bound pod stays, and `left_out` why a pending pod is not
+    placed. Both are keyed by UID. `surge_only` has the UIDs of pods that can move only by surging, because of a PDB or
+    their workload's minimum of Ready pods.
     """
 
     movable: tuple[Pod, ...] = ()
@@ -171,7 +172,7 @@ def _state(pod: Pod, now: float) -> str | None:
 
 
 def _shared_volumes(pod: Pod, context: EvictionContext, *, others: Callable[[Pod], bool]) -> Iterator[Refusal]:
-    """Yield a refusal for each pod that shares a single-node volume with `pod` and is selected by `others`."""
+    """Yield a refusal for each pod that shares a single-node volume with `pod` and passes the `others` filter."""
     for name in pod.claims:
         claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
         for user in () if claim is None or claim.shared else _users(claim, context):
@@ -199,10 +200,11 @@ def _expected(context: EvictionContext) -> Iterator[Pod]:
 
 @dataclass(frozen=True, kw_only=True)
 class ProblemLayout:
-    """The numbered items and sites of a problem. `pods` lists movable pods, then relief victims, then pending pods.
+    """The numbered pods (items) and nodes (sites) of a solver problem.
 
-    Each pod has the labels and constraints that kube-scheduler will see, but its current requests. `arriving` maps a
-    UID to the replacement's requests, if those are larger.
+    `pods` lists movable pods, then relief victims, then pending pods. A running pod appears with the labels and
+    constraints of its replacement, but with its current requests. `arriving` maps its UID to the replacement's
+    requests, if the replacement is larger.
     """
 
     context: EvictionContext
@@ -375,10 +377,9 @@ def requested(layout: ProblemLayout) -> Amounts:
 def replacement_amounts(layout: ProblemLayout) -> Amounts:
     """Return extra solver resources that account for replacements being larger than their running pods.
 
-    There is one for each resource whose request grows.
-
-    Every item counts at its replacement's size, and its current site gets the difference as extra room. A pod therefore
-    needs the larger size wherever it goes, while `requested` keeps it from freeing more than it holds.
+    Each resource whose request grows gets one extra resource. In it, every pod counts at its replacement's size, and
+    the pod's current node gets the difference as extra room. A pod therefore needs the larger size wherever it goes.
+    The ordinary resources from `requested` ensure that it frees only what it holds now.
     """
     larger = [pod for pod in layout.pods if pod.uid in layout.arriving]
     grown = {name for pod in larger for name in layout.arriving[pod.uid].lacking(pod.requests)}
@@ -463,12 +464,12 @@ def _limited(layout: ProblemLayout, needs: Sequence[Counter[str]]) -> Iterator[C
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ResourceDemand:
-    """Resource amounts, adjusted for overcommitted sites.
+    """Resource amounts, adjusted for overcommitted nodes.
 
     kube-scheduler checks only the resources a pod requests, so a node that lost its devices still takes pods that need
-    none. `amounts` therefore gives such a site room for its current items, and `crowded` lists it, by resource index,
-    as closed to items that request the resource. CPU and memory are not adjusted: nearly all pods request them, and
-    usage is computed from what is really left.
+    no device. `amounts` therefore gives such a node enough room for its current pods. `crowded` maps each resource's
+    index to these nodes, which accept no further pod that requests it. CPU and memory are not adjusted: nearly all pods
+    request them, and usage is computed from what is really left.
     """
 
     amounts: Amounts

@@ -20,8 +20,9 @@ _CALL_SECONDS: Final = 2.0
 class Nominator:
     """Sets `status.nominatedNodeName` on planned pods, so that kube-scheduler tries their node first.
 
-    This is off by default and matters only if kube-scheduler samples nodes: a pod without a nomination is still placed,
-    but later. Each pod is nominated once, because kube-scheduler may clear a nomination on purpose.
+    This is off by default and matters only if kube-scheduler considers just a sample of the nodes. A pod without a
+    nomination is then still placed, but later. Each pod is nominated only once, because kube-scheduler may clear a
+    nomination on purpose.
     """
 
     def __init__(self, api: KubeApi, plan: Plan) -> None:
@@ -39,7 +40,7 @@ class Nominator:
     def take_back(self, cluster: Cluster) -> None:
         """Clear this plan's nominations from pods that are still pending.
 
-        For a pod with `preemptionPolicy: Never`, kube-scheduler would keep the nomination and its capacity forever.
+        Otherwise, kube-scheduler would reserve the node's capacity forever for a pod with `preemptionPolicy: Never`.
         """
         for uid, node in self._tried.items():
             pod = cluster.pods.get(uid)

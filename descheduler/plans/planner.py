@@ -240,7 +240,7 @@ class PlanRun:
         )
 
     def _dropped(self, empty: Plan, stop_reason: StopReason) -> PlanningResult:
-        """Abort the plan of a blocking run while the plan is still empty."""
+        """Abort the empty plan that holds pods back during a `plan.blocking` solve."""
         deps = self.deps
         ended = closed(empty, PlanPhase.ABORTED, stop_reason.reason, at=deps.reader.now())
         found = deps.store.close(ended)
@@ -254,7 +254,7 @@ class PlanRun:
         return PlanningResult(outcome=str(carried.plan.phase), detail=stop_reason.reason, plan=carried.plan)
 
     def _forget(self, empty: Plan) -> None:
-        """Delete the empty plan of a blocking run that found nothing."""
+        """Delete the empty plan that held pods back during a `plan.blocking` solve that found no improvement."""
         deps = self.deps
         if not deps.store.delete(empty):
             ended = closed(empty, PlanPhase.ABORTED, "nothing better was found", at=deps.reader.now())
@@ -271,7 +271,7 @@ class PlanRun:
         return PlanningResult(outcome=UNREADABLE, detail=detail)
 
     def _guard(self, plan: Plan) -> PlanGuard:
-        """Return the guard for a plan. Only a relief plan expires when its measurements become stale."""
+        """Return the `PlanGuard` for a plan. Only a relief plan expires when its measurements become stale."""
         until = good_until(self.request, self.loaded.policy) if self.request.trigger == RELIEF else math.inf
         return PlanGuard(
             self.deps, plan, self.loaded.hash, good_until=until, confirmed_until=partial(self._confirmed_until, plan)
@@ -312,7 +312,7 @@ class Planner:
     def _explained(self, result: PlanningResult, queue: PlanRequestQueue) -> PlanningResult:
         """Add an explanation of why pods stay pending if no plan was found.
 
-        A new plan request interrupts the search for it.
+        A new plan request interrupts the search for the explanation.
         """
         if result.computed is None or result.outcome not in _NOTHING:
             return result
@@ -425,7 +425,7 @@ class Planner:
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
         """Clear the reported reason for having no plan once the affected pods are bound or gone.
 
-        No trigger fires in that case, so no planning attempt would clear it.
+        No planning attempt would clear the reason, because those pods no longer trigger one.
         """
         if not any((now := pods.get(pod.uid)) and now.node == pod.node and not now.ended for pod in self._unplanned):
             self._withdraw_no_plan()

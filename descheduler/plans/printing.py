@@ -75,7 +75,7 @@ def _meaning(name: str, priorities: Sequence[int]) -> str:
 
 
 def _bound(name: str, solution: Solution) -> float | None:
-    """Return a component's lower bound given the more important components, or None if it is unknown."""
+    """Return the lower bound of one objective component, with the more important ones fixed; None if it is unknown."""
     tier = _tier(name)
     if solution.proof in _PROVEN:
         return solution.vector[name]  # optimality is proven for every component

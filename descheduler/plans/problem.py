@@ -62,8 +62,9 @@ class _Row:
 def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
     """Return measured load as extra solver resources, so that a plan does not overload any node.
 
-    For each additive resource, `sum(use) <= (1 - filterBelow) * capacity - load of non-items`. This binds only on nodes
-    whose value is fresh and verified. A node that already exceeds it keeps room for its current items.
+    For each additive resource, the pods that the solver may place or move must satisfy `sum(use) <= (1 - filterBelow) *
+    capacity - other load`. The limit applies only to nodes whose measurement is fresh and verified. A node that already
+    exceeds the limit may keep its current pods.
     """
     rows = tuple(_rows(layout, measured))
     return Amounts(
@@ -158,9 +159,9 @@ def build(
 ) -> BuiltProblem:
     """Build the problem for a context prepared by `policies.eviction.rails.order.under_plan`.
 
-    `relief` has the UIDs of pods that must leave their nodes. `resting` has the workload and node pairs that are
-    cooling down after a failed plan. If `placeholders` for kept room are given, they are placed instead of the pending
-    pods. A placeholder that already has a node stays there.
+    `relief` has the UIDs of pods that must leave their nodes. `resting` has the (workload, node) pairs that are cooling
+    down after a failed plan. `placeholders` stand for the spare capacity of `plan.keepRoom`; if given, they are placed
+    instead of the pending pods. A placeholder that already has a node stays there.
     """
     partition = partition_pods(context, relief=relief, resting=resting)
     if placeholders:
@@ -297,7 +298,7 @@ def _seniority(pod: Pod, now: float) -> float:
 
 
 def _too_large(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility) -> dict[str, Refusal]:
-    """Return the pending pods that no eligible node could take if it were empty, each with the reason."""
+    """Return a refusal, by UID, for each pending pod that would not fit on any eligible node, even an empty node."""
     found: dict[str, Refusal] = {}
     for at, pod in enumerate(layout.pods):
         sites = eligible.sets[eligible.of[at]]

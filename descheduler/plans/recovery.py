@@ -1,4 +1,4 @@
-"""The leader's housekeeping of plans: closing abandoned ones, remembering recent ones and deleting old ones.
+"""The leader's housekeeping: it closes abandoned plans, remembers recent plans and deletes old plans.
 
 An abandoned plan is never resumed.
 """
@@ -72,7 +72,7 @@ class PlanRecovery:
     def queue_status_write(self, owed: UnwrittenResult, *, for_: float = 0.0) -> None:
         """Remember a final status that could not be written, to write it as soon as possible.
 
-        `for_` is how long (s) the plan's object may still appear after an unanswered create.
+        If the call to create the plan got no answer, `for_` is how many seconds the object may still take to appear.
         """
         self._owed[owed.plan.name] = owed
         self.schedule_scan(for_=for_)
@@ -109,7 +109,7 @@ class PlanRecovery:
     def _close_open(self) -> bool:
         """Close every open plan and empty the slot; return False if any of that failed.
 
-        Another process may take the lease and start a plan during the read; that plan must not be closed.
+        Leadership is checked again after the plans are read, so that a new leader's plan is never closed.
         """
         deps = self.deps
         try:

@@ -1,9 +1,11 @@
 """Reads the extender replicas' Leases to find which replicas are alive and which plan each one follows.
 
 A replica counts as alive if its Lease changed, or was first seen, within the last 6 s on this process's monotonic
-clock. Its renewTime is ignored because its clock may be wrong. A change is only known to have happened between two
-polls. The later poll decides which replicas must acknowledge a plan, and the earlier poll decides whether an eviction
-may proceed.
+clock. The Lease's renewTime is ignored because the replica's clock may be wrong.
+
+A change is only known to have happened between two polls, so each decision assumes the safer time. The later poll's
+time decides which replicas must acknowledge a plan, and the earlier poll's time decides whether an eviction may
+proceed.
 """
 
 import threading
@@ -25,7 +27,8 @@ LEFT_OUT: Final = "bayplan.dev/plan-left-out"
 class ObservedLease:
     """The last seen state of one extender replica's Lease, and the interval in which it last changed.
 
-    `left_out` is a node of the plan that kube-scheduler did not offer to a planned pod, though it has room for it.
+    `left_out` names a planned pod's target node if the node had room but kube-scheduler omitted it from the candidate
+    nodes that it sent to the extender.
     """
 
     name: str

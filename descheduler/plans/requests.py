@@ -31,9 +31,10 @@ _ASKS_AGAIN: Final = 60.0
 class PlanRequest:
     """A request for a plan.
 
-    `relief` has the UIDs of pods that must leave their nodes. `otherwise` has alternatives on the same nodes, which are
-    tried in turn if no plan is found. `measured` was taken at `at` (monotonic seconds). A request may wait a long time,
-    so these two fields are filled in when it is dequeued. Relief requests bring their own measurements.
+    `relief` has the UIDs of pods that must leave their nodes. `otherwise` has alternative sets of pods on the same
+    nodes, which are tried in turn if no plan is found. `measured` is the load, and `at` is when it was measured
+    (monotonic seconds). A relief request brings its own values for both. Other requests get the latest values when they
+    are dequeued, since they may wait a long time.
     """
 
     trigger: str
@@ -143,9 +144,9 @@ class StopOnRequest:
 
 
 def relief_request(candidates: Sequence[Sequence[str]], measured: LoadMeasurements, *, at: float) -> PlanRequest:
-    """Return a relief request for victims without a destination.
+    """Return a request to relieve nodes whose victims have no node to move to.
 
-    `candidates` are the UIDs of each node's pods, the best victim first.
+    `candidates` has a list of pod UIDs for each node, with the best victim first.
     """
     most = max(map(len, candidates))
     turns = [frozenset(uids[min(turn, len(uids) - 1)] for uids in candidates) for turn in range(most)]
@@ -200,8 +201,9 @@ class Triggers:
     def heard(self, change: ObjectChange) -> None:
         """Handle a watch event: a pod that becomes unschedulable is a scheduling failure.
 
-        kube-scheduler updates the condition whenever its message changes; that does not count as a new failure. When
-        capacity is freed, it retries pending pods, often with the same message, even if a plan is now possible.
+        kube-scheduler updates a pod's PodScheduled condition whenever the message changes; that counts as a repeated
+        failure rather than a new failure. Freed capacity counts as a repeated failure too: a plan may now be possible,
+        but kube-scheduler's retry often leaves the message unchanged and so produces no event.
         """
         if change.kind != cluster.PODS:
             return
@@ -239,7 +241,7 @@ class Triggers:
     def _look_at_room(self) -> None:
         """Request a `plan.keepRoom` plan about once a minute while the queue is idle.
 
-        A short `quietFor` makes the requests more frequent.
+        If `plan.room.quietFor` is less than a minute, the requests are more frequent.
         """
         section, now = self.policy().policy.plan, self.clock.monotonic()
         if not section.keep_room or self.queue.busy:

@@ -59,7 +59,8 @@ def _placeholders(room: KeptRoom, held: dict[str, Resources]) -> Iterator[Pod]:
 
     Where the capacity already exists, the placeholder is bound to that node so that no pod is moved into it.
 
-    A bound placeholder first uses up the amount `held` on its node, and requests only the rest.
+    `held` is the capacity that real placeholder pods already occupy on each node. It is subtracted from the requests of
+    the placeholders bound to that node, so that it is not counted twice.
     """
     for index, (entry, nodes) in enumerate(zip(room.entries, room.places, strict=True)):
         pod = placeholder(entry, room.node_terms)

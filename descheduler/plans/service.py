@@ -91,9 +91,9 @@ class PlanLoop:
     def _rest(self, result: PlanningResult) -> None:
         """Set the delay before the next attempt, doubling it after each failed plan.
 
-        An attempt that could not start is retried after a second. So is a plan invalidated before its first eviction:
-        it cost nothing, and a busy cluster would otherwise never get a plan. If that plan held pods back, the delay is
-        a full interval.
+        The delay is only a second if the attempt could not start, or if cluster changes invalidated the plan before its
+        first eviction. Such a plan cost nothing, and a busy cluster would otherwise never get a plan. If it held pods
+        back, however, the delay is a full `plan.interval`.
         """
         if result.outcome in _NOT_MADE:
             self._rests_until = self.clock.monotonic() + _WAIT

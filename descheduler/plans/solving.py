@@ -66,9 +66,10 @@ OUTDATED: Final = "outdated"
 class SolveInput:
     """The input of one solver run. `time_limit` is in seconds.
 
-    `relief` has the pods that must leave their nodes, and `resting` the workload and node pairs in cool-down. `solved`
+    `relief` has the pods that must leave their nodes, and `resting` the (workload, node) pairs in cool-down. `solved`
     tracks the cluster states that need not be solved again. `for_room` plans for `plan.keepRoom` instead of pending
-    pods, and `only_if_quiet` restricts that to a quiet cluster. `start` is a plan to repair.
+    pods; with `only_if_quiet`, such a plan waits while there is recent scheduling activity. `start` is a plan to
+    repair.
     """
 
     context: EvictionContext
@@ -180,7 +181,7 @@ def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
 
 
 def _hot_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
-    """Return whether a pod on a node to be relieved has left, or is terminating, since the first solve."""
+    """Return whether any pod has left a contended node, or begun terminating there, since the first solve."""
     before, now = first.context.cluster.pods, context.cluster.pods
     hot = {before[uid].node for uid in first.relief if uid in before}
     running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
@@ -240,8 +241,8 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
 class PendingExplanation:
     """An explanation of why pods stay pending.
 
-    A plan with this many `moves` and `evictions` would place `pods`, but `barriers` forbid it. If `barriers` is empty,
-    the cluster lacks capacity or pods that cannot move are using it.
+    A plan with this many `moves` and `evictions` would place `pods`, but the limits and budgets in `barriers` forbid
+    it. If `barriers` is empty, either the cluster is too small or immovable pods occupy the capacity.
     """
 
     pods: tuple[str, ...] = ()
@@ -340,8 +341,8 @@ class RequestSolver:
     ) -> ComputedPlan | PlanningResult:
         """Solve for each set of relief candidates in turn until one yields a plan.
 
-        The sets share `within` seconds: each gets half of the remaining time, the last all of it. `stop` replaces the
-        request queue as the stop signal.
+        All solves together take at most `within` seconds: each gets half of the remaining time, and the last solve gets
+        all of it. If `stop` is given, it is the stop signal instead of the request queue.
         """
         began = self.deps.clock.monotonic()
         ends, since = began + within, began if within < math.inf else -math.inf
@@ -377,7 +378,7 @@ class RequestSolver:
         return computed.plan
 
     def idle(self, template: Plan) -> PlanningResult | None:
-        """Return a result if there is nothing to solve, so that a blocking run need not hold pods."""
+        """Return a result if there is nothing to solve, so that `plan.blocking` does not hold pods back needlessly."""
         idle = None
         for relief in (self.request.relief, *self.request.otherwise):
             question = self._question(template, self.loaded.policy.plan.time_limit, relief)

@@ -147,7 +147,7 @@ class PlanStore:
         """Return every plan that can be read, oldest first.
 
         Raises:
-            ApiError: they cannot be listed.
+            ApiError: the plans cannot be listed.
         """
         plans, malformed = self._decode(listing.list_raw(self._api, custom_resources.plans_path(self._namespace)).items)
         for problem in malformed:
@@ -204,7 +204,7 @@ class SlotKeeper:
     """Takes, renews and frees a namespace's slot for one process (`holder`). Thread-safe.
 
     Writes are serialised by a lock and carry the resourceVersion that was read, so two processes cannot both take the
-    slot. Evictions check `renewed_for`.
+    slot. Before an eviction, `PlanGuard` uses `renewed_for` to check that the slot was renewed recently.
     """
 
     def __init__(self, api: KubeApi, *, namespace: str, holder: str, clock: Clock) -> None:
@@ -301,9 +301,8 @@ class SlotKeeper:
     def clear(self, *, leads: Callable[[], bool]) -> PlanSlot:
         """Empty the slot regardless of its holder, and return its previous content.
 
-        Only a leader with no running plan may call this.
-
-        `leads` is checked again after the read, because another leader may have put its plan there meanwhile.
+        Only a leader with no running plan may call this. `leads` is called after the slot is read, because leadership
+        may have passed to another process, which may have put its own plan there.
 
         Raises:
             ApiError: the slot may or may not have been emptied.

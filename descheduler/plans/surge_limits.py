@@ -1,7 +1,8 @@
-"""Narrows a problem whose solution needs a plain eviction of a pod that may only surge.
+"""Narrows a problem whose solution would evict a pod outright, although that pod may move only by surging.
 
-A problem describes only end states, so it cannot require that a pod's destination has room beforehand. Each solution is
-checked for that instead. The problem is then narrowed with budgets and eligibility, which every solver supports.
+A surge needs room on the destination before the old pod leaves. A problem describes only end states and cannot express
+this, so each solution is checked afterwards. If the check fails, the problem is narrowed by adding budgets and removing
+eligible nodes, which every solver supports.
 """
 
 from collections.abc import Callable, Collection, Sequence

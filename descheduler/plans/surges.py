@@ -55,7 +55,7 @@ class PlanSurges:
         return None
 
     def give_back(self, why: str) -> None:
-        """Undo the open surges. If that fails, a later cycle undoes them, because their plan has ended."""
+        """Undo the unfinished surges. If that fails, a later cycle sees that their plan has ended and undoes them."""
         while self.open:
             _, record = self.open.popitem()
             self._mover.give_back(record, Cause.PLAN_ENDED, f"the plan {self._guard.plan.name} has ended: {why}")

@@ -1,6 +1,7 @@
-"""Explains why pods stay pending, by solving again with limits, floors and budgets lifted.
+"""Explains why pods stay pending, by solving again without restrictions such as PDBs and eviction limits.
 
-Barriers are reported only if a plan was found that they alone forbid. If time runs out before that, none is reported.
+Such a restriction is called a `Barrier`. Barriers are reported only if a plan was found that nothing else forbids. If
+time runs out before such a plan is found, no barrier is reported.
 """
 
 from collections import Counter
@@ -42,9 +43,9 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
 
 @dataclass(slots=True)
 class _BarrierSearch:
-    """Finds the limits, floors and budgets that prevent a better plan.
+    """Finds the restrictions, such as PDBs and eviction limits, that prevent a better plan.
 
-    It lifts all of them, then restores each one that the better plan can still satisfy.
+    It lifts all of them, then restores each one that a better plan can still satisfy.
     """
 
     question: SolveInput
@@ -96,7 +97,7 @@ class _BarrierSearch:
         return {bound: each for bound, each in seen.items() if bound in lifted}
 
     def _gained(self, computed: ComputedPlan) -> Counter[int]:
-        """Return how many more pods have a place than without the plan, by priority."""
+        """Return, by priority, how many more pods have a node with the plan than without it."""
         gained = Counter[int]()
         for entry in _entries(computed):
             gained[entry.priority] += self._placed(entry) - (entry.target is None)
@@ -121,7 +122,7 @@ def _entries(computed: ComputedPlan) -> tuple[PlanEntry, ...]:
 
 
 def as_fields(verdict: PendingExplanation) -> dict[str, Any]:
-    """Return a verdict as a JSON-serialisable dict."""
+    """Return an explanation of why pods stay pending as a JSON-serialisable dict."""
     return {
         "text": str(verdict),
         "places": list(verdict.pods),
