@@ -1,4 +1,7 @@
-"""Reads the controls that can halt evictions, such as the pause. Nothing is cached, so a pause applies at once."""
+"""Reads the controls: state outside the policy that can halt evictions, such as a pause.
+
+Nothing is cached, so a pause applies at once.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -21,7 +24,7 @@ from sources.runtime import Clock
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ControlsReader:
-    """Reads the pause and the other controls of one namespace.
+    """Reads the `Controls`, such as a pause, from the Leases in Bayplan's namespace.
 
     `rejection` returns why the newest policy was rejected, if it was.
     """

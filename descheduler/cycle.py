@@ -53,11 +53,11 @@ class ClusterSource(Protocol):
     """Provides cluster snapshots, from a watch in the loop or from list requests in a single run."""
 
     def snapshot(self) -> Cluster:
-        """Return the cluster; kinds that could not be read are listed in `unreadable`."""
+        """Return a cluster snapshot. Its `unreadable` lists the object kinds that could not be read."""
         ...
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster, rereading every object that protects this victim."""
+        """Return the cluster after rereading every object that could forbid this victim's eviction."""
         ...
 
 
@@ -73,10 +73,12 @@ class MeasurementSink(Protocol):
 class CycleDependencies:
     """The collaborators of a cycle.
 
-    `signals` returns the reader for a policy, restricted to an inventory; it is reused while the policy is unchanged.
-    `policy` returns the current policy, which may be newer than the cycle's. `gate` keeps single evictions and plans
-    apart. `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements
-    to the planner. `rejection` returns what is wrong with the newest policy, if it is not in effect.
+    `signals` returns a policy's signal reader, restricted to the nodes and pods in an `Inventory`. The reader is reused
+    while the policy is unchanged. `policy` returns the current policy, which may have changed since the cycle began.
+    `gate` stops single evictions and plans from running at the same time.
+
+    `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
+    planner. `rejection` returns why the newest policy was rejected, if it was.
     """
 
     api: KubeApi
@@ -101,7 +103,7 @@ class CycleDependencies:
 
     @property
     def controls(self) -> ControlsReader:
-        """The reader of the pause and the other controls."""
+        """A reader for the state outside the policy that can halt evictions, such as a pause."""
         return ControlsReader(api=self.api, namespace=self.own_namespace, clock=self.clock, rejection=self.rejection)
 
 
@@ -109,9 +111,9 @@ class CycleDependencies:
 class Recheck:
     """Revalidates a victim against the current cluster and ledger, right before its eviction.
 
-    The signals behind the decision are reused for `signals.stale_after`. After that, `again` rereads them and the
-    victim's rule must propose it again. A rule that needs no signals is always run again. `at` (monotonic seconds) is
-    when the cycle started.
+    The signals behind the decision are reused until they are older than `signals.stale_after`. After that, the `again`
+    callback rereads them, and the victim's rule must still propose the eviction. A rule that needs no signals is always
+    rerun. `at` (monotonic seconds) is when the cycle started.
     """
 
     deps: CycleDependencies
@@ -180,8 +182,8 @@ class Cycle:
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
         """Run one cycle under this policy and return what it did.
 
-        `patience` caps the seconds spent retrying temporarily refused evictions, so that a loop gets to its next cycle.
-        A single run waits up to `surge_wait` seconds for its surges to end.
+        `patience` caps the seconds spent retrying temporarily refused evictions, so that the next cycle is not held up.
+        `surge_wait` is how many seconds a `--once` run waits for its surges to end.
         """
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
@@ -239,7 +241,7 @@ class Cycle:
             return state, self._check(proposals, state)
 
     def settle(self) -> Ledger | LedgerUnreadable:
-        """Read the ledger and resolve the records that this process left open."""
+        """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
         keeper = self._deps.keeper
         try:
             return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
@@ -315,7 +317,7 @@ class Cycle:
             return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
 
     def _gate_wait(self, state: CycleState) -> Callable[[], bool]:
-        """Return a `wait` callback for the gate that gives up when the next cycle is due."""
+        """Return the `wait` callback for `EvictionGate.single`. It gives up when the next cycle is due."""
         ends = self._deps.clock.monotonic() + state.policy.signals.step
 
         def wait() -> bool:

@@ -1,4 +1,4 @@
-"""Advances unfinished surges in each cycle, and returns stray detached pods to their ReplicaSets."""
+"""Advances unfinished surges in each cycle, and reattaches detached pods that no longer belong to a surge."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replaceme
 class CycleMoves:
     """Advances the surges that are not part of a running plan.
 
-    `troubled` holds the nodes that were in trouble in the last cycle.
+    `troubled` holds the nodes that had a sustained overload in the last cycle.
     """
 
     def __init__(self, deps: CycleDependencies) -> None:
@@ -70,7 +70,7 @@ class CycleMoves:
         self._open |= {record.name: record for record in records if record.surging}
 
     def poll(self, seconds: float) -> None:
-        """Advance the open moves until none is left, the time is up, or the process is stopping."""
+        """Advance the unfinished surges until none is left, the time is up, or the process is stopping."""
         deps = self._deps
         ends = deps.clock.monotonic() + seconds
         while self._open and deps.leads() and deps.clock.monotonic() + POLL_SECONDS < ends:
@@ -89,14 +89,14 @@ class CycleMoves:
                 self._note(self.mover.give_back(record, Cause.HALTED, "the run was terminated"))
 
     def take_ended(self) -> tuple[EvictionRecord, ...]:
-        """Return the moves that have ended since the last call."""
+        """Return the records of the surges that have ended since the last call."""
         ended, self._ended = tuple(self._ended), []
         return ended
 
     def sweep(self, cluster: Cluster | None) -> None:
-        """Return detached pods to their ReplicaSets unless they belong to an unfinished surge.
+        """Reattach detached pods to their ReplicaSets, except pods that belong to an unfinished surge.
 
-        The pods are listed from the API if `cluster` does not have them.
+        If `cluster` is None or its pods are unreadable, the pods are listed from the API.
         """
         if not self._deps.leads():
             return

@@ -1,6 +1,6 @@
-"""Read the signals that a cycle needs, each only when a decision depends on it.
+"""Reads the signals that a cycle needs, each only when a decision depends on it.
 
-It decides nothing and writes nothing; `observing.py` has the pure functions that analyse what is read.
+This module decides nothing and writes nothing. The pure functions that analyse the signals are in `observing.py`.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -65,7 +65,7 @@ class CycleSignals:
             return state.with_standings(use).with_failures(failures, (f"{name}.workload" for name in use))
 
     def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
-        """Read each workload's usage of the additive resources."""
+        """Read each workload's usage of the additive resources, whose load moves with a pod."""
         resources = state.policy.signals.resources
         wanted = [name for name, one in resources.items() if one.additive and one.workload is not None]
         reader = self._reader(state.cluster, loaded)
@@ -81,7 +81,8 @@ class CycleSignals:
     def _without_gone(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Subtract the load of pods that have already left a node, wherever that load could cause an eviction.
 
-        Another resource may then be the contended one, so this repeats until every needed resource is traced.
+        The subtraction can change which resource is the most contended. It is therefore repeated until the departed
+        pods' usage has been read for every resource that the rules need.
         """
         judged, traces = state, dict[str, Traces | None]()
         while missing := [name for name in judged.wanted if name not in traces]:

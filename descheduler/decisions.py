@@ -99,7 +99,7 @@ class CycleResult:
         return Counter(decision.rail for decision in self.decisions if decision.kind is DecisionKind.REFUSED)
 
     def counted(self, *kinds: DecisionKind) -> int:
-        """Count the decisions of the given kinds."""
+        """Count the decisions that have one of the given `DecisionKind` values."""
         return sum(decision.kind in kinds for decision in self.decisions)
 
     @property
@@ -197,7 +197,7 @@ _VERBS: Final = {
 def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
     """Yield a cycle's Kubernetes events: evictions first, then their outcomes, then refusals.
 
-    The most important events come first because the writer may drop the last ones.
+    This is their order of importance, because `EventWriter` drops the events that exceed its limit.
     """
     for line in result.decisions:
         if line.kind is not DecisionKind.REFUSED:

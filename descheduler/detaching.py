@@ -70,7 +70,7 @@ def detach(api: KubeApi, raw: RawPod, *, move: str, deadline: float, dry_run: bo
 def give_back(api: KubeApi, pod: Pod, *, move: str) -> bool:
     """Restore a detached pod's template hash label so that its ReplicaSet adopts it again.
 
-    Return False if the pod is gone or was not detached by this move.
+    Return False if the pod is gone or was not detached by the surge that `move` names.
 
     Raises:
         ApiError: the pod may still be detached.

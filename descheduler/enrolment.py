@@ -1,6 +1,7 @@
-"""Keeps pods schedulable while the second scheduler is down.
+"""Keeps pods schedulable while the second scheduler, which calls Bayplan's extender, is down.
 
-It turns off the admission policy that assigns pods to that scheduler, and recreates the pods that are waiting for it.
+An admission policy assigns new pods to that scheduler, which is called enrolment. During an outage, this module turns
+enrolment off and deletes the pods that are waiting for that scheduler, so that their controllers recreate them.
 
 No running pod is deleted, so this does not count as eviction and continues in observe mode and during a pause.
 """
@@ -94,7 +95,7 @@ class EnrolmentKeeper:
         return wanted
 
     def _probe(self, namespaces: list[str], *, patient: bool) -> str:
-        """Test that admission enrols pods. Return an error message, or an empty string on success."""
+        """Test that admission assigns new pods to the second scheduler. Return an error message, or "" on success."""
         trouble = f"no namespace eligible for enrolment has the label {ENROLL}=true"
         for namespace in namespaces[:_PROBED_NAMESPACES]:
             try:
@@ -123,7 +124,7 @@ class EnrolmentKeeper:
 
 
 def wait_for_admission(api: KubeApi, namespace: str, *, enrols: bool, wait: Callable[[float], bool]) -> None:
-    """Wait up to 5 s for admission to start (`enrols`) or stop enrolling the pods of a namespace.
+    """Wait up to 5 s for enrolment to be on (if `enrols` is True) or off for new pods in a namespace.
 
     Raises:
         ApiError: the probe failed.
@@ -136,7 +137,9 @@ def wait_for_admission(api: KubeApi, namespace: str, *, enrols: bool, wait: Call
 def recreate_stranded(
     api: KubeApi, *, wait: Callable[[float], bool], may_go_on: Callable[[], bool] = lambda: True
 ) -> list[tuple[Pod, evictor.EvictionAnswer]]:
-    """Delete the enrolled pods that have no node, so that their controllers recreate them. Admission must be off.
+    """Delete the pods that are waiting for the second scheduler, so that their controllers recreate them.
+
+    Turn enrolment off first, or the new pods will be assigned to that scheduler too.
 
     Raises:
         ApiError: pods cannot be listed.

@@ -80,9 +80,9 @@ def about_node(name: str, uid: str, *, reason: str, message: str, key: str = "")
 
 
 class EventWriter:
-    """Writes notices as Kubernetes Events, with rate limits.
+    """Writes `Notice` objects as Kubernetes Events, with rate limits.
 
-    A notice is written at most once every `repeat` seconds. One call writes no more than `most` notices.
+    The same notice is written at most once every `repeat` seconds. `most` caps the number written per call.
     """
 
     def __init__(

@@ -52,7 +52,7 @@ class RetryBackoff:
     jitter: float = 0.5
 
     def after(self, failures: int, *, retry_after: float | None, rng: random.Random) -> float:
-        """Return the delay after `failures` failures (1 or more), which is at least the server's `retry_after`."""
+        """Return the delay after `failures` failures (1 or more). It is never shorter than `retry_after`."""
         # The exponent is capped: 2.0**1100 would overflow long after the pause stopped growing.
         grown = min(self.longest, self.first * self.factor ** min(failures - 1, 64))
         return max(grown, retry_after or 0.0) * (1.0 + self.jitter * rng.random())
@@ -326,15 +326,15 @@ class EvictionGate:
 
     @property
     def plan(self) -> str:
-        """The name of the plan that holds the gate; empty if none does."""
+        """The name of the plan that holds the eviction lock; empty if none does."""
         return self._plan
 
     @contextmanager
     def single(self, *, wait: Callable[[], bool] = lambda: False) -> Iterator[Refusal | None]:
         """Hold the eviction lock for single evictions. Yield a refusal if it cannot be acquired.
 
-        `wait` sleeps briefly and returns False to give up. No plan enters while a cycle waits, so back-to-back plans
-        cannot starve cycles.
+        `wait` sleeps briefly and returns False to give up. No plan can take the lock while a cycle is waiting for it,
+        so back-to-back plans cannot starve cycles.
         """
         if not self._wait_with(wait):
             name = f"the plan {self._plan}" if self._plan else "another cycle"
@@ -363,6 +363,6 @@ class EvictionGate:
         return True
 
     def leave(self) -> None:
-        """Release the gate, so that single evictions can resume."""
+        """Release a plan's eviction lock, so that single evictions can resume."""
         self._plan = ""
         self._lock.release()

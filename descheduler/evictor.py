@@ -1,7 +1,7 @@
 """The client of the Eviction API, and the only place in Bayplan that evicts.
 
-It reads the pod, posts to pods/eviction with the pod's UID as a precondition, and returns every response as a value.
-The only direct deletion is of enrolled pods that have no node.
+It reads the pod, posts to pods/eviction with the pod's UID as a precondition, and returns errors instead of raising
+them. It deletes a pod directly only if the pod has no node and is waiting for a second scheduler that is down.
 """
 
 import re
@@ -119,9 +119,10 @@ class EvictionAnswer:
 def classify(error: api.ApiError) -> EvictionAnswer:
     """Classify an error of the eviction call.
 
-    An admission webhook's denial or failure proves nothing, whatever its status: the webhook's operator may restart the
-    pod instead, as Strimzi's does. Otherwise a failure to connect, a 4xx and any error about a disruption budget prove
-    that nothing was evicted. Any other server error, a timeout or a broken connection may hide a successful eviction.
+    If an admission webhook denies the call or fails, the pod may be disrupted anyway, whatever the status code: the
+    operator behind the webhook may restart the pod itself, as Strimzi's does. Otherwise a failure to connect, a 4xx and
+    any error about a disruption budget prove that nothing was evicted. Any other server error, a timeout or a broken
+    connection may hide a successful eviction.
 
     The responses are those of kube-apiserver 1.34 to 1.37. An exhausted budget is a 429 with the cause
     `DisruptionBudget`; flow control is a 429 without a cause. Other budget errors (403, 404, 409, 504) are raised
@@ -178,8 +179,8 @@ class Evictor(Protocol):
 class ApiEvictor:
     """Evicts pods through the Eviction API, after two final checks.
 
-    `halted` reads the pause and the other controls from the cluster. `barred` is called last and must not block. Either
-    one prevents the eviction by returning a reason.
+    The `halted` callback checks the cluster for anything that halts evictions, such as a pause. The `barred` callback
+    runs last and must not block. Either one prevents the eviction by returning a reason.
     """
 
     def __init__(
@@ -243,7 +244,10 @@ class ApiEvictor:
 def last_check_for(
     *, leads: Callable[[], bool], stopping: Callable[[], bool], outdated: Callable[[], bool]
 ) -> Callable[[], str | None]:
-    """Return the last check before a single eviction, which reports shutdown, a lost lease or a changed policy."""
+    """Return the callback that runs last before an eviction.
+
+    The callback returns a reason not to evict (shutdown, a lost Lease or a changed policy), or None.
+    """
 
     def why() -> str | None:
         if stopping():
@@ -274,8 +278,8 @@ class RecordingEvictor:
 def recheck_pod(api: KubeApi, pod: Pod) -> EvictionAnswer | None:
     """Read the pod and return why it must no longer be evicted, or None to go ahead.
 
-    The API server rejects an outdated UID only after it has decremented the budget, which wastes a disruption. A pod
-    that cannot be read is not evicted.
+    The UID precondition alone is not enough: the API server checks it only after decrementing the disruption budget,
+    which wastes a disruption. A pod that cannot be read is not evicted.
     """
     seen = _read(api, pod)
     return seen if isinstance(seen, EvictionAnswer) else check_unchanged(seen, pod)

@@ -112,9 +112,8 @@ class Elector:
     def take(self, pause: Callable[[float], bool]) -> bool:
         """Try to acquire the Lease for a `--once` run, and return whether that succeeded.
 
-        It gives up when another holder proves to be alive, or when `pause` returns True.
-
-        This waits up to `duration` for a dead holder's Lease to expire, and as long for API errors to clear.
+        Wait up to `duration` for a dead holder's Lease to expire or for API errors to clear. Give up early if another
+        holder proves to be alive, or if `pause` returns True.
         """
         began = self._clock.monotonic()
         while not self.step():

@@ -1,7 +1,7 @@
 """The ledger of EvictionRecords: naming, retention, and reading and writing them in the cluster.
 
-Only the process that wrote an Intent changes its state. A record that another process left open stays open and counts
-against the limits.
+A record is created in the Intent state, before the eviction call. Only the process that created it records the call's
+outcome. If that process never does, the record keeps counting against the limits.
 """
 
 import logging
@@ -78,7 +78,8 @@ def settled(*, runs: bool, since_call: float) -> RecordState | None:
 def retention(policy: Policy) -> float:
     """Return how many seconds a record must be kept to cover the policy's windows, cool-downs and timeouts.
 
-    The longest cool-down counts twice, because an eviction just after a cool-down needs the previous one's outcome.
+    The longest cool-down is doubled, because an eviction just after a cool-down still needs to know how the previous
+    eviction turned out.
     """
     eviction, plans = policy.eviction, policy.plan.eviction
     limits = (*eviction.limits, *plans.limits) if policy.plan.active else eviction.limits
@@ -92,8 +93,8 @@ def retention(policy: Policy) -> float:
 def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: float) -> tuple[EvictionRecord, ...]:
     """Return the records that are no longer needed, oldest first.
 
-    The back-off counts consecutive unhelpful moves of a workload off a node, so the records of such a series expire
-    together with the newest one.
+    All records for the same workload and node are kept until the newest of them expires. The cool-down's back-off needs
+    them to count how many moves in a row did not help.
     """
     horizon = now - retention(policy)
     newest: dict[object, float] = {}
@@ -111,7 +112,7 @@ def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: f
 def deletable_records(
     records: tuple[EvictionRecord, ...], cluster: Cluster, policy: Policy
 ) -> tuple[EvictionRecord, ...]:
-    """Return the expired records, except those that protect a workload whose replacement failed."""
+    """Return the expired records, except those that block further evictions because a replacement pod failed."""
     expired = expired_records(records, policy, now=cluster.now)
     view, times = ClusterIndex(cluster, records), LandingTimes.of(policy)
     broken = {record.workload for record in expired if not can_judge(record, view) or has_failed(record, view, times)}
@@ -212,7 +213,9 @@ class LedgerKeeper:
         return written
 
     def update(self, record: EvictionRecord) -> EvictionRecord:
-        """Write a surge's status unless the record has changed since it was read, and return it as stored.
+        """Write a surge's status to its record, and return the stored record.
+
+        The write fails if the record has changed since it was read.
 
         Raises:
             Conflict: another process has changed it.
@@ -264,9 +267,9 @@ class LedgerKeeper:
         return at + max(0.0, moment - written)
 
     def settle(self, ledger: Ledger, *, runs: StillRuns) -> Ledger:
-        """Resolve the records that this process left open, and return the updated ledger.
+        """Record any outcomes that are still missing for this process's eviction attempts. Return the new ledger.
 
-        `runs` returns whether a record's pod is still running, or None if it could not be read.
+        `runs` returns whether a record's pod is still running, or None if the pod could not be read.
         """
         return replace(ledger, records=tuple(self._settle(record, runs) for record in ledger.records))
 
@@ -308,9 +311,9 @@ class LedgerKeeper:
         return bool(self._called) or bool(self._unwritten)
 
     def see_settled(self, settle: Callable[[], object], *, stop: Event) -> None:
-        """Wait until the outcome of each of this process's unanswered eviction calls is recorded.
+        """Wait, for a limited time, until every unanswered eviction call has a recorded outcome.
 
-        No other process is allowed to record them.
+        Only the process that made a call may record its outcome, so this must happen before the process exits.
         """
         ends = self._clock.monotonic() + SETTLES_AFTER + _SETTLE_EVERY
         while self.open_calls and self._clock.monotonic() < ends and not stop.wait(_SETTLE_EVERY):

@@ -62,7 +62,10 @@ def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements,
 
 
 def _use(seen: LoadMeasurements, cluster: Cluster, policy: Policy) -> Use:
-    """Return each live pod's measured or expected usage, so that a saved snapshot needs no workload names."""
+    """Return each live pod's measured or expected usage.
+
+    Usage is keyed by pod UID, so that a saved snapshot can be read without knowing the workloads' names.
+    """
     additive = [name for name, one in policy.signals.resources.items() if one.additive]
     live = [pod for pod in cluster.pods.values() if not pod.ended]
     return {name: {pod.uid: seen.use_of(pod, name) for pod in live} for name in additive}

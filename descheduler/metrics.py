@@ -1,7 +1,7 @@
 """The descheduler's Prometheus metrics and their update after each cycle.
 
-Cardinality is bounded: rails, rules, answers and landings are fixed sets, and workloads beyond the first thousand are
-counted as `other`.
+Cardinality is bounded. The labels for rails, rules, Eviction API responses and landings have fixed sets of values, and
+workloads beyond the first thousand are counted as `other`.
 """
 
 import collections
@@ -174,7 +174,7 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
 
 
 def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
-    """Yield the node and SLO sample grids of a signal history, each with the name of its query."""
+    """Yield the query name and the samples (a `Grid`) of each node query and SLO query in a signal history."""
     for name, readings in history.resources.items():
         yield f"{name}.node", readings.node
         if readings.pressure is not None:
@@ -183,7 +183,10 @@ def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
 
 
 def _budgets(metrics: Metrics, context: EvictionContext) -> None:
-    """Export each limit's highest usage within its scope, so the series do not grow with the cluster."""
+    """Export one usage value per eviction limit, so that the number of series does not grow with the cluster.
+
+    For a per-node limit, for example, this is the highest usage of any node.
+    """
     metrics.budget_used.clear()
     metrics.budget_max.clear()
     counted = [record for record in context.records if context.uses_limits(record)]

@@ -1,7 +1,7 @@
 """Carries out surges, in which a replacement pod starts before the old pod is evicted.
 
-Rules and plans use the same steps, which are decided in `policies/eviction/moves.py`. All of a surge's state is in its
-eviction record and in its pod's labels and annotations.
+A surge takes the same steps whether a rule or a plan started it; `policies/eviction/moves.py` decides each step. All of
+a surge's state is in its eviction record and in its pod's labels and annotations.
 """
 
 from collections.abc import Callable, Container, Iterable
@@ -63,9 +63,9 @@ class Mover(Undoer):
     # ------------------------------------------------------------------ start
 
     def obstacle(self, pod: Pod, *, fresh: bool = False) -> str | None:
-        """Return why a pod cannot surge, based on live checks that a snapshot cannot answer.
+        """Return why a pod cannot surge, or None if it can. This asks the API for what a snapshot does not show.
 
-        The dry-run patch is skipped in observe mode.
+        In enforce mode, it also tries to detach the pod as a dry run.
         """
         return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
 
@@ -86,7 +86,10 @@ class Mover(Undoer):
     def start(
         self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]
     ) -> tuple[EvictionRecord, EvictionAnswer]:
-        """Detach the pod of a record that was just written. `barred` is called last, and must not block."""
+        """Start a surge by detaching its pod. The surge's record must already be written.
+
+        `barred` is the last check before the patch, and must not block.
+        """
         if record.surge is None:
             text = "the CRD evictionrecords.bayplan.dev has no field status.surge; apply the current CRDs"
             answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
@@ -135,8 +138,8 @@ class Mover(Undoer):
     ) -> EvictionRecord:
         """Advance an unfinished surge as far as currently possible, and return its record.
 
-        `troubled` holds the nodes where a replacement would not help; `records` show which pods replace other evicted
-        pods.
+        `troubled` holds the nodes where a replacement would not help. `records` are other evictions, whose replacements
+        must not be mistaken for this surge's replacement.
         """
         if not record.surging or not self._leads():
             return record

@@ -43,8 +43,8 @@ _RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
 class CycleState:
     """The inputs of one cycle and what was computed from them.
 
-    `analysis` is None if the history is empty. `troubles` has a message for each input that could not
-    be read. `mixed` is a message if the signals include series of other clusters.
+    `analysis` is None if the signal history is empty. `troubles` has a message for each input that could not be read.
+    `mixed` is an error message if the signals include series of other clusters, and otherwise None.
     """
 
     cluster: Cluster
@@ -66,7 +66,7 @@ class CycleState:
 
     @property
     def troubled(self) -> frozenset[str]:
-        """The nodes that are in trouble and must not receive moved pods."""
+        """The nodes with a sustained overload on any resource, which must not receive moved pods."""
         return frozenset() if self.analysis is None else self.analysis.contention.troubled
 
     @property
@@ -94,7 +94,7 @@ class CycleState:
 
     @property
     def leavers(self) -> Inventory:
-        """The nodes and recently departed pods whose samples are read."""
+        """The inventory for reading the usage of pods that recently left a node: those pods, and all nodes."""
         since = self.cluster.now - self.policy.debounce - self.policy.signals.step
         if self.analysis is None:
             return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
@@ -104,9 +104,9 @@ class CycleState:
 
     @property
     def trace_scope(self) -> TraceScope:
-        """The nodes and pods for which the load of departed pods must be read.
+        """The nodes whose load must be corrected for departed pods, and the pods that are leaving those nodes.
 
-        The nodes are those that the rules evaluate or that `measure_landed` measures.
+        Only the nodes that the rules evaluate or that `measure_landed` measures are included.
         """
         nodes = _nodes_of(_unmeasured(self))
         if self.analysis is not None:
@@ -122,7 +122,7 @@ class CycleState:
         return replace(self, analysis=judged, troubles={**self.troubles, **lost})
 
     def with_failures(self, failures: Mapping[str, str], asked: Iterable[str]) -> "CycleState":
-        """Return the state with the failures of the `asked` queries added to `troubles`.
+        """Return the state with an entry in `troubles` for each query in `asked` that failed.
 
         Existing entries are not overwritten.
         """
@@ -134,9 +134,10 @@ class CycleState:
         return self if self.analysis is None else replace(self, analysis=analysis.with_pod_use(self.analysis, use))
 
     def with_standings(self, workloads: Mapping[str, Grid]) -> "CycleState":
-        """Return the state with node scores, including assumed load, for choosing destinations.
+        """Return the state with the node scores that are used to choose destinations.
 
-        `workloads` is the usage of each additive resource by workload, where the policy has a query for it.
+        The scores include the estimated load of pods that were bound too recently to be measured. `workloads` maps a
+        resource to its usage by workload, if the policy has a query for that.
         """
         if self.analysis is None:
             return self
@@ -161,7 +162,10 @@ def evaluate(
     *,
     bound_pods: LiveBoundPods | None = None,
 ) -> CycleState:
-    """Analyse the signals and return the cycle's state; pod usage and node scores are added when needed."""
+    """Analyse the signals and return the cycle's state.
+
+    The state has no pod usage or node scores yet. `CycleSignals` adds them if a decision needs them.
+    """
     policy = with_rate_windows(policy, history.rate_windows)
     state = CycleState(
         cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
@@ -174,7 +178,7 @@ def evaluate(
 
 
 def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[Cluster, Ledger]:
-    """Return the cluster and the ledger, with the cluster's time advanced to the ledger's if that is later.
+    """Return the cluster and the ledger, with the cluster's `now` set to the later of their two timestamps.
 
     An unreadable ledger is returned empty and marked in the cluster's `unreadable`.
     """
@@ -211,7 +215,8 @@ def _standings(seen: SignalAnalysis, history: SignalHistory) -> Mapping[str, Nod
 def _neighbours(pods: Iterable[Pod], turns: Iterable[PodTransition]) -> list[Pod]:
     """Return the pods that share a namespace with a newly bound pod.
 
-    Only the workloads of newly bound pods need a usage ratio.
+    The ratio of usage to requests is needed only for the workloads of newly bound pods, so other namespaces are
+    skipped.
     """
     namespaces = {turn.pod.namespace for turn in turns}
     return [pod for pod in pods if pod.namespace in namespaces]
@@ -266,7 +271,10 @@ def propose(state: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal,
 
 
 def measure_landed(state: CycleState) -> Landed:
-    """Measure headroom and slack for the completed moves that are ready to be measured, keyed by record."""
+    """Measure headroom and slack after each completed move whose effect now shows in the signals.
+
+    Return each move's record together with its updated `Verification`.
+    """
     waiting = _unmeasured(state)
     if state.analysis is None or not waiting:
         return ()
@@ -287,18 +295,17 @@ def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:
 
 
 def settling_time(policy: Policy) -> float:
-    """Return how many seconds after a move the policy's query windows still include older samples."""
+    """Return how many seconds it takes after a move until no query includes samples from before the move."""
     windows = [signal.rate_window for signal in policy.signals.resources.values()]
     windows += [slo.window for slo in policy.slos]
     return max(windows, default=0.0) + policy.signals.step
 
 
 def without_destination(outcome: Outcome) -> tuple[str, ...]:
-    """Return the UIDs of a proposal's best candidates that were refused for lack of a destination.
+    """Return the UIDs of the candidates for a relief plan: a proposal's best pods that had no destination.
 
-    The result is empty if the proposal already has a victim that can be evicted.
-
-    A plan moves several pods to make room for one candidate, so that candidate alone must relieve its node.
+    A relief plan moves several pods to make room for just one candidate, so a candidate is returned only if moving it
+    is enough to relieve its node. The result is empty if the proposal already has a victim that can be evicted.
     """
     if outcome.victim is not None and not outcome.victim.candidate.hypothetical:
         return ()

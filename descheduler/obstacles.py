@@ -1,6 +1,6 @@
 """Finds obstacles to a surge that a snapshot does not show.
 
-These are permissions, admission, Services, NetworkPolicies and quotas.
+It checks permissions, admission, Services, NetworkPolicies and quotas.
 """
 
 from typing import Final

@@ -69,7 +69,7 @@ class CrdsMissing(Exception):  # noqa: N818  # named after the condition
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CycleRunner:
-    """Runs cycles under the current policy. If `interval` is None, the policy's step is used."""
+    """Runs cycles under the current policy, every `interval` seconds (by default, the policy's `signals.step`)."""
 
     cycle: Cycle
     keeper: LedgerKeeper
@@ -142,7 +142,7 @@ class CycleRunner:
 
 
 def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: str) -> None:
-    """Record in the report that the policy was rejected at start-up, unless another process leads.
+    """Record in the DeschedulerReport that the policy was rejected at start-up, unless another process is leader.
 
     Raises:
         ApiError: the report does not exist or cannot be read.
@@ -179,7 +179,7 @@ class PolicySource(Protocol):
 
     @property
     def trouble(self) -> str | None:
-        """Why the newest version was rejected, or None."""
+        """Why the newest version of the policy was rejected, or None."""
         ...
 
     @property
@@ -189,7 +189,7 @@ class PolicySource(Protocol):
 
     @property
     def rejected(self) -> int:
-        """The number of rejected changes."""
+        """The number of policy changes that were rejected."""
         ...
 
     def run(self, stop: threading.Event) -> None:
@@ -199,10 +199,11 @@ class PolicySource(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeschedulerConfig:
-    """The configuration of a process. `holder` is its unique ID; `interval` defaults to the policy's step.
+    """The configuration of a process. `holder` is its unique ID; `interval` defaults to `signals.step`.
 
-    `failed_solves` is the directory, if any, for problems whose solution failed validation. By default `open_solver`
-    opens the policy's solver in a worker process. Without `run_probes`, queries are not checked.
+    `failed_solves` is the directory, if any, where a solver's input is saved when its solution fails validation. By
+    default `open_solver` opens the policy's solver in a worker process. `run_probes` checks the policy's queries; if it
+    is None, they are not checked.
     """
 
     api: KubeApi
@@ -258,8 +259,8 @@ class Process:
     def run_once(self) -> CycleResult:
         """Run a single cycle, make at most one plan if the policy calls for it, and release the Lease.
 
-        The planning result is stored in `planned`. Without Bayplan's CRDs, an observing run takes no Lease, assumes an
-        empty ledger and writes nothing.
+        The planning result is stored in `planned`. Without Bayplan's CRDs, a run in observe mode takes no Lease,
+        assumes an empty ledger and writes nothing.
 
         Raises:
             CrdsMissing: the policy is in enforce mode, and the cluster has no EvictionRecords.
@@ -342,7 +343,7 @@ class Process:
         return LoopComponents(watch=watch, plans=plans, runner=self._runner(WatchedClusters(watch), plans.queue))
 
     def _renewing(self, plans: PlanService | None, *, until: threading.Event) -> list[threading.Thread]:
-        """Return the unstarted threads that renew the Lease and the plan slot."""
+        """Return the threads that renew the Lease and the plan slot. The caller must start them."""
         elector = self._thread("elector", lambda: self.elector.run(until), stop=until)
         return [elector, *self._threads(plans.last_tasks if plans else (), stop=until)]
 

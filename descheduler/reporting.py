@@ -56,7 +56,7 @@ class Reporter:
         return self._change(lambda status: status | encode_state(new, status, at=self._clock.now()))
 
     def write_plan(self, plan: Plan, *, outcome: str) -> bool:
-        """Replace the last plan and count it. Return False if the write failed, which is not fatal."""
+        """Replace the report's last plan and update the totals. Return False if the write failed (not fatal)."""
         key = f"plans/{plan.trigger}/{outcome}"
 
         def change(status: dict[str, Any]) -> dict[str, Any]:

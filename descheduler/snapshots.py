@@ -81,9 +81,10 @@ class ListedClusters:
         return self._last[1]
 
     def _caught_up(self) -> Cluster | None:
-        """Apply the pod changes since the last list, then list the other kinds. Return None if that is not possible.
+        """Apply the pod changes since the last list, then list all other objects. Return None if that fails.
 
-        The other kinds come last so that they are as fresh as possible.
+        The other objects are listed last so that they are as fresh as possible. In a small cluster this also returns
+        None, and the caller lists everything.
         """
         if self._pods is None or len(self._pods.values) < _LONG_LIST:
             return None

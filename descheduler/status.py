@@ -77,9 +77,9 @@ def _blind_spots(state: CycleState) -> Iterator[str]:
 
 
 def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
-    """Yield a message if no hot node has samples for the whole debounce period.
+    """Yield a message if none of the currently overloaded nodes has samples for all of `buoyancy.descheduleAfter`.
 
-    Only hot nodes are checked, because history is read only for them.
+    Other nodes are not checked, because their history is not read.
     """
     contention, saturation, debounce = (
         analysis.contention,

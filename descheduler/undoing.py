@@ -1,4 +1,4 @@
-"""Returns detached pods to their ReplicaSets.
+"""Reattaches detached pods to their ReplicaSets.
 
 This needs no policy, so it works even when the rest of the descheduler cannot run.
 """
@@ -35,7 +35,7 @@ class Undoer:
         self._leads = leads
 
     def give_back_all(self, message: str) -> tuple[list[Pod], list[Pod]]:
-        """Undo every surge, including those of other installations.
+        """Undo every surge in the cluster, including surges that other Bayplan installations started.
 
         Return two lists: the pods that were reattached and the pods that are still detached.
 
@@ -102,7 +102,7 @@ class Undoer:
             return None
 
     def _store(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
-        """Write a surge's step to its record unless the record has changed. Return the stored record."""
+        """Write `step`, the updated record, unless someone else has changed the record. Return the stored record."""
         if step == record:
             return record
         try:

@@ -1,6 +1,6 @@
 """Verification of earlier evictions: where each replacement landed, whether it is ready, whether the move helped.
 
-The functions are pure. They return changed verifications, which the calling cycle writes to the ledger.
+The functions are pure. They return updated `Verification` values, which the calling cycle writes to the ledger.
 """
 
 from collections.abc import Iterable, Mapping
@@ -18,7 +18,10 @@ from policies.values.pods import Pod
 def verify(
     records: Iterable[EvictionRecord], cluster: Cluster, patience: LandingTimes
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
-    """Return the records whose verification changed, each with its new verification."""
+    """Check what became of each evicted pod's replacement.
+
+    Return a pair of the record and its new `Verification` for each eviction where something changed.
+    """
     records = sorted(records, key=lambda record: (record.at, record.name))
     if PODS in cluster.unreadable:
         return ()
@@ -73,7 +76,8 @@ class HeadroomAndSlack:
 def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
     """Return the records of completed moves whose effect can now be measured for the first time.
 
-    `settled_after` is the seconds from a replacement becoming ready until samples reflect only the new placement.
+    `settled_after` is how many seconds a replacement must have been ready before the samples reflect only its new
+    placement.
     """
     landed = {Landing.MOVED, Landing.RETURNED}
     return tuple(
@@ -167,7 +171,10 @@ class _ReplacementFinder:
 
 
 def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, float, str]:
-    """Rank possible replacements: the same name first (StatefulSets), then the oldest created after the record."""
+    """Rank possible replacements, best first.
+
+    A pod with the evicted pod's name (as in a StatefulSet) comes first, then the oldest pod created since the eviction.
+    """
     return pod.name != record.pod, pod.created_at < record.at, pod.created_at, pod.name
 
 
