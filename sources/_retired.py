@@ -1,4 +1,7 @@
-"""Released functions that Bayplan no longer calls. `policies/_compat/moved.txt` maps their old names here."""
+"""Functions that earlier releases exported and Bayplan no longer calls.
+
+`policies/_compat/moved.txt` maps their old names to this module.
+"""
 
 import gc
 import struct

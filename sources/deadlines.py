@@ -93,6 +93,6 @@ _POOLS: Final = {"http": _BoundedPool, "https": _BoundedTlsPool}
 
 
 def enforce_deadlines(manager: urllib3.PoolManager) -> urllib3.PoolManager:
-    """Make all pools of a manager enforce deadlines, and return the manager."""
+    """Make all pools of a urllib3 `PoolManager` enforce deadlines, and return the manager."""
     manager.pool_classes_by_scheme = _POOLS
     return manager

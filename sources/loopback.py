@@ -1,6 +1,6 @@
-"""Distinguish port-forwarded requests from other pods' requests, to protect the routes that reveal pod names.
+"""Tell port-forwarded requests from requests sent by other pods, to protect the routes that reveal pod names.
 
-A forwarded port arrives on the pod's loopback interface, and the API server has checked the caller's permissions.
+A port-forwarded request arrives on the loopback interface, after the API server has checked the caller's permissions.
 """
 
 import re

@@ -65,7 +65,7 @@ class PolicyFile:
         return self._trouble
 
     def listen(self, listener: PolicyListener) -> None:
-        """Set the callback for new policies, for a service that is created after its policy was read."""
+        """Set the callback for new policies. This lets a service subscribe after the policy was first read."""
         self._listener = listener
 
     def poll(self) -> bool:

@@ -145,8 +145,8 @@ def _pause(failures: int) -> float:
 class GcControl:
     """Pauses Python's cyclic garbage collector during bulk decoding.
 
-    Decoding allocates hundreds of thousands of acyclic objects. The collections that they trigger would take half of
-    the time of a list.
+    Decoding allocates hundreds of thousands of acyclic objects. The collections that these allocations trigger would
+    account for half of the time spent listing objects.
     """
 
     def __init__(self) -> None:

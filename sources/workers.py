@@ -39,7 +39,7 @@ class StopFlag(Protocol):
 
 
 class Worker:
-    """A child process that runs `module`, whose `main` serves `parent_connection()`.
+    """A child process that runs `module`. The module's `main` must answer requests on `parent_connection()`.
 
     The process starts on construction. A request that is waiting checks its stop flag every `stop_interval` seconds.
     """
@@ -108,7 +108,8 @@ class _Frames(list[bytes]):
 def _serialize(message: object) -> bytes:
     """Pickle a message without stalling other threads.
 
-    `pickle.dumps` holds the GIL until it is done. Each call of a `write` written in Python lets other threads run.
+    `pickle.dumps` holds the GIL until it is done. Pickling to an object with a Python `write` method instead lets other
+    threads run at each write.
     """
     frames = _Frames()
     pickle.dump(message, frames)
@@ -117,7 +118,7 @@ def _serialize(message: object) -> bytes:
 
 @contextmanager
 def parent_connection() -> Iterator[Connection]:
-    """In a worker process, open the connection to the parent. The block ends quietly once the parent is gone."""
+    """In a worker process, open the connection to the parent. The `with` block ends quietly if the parent exits."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C reaches the whole process group; the parent handles it
     with suppress(EOFError, ConnectionError), Connection(int(sys.argv[1])) as connection:
         yield connection

@@ -67,8 +67,8 @@ class StatusCause:
 class StatusError(ApiError):
     """The server answered with an error status.
 
-    `reason`, `message` and `causes` come from its Status object, and so does `about`, the kind or resource that the
-    answer is about (`details.kind`): not always the one that was asked for. `retry_after` (seconds) is from the
+    `reason`, `message` and `causes` come from the response's Status object. `about` is its `details.kind`: the kind or
+    resource that the error concerns, which may differ from the requested kind. `retry_after` (seconds) is from the
     Retry-After header or from `details.retryAfterSeconds`.
     """
 
@@ -219,9 +219,10 @@ class KubeApi(Protocol):
 class ServerTime:
     """A thread-safe `Clock` that estimates the API server's time from Date headers.
 
-    Windows and ages are compared with timestamps that the server wrote, so "now" must be the server's too. Date headers
-    are truncated to seconds: each response bounds the clock offset, and many narrow it down. `now` uses the lower
-    bound, so a budget's window may end late but never early.
+    Bayplan compares the current time with timestamps that the server wrote, so it needs the server's clock. Date
+    headers are truncated to seconds, so each response gives only a range for the offset between the clocks, and further
+    responses narrow that range. `now` uses the lower bound, so the time window of an eviction limit may end late but
+    never early.
     """
 
     def __init__(self, clock: Clock | None = None) -> None:

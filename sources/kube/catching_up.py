@@ -17,7 +17,7 @@ _SILENT_FOR: Final = 4.0
 
 
 def catch_up(api: KubeApi, kind: WatchedKind[T], known: DecodedList[T]) -> DecodedList[T] | None:
-    """Bring an earlier list up to date, or return None if the kind must be listed again."""
+    """Bring an earlier list up to date, or return None if the caller must list the objects again."""
     try:
         return _catch_up(api, kind, known)
     except (ApiError, MalformedObject, LookupError, TypeError, ValueError):  # the list reports lasting errors

@@ -257,14 +257,14 @@ def _http_date(text: str | None) -> float | None:
 
 
 def _delay(text: str | None) -> float | None:
-    """Parse Retry-After in seconds. A date, which only proxies send, is ignored in favour of our own back-off."""
+    """Parse a Retry-After header as seconds. If it holds a date, which only proxies send, it is ignored."""
     return float(text) if text and text.isascii() and text.isdigit() else None
 
 
 def connect(kubeconfig: Path | None = None, *, trim: bool = False) -> "KubeClient":
     """Create a client from a kubeconfig file or the pod's ServiceAccount, without sending a request.
 
-    `trim` is for callers that pass listed pods, nodes and controllers to the decoders and read no other field of them.
+    With `trim`, lists of pods, nodes and controllers keep only the fields that the decoders read.
 
     Raises:
         Misconfigured: no usable credentials were found.
@@ -273,7 +273,7 @@ def connect(kubeconfig: Path | None = None, *, trim: bool = False) -> "KubeClien
 
 
 class _ApiSession:
-    """The configuration and connection pools for one load of the credentials."""
+    """The client's configuration and connection pools, which are replaced when the credentials are reloaded."""
 
     def __init__(self, configuration: Configuration) -> None:
         configuration.connection_pool_maxsize = _CONNECTIONS

@@ -1,7 +1,7 @@
 """API paths, encoders and decoders for Bayplan's EvictionRecords, PlacementPlans and PlanSlot.
 
-Names, start times and a plan's UID come from the object's metadata. A plan's `spec` holds what was decided (and an
-operator's `abort`), its `status` the progress.
+Names, start times and a plan's UID come from the object's metadata. A plan's `spec` holds what the solver decided, and
+the `abort` field that an operator can set. Its `status` holds the progress.
 """
 
 import json

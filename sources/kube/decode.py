@@ -167,8 +167,8 @@ def _with_zone_labels(
 
     A statically provisioned volume may have these labels and no node affinity.
 
-    As in kube-scheduler's VolumeZone plugin, a node without such labels accepts every volume, and a label with an empty
-    part is ignored.
+    As in kube-scheduler's VolumeZone plugin, a node without such labels accepts every volume. A label may list several
+    zones, and is ignored if one of them is empty.
     """
     places = tuple(
         Requirement(key, Operator.IN, parts)
@@ -293,7 +293,7 @@ _NO_GROUPS: Final[tuple[Group, ...]] = ()
 def groups_of(
     spec: _Raw, *, namespace: str, labels: Mapping[str, str], annotations: Mapping[str, str], owner: Owner | None
 ) -> tuple[Group, ...]:
-    """Return the groups that a pod belongs to, except those labelled as needing only one member.
+    """Return the pod groups (gangs) that a pod belongs to, omitting groups labelled as needing only one member.
 
     This supports native groups (`spec.schedulingGroup` since 1.36, `spec.workloadRef` in 1.35), LeaderWorkerSet,
     JobSet, Kueue's groups of plain pods, scheduler-plugins, Volcano and Koordinator.
@@ -347,8 +347,9 @@ def _replaces_singly(key: str, texts: Mapping[str, str], owner: Owner | None) ->
 def decode_pod_group(raw: _Raw) -> Group:
     """Read a native Kubernetes PodGroup.
 
-    `disruptionMode` is a string in 1.36 (`Pod`, `PodGroup`) and an object since (`single`, `all`); without it, members
-    are disrupted singly. Parent groups and topology constraints are not read, so they make the minimum unknown.
+    `disruptionMode` is a string in 1.36 (`Pod`, `PodGroup`) and an object in later versions (`single`, `all`). If it is
+    absent, members may be disrupted one at a time. Bayplan does not evaluate parent groups or topology constraints, so
+    the minimum size of a group that has either is unknown.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.

@@ -60,8 +60,8 @@ def name_of(raw: object) -> str:
 class DecodeCache(Generic[T]):
     """A bounded cache of decoded parts of objects, cleared when full.
 
-    Pods of one template have the same resources, constraints and labels. 150,000 pods fit in memory and decode quickly
-    only if they share them. The key is the serialised raw part, so different parts never collide.
+    Pods of one template have the same resources, constraints and labels. Sharing these values is what lets 150,000 pods
+    fit in memory and decode quickly. The key is the serialised raw part, so different parts never collide.
     """
 
     def __init__(self, decode: Callable[..., T], *, limit: int = _DECODE_CACHE_SIZE) -> None:

@@ -1,7 +1,8 @@
 """Decode pods, including their effective resource requests and hard scheduling constraints.
 
-The descheduler decodes pods in full. The extender, which holds up to 150,000, uses a lean form. A single run decodes
-every pod of the cluster, so plain loops replace `any` with a generator, which is three times slower.
+The descheduler decodes pods in full. The extender, which holds up to 150,000 pods, uses a lean form with fewer fields.
+
+This code runs for every pod in the cluster, so it uses plain loops: calling `any` on a generator is three times slower.
 """
 
 import posixpath
@@ -109,7 +110,7 @@ def _granted(raw: _Raw) -> list[Any]:
 
 
 def _granted_whole(status: _Raw) -> list[Any]:
-    """Return the actuated and allocated pod-level resources, which matter only with pod-level requests."""
+    """Return the applied and the allocated pod-level requests from a pod's status."""
     return [(status.get("resources") or {}).get("requests"), status.get("allocatedResources")]
 
 
@@ -162,9 +163,9 @@ def _with_init_containers(running: Resources, init: Iterable[tuple[list[Any], Re
 
 
 def _stages(container: list[Any], statuses: _Raw, *, infeasible: bool) -> tuple[Resources, Resources, Resources]:
-    """Return a container's desired, allocated and actuated requests.
+    """Return a container's desired, allocated and actuated (applied) requests, which differ during a resize.
 
-    If a value is not reported, it defaults to the previous one in that order.
+    If the status omits them, allocated requests default to the desired requests, and actuated to allocated.
     """
     actuated, allocated = statuses.get(container[0], (None, None))
     desired = NOTHING if infeasible else resources(container[1])
@@ -317,7 +318,7 @@ def _spread(raw: _Raw, labels: Mapping[str, str]) -> SpreadConstraint:
 def _narrowed(selector: LabelSelector | None, keys: Any, labels: Mapping[str, str]) -> LabelSelector | None:  # noqa: ANN401
     """Extend a selector with the pod's own values for the labels in `matchLabelKeys`.
 
-    Newer API servers have already done this, so duplicates are skipped.
+    Newer API servers add these requirements themselves, so any that the selector already has are skipped.
     """
     if selector is None:
         return None
@@ -375,7 +376,7 @@ def decode_lean_pod(raw: _Raw) -> Pod:
 
 
 def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # a `_PodDraft`
-    """Return a still-mutable pod with the fields common to the full and lean forms."""
+    """Return a mutable pod with the fields that `decode_pod` and `decode_lean_pod` both need."""
     conditions = {one["type"]: one for one in status.get("conditions") or ()}
     scheduled, ready = conditions.get("PodScheduled"), conditions.get("Ready")
     pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])

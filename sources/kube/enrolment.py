@@ -1,9 +1,10 @@
 """Read and write the Enrolment object that switches enrolment on, and check that enrolment works.
 
-The checks read the second scheduler's Lease and send a dry run through admission.
+To enrol a pod is to assign it, during admission, to the second scheduler, which calls Bayplan's extender. The checks
+read that scheduler's Lease and send a dry run through admission.
 
-The switch is a custom resource because kube-apiserver never restarts its cache of a built-in parameter kind: after a
-reinstallation, a ConfigMap or Lease would keep its old value.
+The switch is the parameter of an admission policy. It is a custom resource because kube-apiserver never restarts its
+cache for parameters of a built-in kind: after a reinstallation, a ConfigMap or Lease would keep its old value.
 """
 
 import math
@@ -73,7 +74,7 @@ def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value
     """Create or update the Enrolment, unless it already has this value.
 
     Raises:
-        ApiError: the write failed; `NotFound` without the CRD, `Conflict` after another write.
+        ApiError: the write failed; `NotFound` without the CRD, `Conflict` if someone else wrote first.
     """
     if stored.metadata and stored.value == value:
         return stored
@@ -114,8 +115,8 @@ def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
 def admission_enrols(api: KubeApi, namespace: str) -> bool:
     """Return whether admission would now enrol a pod in this namespace.
 
-    The admission policy also marks an Event named `PROBE`, so a dry run of that Event tests the whole admission
-    setup without needing permission to create pods.
+    The admission policy that enrols pods also labels any Event named `PROBE`. Creating that Event in a dry run
+    therefore tests the whole admission setup, and needs no permission to create pods.
 
     Raises:
         ApiError: the dry run failed.
@@ -151,7 +152,7 @@ class EnrolmentReader:
     _last: tuple[float, Enrolment | None] = field(default=(-math.inf, None), init=False)
 
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
-        """Return the cluster with its enrolled namespaces, which are empty if the Enrolment cannot be read."""
+        """Return the cluster with its enrolled namespaces added. If the Enrolment cannot be read, none are added."""
         if not policy.scope.enrolment:
             return cluster
         now = self.clock.monotonic()

@@ -111,10 +111,10 @@ def get_page(
 ) -> AdminPage:
     """Fetch an admin page such as `/readyz` through the pod proxy or a forwarded port.
 
-    Each of the two attempts may take `timeout` seconds.
+    The proxy is tried first, unless the port is loopback-only. Each attempt may take `timeout` seconds.
 
     Raises:
-        Unreachable: both attempts failed; the message includes both errors.
+        Unreachable: every attempt failed; the message includes each error.
     """
     target = path + (f"?{urlencode(query)}" if query else "")
     routes = ({} if replica.loopback else {"pods/proxy": _proxied}) | {"pods/portforward": _forwarded}

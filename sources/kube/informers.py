@@ -162,7 +162,7 @@ class Reflector(Generic[T]):
     def _finish_list(self, seen: AbstractSet[str], odd: AbstractSet[str]) -> None:
         """Remove cached objects that were not in the latest list, and mark the cache as synced.
 
-        `seen` has the keys of the listed objects, and `odd` the names used to track malformed ones.
+        `seen` has the keys of the listed objects. `odd` has the names of the listed objects that were malformed.
         """
         for key in self.values().keys() - seen:
             self._drop(key)
@@ -309,7 +309,7 @@ class WatchSettings:
 
 
 class ClusterWatch:
-    """Watches several kinds. The listener is called for one change at a time, from the watches' threads."""
+    """Watches several kinds of object, each in its own thread. Those threads report changes one at a time."""
 
     def __init__(
         self, api: KubeApi, *, settings: WatchSettings | None = None, on_change: Listener | None = None

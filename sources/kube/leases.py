@@ -48,8 +48,8 @@ def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], 
 
     A failure is reported in the result's `unreadable` field.
 
-    A replica of an older release does not name its schedulers, and is assumed to serve `schedulers`. `now` is used as
-    the server's time if the response has none.
+    A heartbeat names the schedulers that its extender replica serves. Heartbeats of older releases name none, so those
+    replicas are assumed to serve `schedulers`. `now` is used as the server's time if the response has no Date header.
     """
     try:
         response = api.request("GET", leases_path(namespace), timeout=_READ_SECONDS)

@@ -1,6 +1,6 @@
-"""The kinds that Bayplan reads from the cluster, and paginated lists of them, each at one resource version.
+"""Define the kinds of object that Bayplan reads from the cluster, and list them page by page.
 
-RBAC in `deploy/` grants exactly these lists and watches; a test compares the two.
+The RBAC rules in `deploy/` allow listing and watching exactly these kinds, which a test checks.
 """
 
 import logging

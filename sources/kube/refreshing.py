@@ -1,8 +1,9 @@
 """Re-list the objects that an eviction depends on, and overlay the results on the watch caches.
 
-A dead watch can go unnoticed for a minute, but whatever protects a pod must be current when it is evicted: its
-controllers, its namespace's PDBs, its siblings, the source and destination nodes, the pods on the destination and, for
-a pod with volumes, its claims and the destination's attachments.
+A dead watch can go unnoticed for a minute, but whatever protects a pod must be current when the pod is evicted. That
+means its controllers, the other pods of its workload, the PDBs in its namespace, the source and destination nodes, and
+the pods on the destination. If the pod has volumes, it also means its PersistentVolumeClaims and the destination's
+VolumeAttachments.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -80,7 +81,7 @@ class Refreshed:
 
 
 def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
-    """List the objects that the eviction depends on, and return the stores with those objects replaced.
+    """List the objects that the eviction depends on, and return a copy of the caches (`stores`) updated with them.
 
     Raises:
         ApiError: one of the lists failed.
@@ -148,7 +149,8 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
 def _siblings(stores: Stores, pod: Pod) -> _PartialList:
     """Return the list request for the pods of the same controller, or for the whole namespace as a fallback.
 
-    The pod's own labels cannot be used: binding, webhooks and controllers add labels that a pending pod lacks.
+    The pod's own labels cannot serve as the selector, which would then miss pending pods: binding, webhooks and
+    controllers add labels later.
     """
     selector = sibling_selector(stores, pod)
     select = {"labelSelector": selector_query(selector)} if selector.requirements else {}

@@ -42,7 +42,10 @@ def named(kind: WatchedKind[Any], name: str, namespace: str = "") -> ObjectQuery
 
 
 class RelatedObjects:
-    """Collects the objects read so far. If a list request is refused, its kind is marked as unreadable."""
+    """Reads and collects the objects related to a few pods.
+
+    If the API server refuses a list request, the requested kind is marked as unreadable.
+    """
 
     def __init__(self, api: KubeApi, pool: Executor) -> None:
         self._clock = ServerTime()
@@ -77,7 +80,7 @@ class RelatedObjects:
         self.read([*(named(listing.NODES, name) for name in names), *residents])
 
     def read_workload(self, namespace: str, name: str) -> None:
-        """Read the controllers of this name, whatever their kind, and their pods."""
+        """Read every controller named `name` in the namespace, whatever its kind, and the pods that it selects."""
         self.read(named(kind, name, namespace) for kind in CONTROLLERS.values())
         found = filter(
             None, (self._stores.get(kind.name, {}).get(f"{namespace}/{name}") for kind in CONTROLLERS.values())

@@ -65,7 +65,7 @@ def _service_selector(raw: _Raw) -> dict[str, LabelSelector]:
 
 
 def _network_selectors(raw: _Raw) -> Iterator[tuple[str, LabelSelector]]:
-    """Yield the selector of the pods that a NetworkPolicy protects, and those of its peers."""
+    """Yield a NetworkPolicy's pod selectors: its own, then the selector of each ingress and egress peer."""
     spec, name = raw.get("spec") or {}, f"NetworkPolicy {raw['metadata']['name']}"
     sides = (("ingress", "from"), ("egress", "to"))
     peers = [peer for rules, side in sides for rule in spec.get(rules) or () for peer in rule.get(side) or ()]
@@ -75,7 +75,7 @@ def _network_selectors(raw: _Raw) -> Iterator[tuple[str, LabelSelector]]:
 
 
 class MoveReader:
-    """Reads the objects that one move depends on directly, so that the move can continue if a watch fails."""
+    """Reads a move's objects from the API server rather than a cache, so that a failed watch cannot stall the move."""
 
     def __init__(self, api: KubeApi, server_time: ServerTime) -> None:
         self._api = TimedApi(api, server_time)

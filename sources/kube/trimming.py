@@ -1,7 +1,7 @@
 """Parse large lists (pods, nodes, controllers), keeping only the fields that the decoders read.
 
 Nine tenths of such a list are `managedFields`, environments, probes and images. msgspec skips them without making an
-object. A decoder that reads another field needs it here too, which `test_trimming.py` checks.
+object. If a decoder starts to read another field, add that field here; `test_trimming.py` checks this.
 """
 
 import re

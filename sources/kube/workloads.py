@@ -209,10 +209,10 @@ def _rolling_stateful_set(raw: _Raw) -> str | None:
 def assemble_cluster(
     stores: Stores, *, now: float, unreadable: Mapping[str, str], skipped: Mapping[str, Mapping[str, str]]
 ) -> Cluster:
-    """Build a `Cluster` from the stores.
+    """Build a `Cluster` from `stores`, which holds the decoded objects by kind and key.
 
-    One malformed PDB marks the whole kind unreadable, as it may be the one that protects a pod. The same holds for
-    CSINodes (a node without one would have no attach limits), CSIDrivers and VolumeAttachments.
+    If one PDB is malformed, all PDBs are marked unreadable, because that PDB might protect any pod. The same holds for
+    CSIDrivers, VolumeAttachments and CSINodes (a node without its CSINode would appear to have no attach limits).
     """
     pods: Mapping[str, Pod] = stores.get(cluster.PODS, {})
     for kind in (cluster.PDBS, cluster.CSI_NODES, cluster.CSI_DRIVERS, cluster.VOLUME_ATTACHMENTS):
@@ -267,7 +267,7 @@ def _top(controller: PodController) -> WorkloadRef:
 
 
 def _by_template_hash(pod: Pod, controller: str) -> WorkloadRef | None:
-    """Infer a pod's Deployment before its ReplicaSet has been seen, as the watches are independent.
+    """Infer a pod's Deployment from its template hash, for when the pod is seen before its ReplicaSet.
 
     A Deployment names its ReplicaSets `<name>-<hash>` and labels the pods with the hash.
     """
@@ -360,12 +360,12 @@ class ScaleReader:
     def add_to(
         self, cluster: Cluster, policy: Policy, *, only: Collection[WorkloadRef] | None = None, fresh: bool = False
     ) -> Cluster:
-        """Return the cluster with the scalable owners of its pods added as workloads.
+        """Return the cluster with a workload added for each pod owner of a kind in `eviction.scalableOwners`.
 
-        If `only` is given, just those owners are read, even if they have no pods.
+        If `only` is given, just those owners are read, even if they have no pods. `fresh` bypasses the cache.
 
-        `fresh` bypasses the cache. An owner that cannot be read is left out, and `unreadable` has the first cause for
-        its kind under `<Kind>/scale`.
+        An owner that cannot be read is left out. The first such error for each kind is stored in the cluster's
+        `unreadable`, under the key `<Kind>/scale`.
         """
         named = policy.eviction.scalable_owners
         if not named:
@@ -435,7 +435,7 @@ class _ScaleRequests:
 
 
 def _owned(cluster: Cluster, policy: Policy, only: Collection[WorkloadRef] | None) -> dict[WorkloadRef, list[Pod]]:
-    """Return the owners to read, each with the live pods that it controls directly."""
+    """Return the owners whose `scale` subresource must be read, each with the live pods that it controls directly."""
     kinds = {one.kind for one in policy.eviction.scalable_owners}
     owned: dict[WorkloadRef, list[Pod]] = defaultdict(list)
     for pod in cluster.pods.values():

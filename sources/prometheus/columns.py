@@ -39,14 +39,14 @@ class ColumnarSeries(UserList[Series]):
 
     @staticmethod
     def of(columns: Columns) -> "ColumnarSeries":
-        """Return the series of these columns."""
+        """Return a list of series backed by `columns`."""
         made = ColumnarSeries.__new__(ColumnarSeries)
         made.columns = columns
         return made
 
     @cached_property
     def data(self) -> list[Series]:  # type: ignore[override]  # UserList's attribute, on demand
-        """The series. Callers may mutate the list, so the cached columns are invalidated."""
+        """The series, built on first access. The columns are then dropped, because callers may modify the list."""
         columns = self.columns
         if columns is None:
             return []

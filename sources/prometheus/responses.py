@@ -66,7 +66,7 @@ class Series(NamedTuple):
     If the samples could not be decoded, `fault` says why.
 
     Times and values are kept in separate sequences, because creating a pair per sample would be too slow.
-    This is a tuple because one pod query creates 20,000 of them.
+    The class is a tuple, which is cheap to create, because one query for pods can return 20,000 series.
     """
 
     labels: Mapping[str, str]

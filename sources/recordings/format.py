@@ -39,7 +39,7 @@ class RecordingHeader(RecordingLine):
 
     A replay begins at `start`. Earlier samples provide the history for its first cycle.
 
-    `queries` maps each query's digest to its name, and `rate_windows` maps it to the value of `$rateWindow`.
+    `queries` (query names) and `rate_windows` (values of `$rateWindow`) are both keyed by query digest.
     `namespace` is the namespace that Bayplan runs in.
     """
 
@@ -159,7 +159,8 @@ def _snapshot(collections: Mapping[str, Any], now: float) -> Snapshot:
 def for_recording(snapshot: Snapshot) -> Snapshot:
     """Strip a snapshot of data that a recording does not need.
 
-    This removes finished pods, records that count against no budget, and free text, which may be sensitive.
+    This removes finished pods and EvictionRecords that do not count against the limits. It also removes free text,
+    which may be sensitive.
     """
     cluster = snapshot.cluster
     pods = {

@@ -73,13 +73,13 @@ class PrometheusSampler:
         self._queries = all_queries(policy)
 
     def rate_windows(self, at: float) -> Mapping[str, float]:
-        """Adapt `$rateWindow` to the scrape intervals, as the services do."""
+        """Adapt `$rateWindow` to the scrape intervals, as the extender and the descheduler do."""
         windows = ScrapeIntervals(self.policy, self._source, self._clock).windows(at)
         self._queries = all_queries(with_rate_windows(self.policy, windows))
         return windows
 
     def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
-        """Run one query. Its series are resolved to objects here, so no label reaches the file."""
+        """Run one query and return its samples by node, pod or workload. The series' labels are not recorded."""
         query, start, end = age_as_timestamp(name, self._queries[name]), float(times[0]), float(times[-1])
         if len(times) == 1:
             series = self._source.instant(query, end)

@@ -1,10 +1,10 @@
 """Map series to nodes, pods and workloads by their labels, and arrange their samples in grids.
 
-A grid has a row per object, a column per evaluation time, and a freshness state per value. A value is missing if its
-series has no numbers, or if two series give one for the same object and time.
+A grid has a row per object, a column per evaluation time, and a freshness state per value. A value counts as missing if
+its series has no numeric samples, or if two series both have a sample for the same object and time.
 
-The labels named by the policy are tried in order. The prefixed pod and namespace labels of standalone cAdvisor are
-always tried last.
+To identify an object, the labels named by the policy are tried in order. The prefixed pod and namespace labels of
+standalone cAdvisor are always tried last.
 """
 
 from array import array
@@ -216,7 +216,7 @@ class _Objects(NamedTuple):
 
 @dataclass(slots=True)
 class ResolvedNames:
-    """Caches the objects that a list of labels resolves to, as most queries in a batch return the same list."""
+    """Caches which objects a list of series refers to, because most queries in a batch return the same label sets."""
 
     _known: list[tuple[NameResolver, Sequence[Labels], _Objects | None]] = field(default_factory=list)
 
@@ -355,7 +355,7 @@ def align_to_step(at: float, step: float) -> float:
 
 
 def _trouble(rows: _Rows) -> str | None:
-    """Describe unusable series. Series of unknown nodes are an error only if no series matches a known one."""
+    """Describe unusable series. Series of unknown nodes are reported only if no series matches a known node."""
     problems = [_counted(rows.faults)] if rows.faults else []
     what, labels = rows.resolver.what, ", ".join(rows.resolver.labels)
     if rows.nameless:

@@ -137,7 +137,7 @@ class MetricsServerReader:
         return self._grid(names, np.array(rows, np.float64).reshape(len(names), len(times), 2))
 
     def _grid(self, names: tuple[str, ...], cells: Floats) -> Grid:
-        """Build a grid from (value, age) cells. It is verified, as metrics-server always reports timestamps."""
+        """Build a grid from (value, age) cells. It is marked `verified`, because metrics-server reports timestamps."""
         values, ages = cells[..., 0], cells[..., 1]
         states = np.full(values.shape, Freshness.MISSING, np.uint8)
         states[~np.isnan(ages)] = Freshness.NAN

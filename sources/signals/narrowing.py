@@ -48,8 +48,8 @@ _KEEP: Final = "bayplan_keep"
 def narrow(query: str, labels: Collection[str], pattern: str) -> str:
     """Restrict a query to the series in which one of `labels` matches the regular expression `pattern`.
 
-    If it cannot affect the results, the matcher is added to the selectors, so that Prometheus reads only these
-    series. Otherwise it evaluates the whole query and filters the result.
+    Where doing so cannot change the values, the matcher is added to the query's selectors, so that Prometheus reads
+    only the matching series. Otherwise Prometheus evaluates the whole query and then filters the result.
     """
     quoted = json.dumps(pattern)
     if kept := _preserved(query, frozenset(labels)):
@@ -103,7 +103,7 @@ class NarrowingReader(PrometheusReader):
     """
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
-        """Read every object's latest value, then the full history of the objects that need it for a decision."""
+        """Read every object's latest value, then the full history wherever that value is not enough for a decision."""
         scope, times = self._inventory().history, self._times(at, span)
         if (
             scope is None
@@ -150,7 +150,7 @@ class NarrowingReader(PrometheusReader):
         return self._round(texts, np.array([at]), lambda text: narrowed(text) or whole(text))
 
     def _read_traces(self, name: str, query: str, at: float, span: float) -> Traces | None:
-        """Find the pods that left the relevant nodes, and read the past usage of only those pods."""
+        """Read past usage only for the pods in the inventory's `TraceScope`, rather than for the whole cluster."""
         scope, times = self._inventory().traces, self._times(at, span)
         if scope is None or not self._large or len(times) == 1:
             return super()._read_traces(name, query, at, span)
@@ -207,9 +207,10 @@ def _by_query(undecided: Undecided, names: Collection[str]) -> dict[str, frozens
 
 
 def _witnesses(recent: QueryRound) -> Iterator[tuple[str, str]]:
-    """Yield each node age query with a sample node, to test whether the query range affects the newest point.
+    """Yield the name of each query for the age of node samples, together with one node from its result.
 
-    VictoriaMetrics, for example, repeats an older point at the end of a range if there is one.
+    The caller reads that node's full history to test whether a query's range affects its newest point. VictoriaMetrics,
+    for example, may repeat an older point at the end of a range.
     """
     for name, table in recent.tables.items():
         if is_age(name) and not name.startswith("slo/") and table.objects:
@@ -244,7 +245,8 @@ def _extended(recent: SampleTable, older: SampleTable | None, objects: Collectio
 class NarrowedQueryRunner(ThreadedQueryRunner):
     """A query runner that restricts each query to a few objects.
 
-    Node queries cover the inventory's nodes, pod usage queries cover `residents`, and SLO queries cover `replicas`.
+    Node queries cover the nodes in `inventory`. Pod usage queries cover the pods in `residents`, and SLO queries cover
+    the pods in `replicas`.
     """
 
     def __init__(

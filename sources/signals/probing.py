@@ -61,7 +61,7 @@ class Targets:
         return targets._without(excluded_nodes(nodes, policy), policy)
 
     def given(self, history: SignalHistory, policy: Policy) -> "Targets":
-        """Return the targets without the nodes that the policy excludes for having no series in `history`."""
+        """Return the targets without the nodes that the policy excludes because `history` has no series for them."""
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
         return self if left_out == self.left_out or not self.expected else self._without(left_out, policy)
 
@@ -111,7 +111,7 @@ class Report:
     """The probes of all queries, and the policy adjusted to the measured scrape intervals.
 
     `lost` is the error if the source answers no query at all, and `troubles` lists other source-wide errors. `left_out`
-    has the reason for each node that is not counted.
+    maps each node that the policy excludes to the reason.
     """
 
     policy: Policy

@@ -203,7 +203,7 @@ class PrometheusReader:
         self._source.close()
 
     def _resolvers(self) -> "NameResolvers":
-        """Return name resolvers for the current inventory, reindexing node addresses if the nodes have changed."""
+        """Return name resolvers for the current `Inventory`, reindexing node addresses if the nodes have changed."""
         inventory, nodes = self._inventory(), self._node_names
         if nodes.nodes != inventory.nodes:
             nodes = self._node_names = NodeNameResolver(dict(inventory.nodes), self._policy.signals.node_label)
@@ -333,9 +333,10 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
 
 
 def _expected(name: str, inventory: Inventory) -> bool:
-    """Return whether a query should have series. Idle SLOs and pods that have left may have none.
+    """Return whether a query should return series.
 
-    If the inventory does not list pods, they are assumed to exist whenever nodes do.
+    An SLO query may return none if the service is idle, and so may a query for pods that have left their nodes. If the
+    inventory does not list pods, they are assumed to exist whenever nodes do.
     """
     if name.startswith("slo/") or name.endswith(_TRACES):
         return False

@@ -28,7 +28,7 @@ class _MixesObjectsError(Exception):
 def preserved_labels(query: str, labels: frozenset[str]) -> list[str]:
     """Return the `labels` that pass unchanged from every selector to the query's result, or [] if unsure.
 
-    The query is parsed as `with_matcher` rewrites it, which also shows that the matcher reaches every selector.
+    A test matcher is first added with `with_matcher`, so parsing also checks that every selector receives it.
     """
     try:
         kept = set(_kept_labels(promql.parse(with_matcher(query, f'{_PROBE}="1"')), labels, kept=labels))
@@ -57,7 +57,7 @@ def _kept_labels(expr: promql.Expr, labels: frozenset[str], *, kept: frozenset[s
 
 
 def _operands(expr: promql.Expr, labels: frozenset[str]) -> list[promql.Expr]:
-    """Return the operands of an expression that treats each object independently."""
+    """Return an expression's operands, or raise `_MixesObjectsError` if it may combine different objects' series."""
     match expr:
         case promql.NumberLiteral() | promql.StringLiteral():
             return []

@@ -70,7 +70,7 @@ _DOUBTFUL_INTERVAL: Final = _LOOK_BACK / 4  # above it there are so few samples 
 
 
 def resource_queries(policy: Policy, fields: Iterable[str], *, resource: str | None = None) -> dict[str, str]:
-    """Return the policy's queries in the given fields, for all resources or for one."""
+    """Return the queries in the given `fields` of each resource in the policy, or of `resource` only."""
     wanted = tuple(fields)
     names = policy.signals.resources if resource is None else (resource,)
     asked = {name: policy.signals.queries(name) for name in names}
@@ -93,7 +93,7 @@ def slo_name(name: str) -> str:
 
 
 def age_name(name: str, queries: Mapping[str, str]) -> str | None:
-    """Return the name of a query's age query, or None if the policy has none."""
+    """Return the name of the query that measures the age of this query's samples, or None if the policy has none."""
     if name.startswith("slo/"):
         age = f"{name}.age"
     else:
@@ -108,7 +108,7 @@ def is_age(name: str) -> bool:
 
 
 def age_as_timestamp(name: str, query: str) -> str:
-    """Rewrite an age query to return sample timestamps. Other queries are returned unchanged.
+    """Rewrite a query for the age of samples to return their timestamps. Other queries are returned unchanged.
 
     Some servers evaluate half a minute in the past, or repeat older points at the end of a range. That would understate
     an age but does not affect a timestamp.
@@ -126,8 +126,8 @@ def all_queries(policy: Policy) -> dict[str, str]:
 def selectors(query: str) -> tuple[str, ...]:
     """Return the distinct selectors of a query, without ranges and modifiers.
 
-    Each is copied verbatim (`up{job="node"}`), so it is as valid as the query. A dialect's keyword may be mistaken for
-    a metric name; it then matches no series.
+    Each is copied verbatim (`up{job="node"}`), so it is as valid as the query. A keyword from a PromQL dialect may be
+    mistaken for a metric name, which yields a selector that matches no series.
     """
     found = (token["selector"] or token["metric"] for token in _TOKENS.finditer(query))
     return tuple(dict.fromkeys(text for text in found if text and text.lower() not in _PROMQL_KEYWORDS))
@@ -274,10 +274,13 @@ class SampleSource(Protocol):
 
 
 class ScrapeIntervals:
-    """Periodically measures the scrape interval of each metric in the policy's adaptive queries and in `also`.
+    """Periodically measures the scrape interval of the metrics that certain queries read.
 
-    It uses sample timestamps, which every PromQL server provides; only Prometheus itself exposes targets and
-    configuration. Without such queries it sends no requests.
+    These are the queries in `also`, and the policy's queries whose rate window follows the scrape interval. If there
+    are none, no requests are sent.
+
+    Intervals are derived from sample timestamps, which every PromQL server provides. Only Prometheus itself exposes its
+    targets and configuration.
     """
 
     def __init__(self, policy: Policy, source: SampleSource, clock: Clock, *, also: Iterable[str] = ()) -> None:
@@ -290,7 +293,7 @@ class ScrapeIntervals:
         self._due = {one: -math.inf for some in (*self._selectors.values(), *map(selectors, also)) for one in some}
 
     def windows(self, at: float) -> Mapping[str, float]:
-        """Return the rate window of each adaptive query whose scrape interval is known."""
+        """Return the rate window for each query whose window follows the scrape interval, if that interval is known."""
         due = [selector for selector, when in self._due.items() if when <= self._clock.monotonic()]
         if due:
             self._measure(due, at)

@@ -1,4 +1,4 @@
-"""The `SignalReader` interface through which both services read measurements, and a log of query errors."""
+"""The `SignalReader` interface for the extender's and descheduler's measurements, and a log of query errors."""
 
 import logging
 import threading
@@ -33,7 +33,8 @@ class SignalReader(Protocol):
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
         """Return pods' usage of one resource over a span that ends at `at`, or None if it could not be read.
 
-        Only the inventory's `pods` are read. For this call, they are the pods that may have left their nodes.
+        Only the pods in `Inventory.pods` are read. The caller sets that field to the pods that may have left their
+        nodes.
         """
         ...
 
@@ -82,8 +83,8 @@ class TraceScope:
 class Inventory:
     """The nodes and live pods (`namespace/name`) to measure. Series of other objects are dropped.
 
-    `pods` is None if the caller does not list pods (the extender requests no pod series). With `history` or
-    `traces`, a reader may leave out what lies outside that scope.
+    `pods` is None if the caller does not list pods (the extender requests no pod series). `history` and `traces`, if
+    set, say which past samples the caller needs, and a reader may omit the rest.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
@@ -109,7 +110,8 @@ class QueryErrorLog:
     def tell_all(self, found: Mapping[str, str | None], *, said: bool = False) -> None:
         """Record or clear the errors of several queries.
 
-        Identical errors share one log line. Pass `said` for errors already reported, to log them at debug level.
+        Identical errors share one log line. Set `said` if the errors have already been reported; they are then logged
+        at debug level.
         """
         with self._lock:
             before = dict(self._words)

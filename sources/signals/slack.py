@@ -142,7 +142,7 @@ class SlackPoller:
 
 
 class _SlackProcess:
-    """A handle on the slack worker process that remembers which pod placements it has been sent."""
+    """A handle on the slack worker process. It remembers which node the worker believes each pod is on."""
 
     def __init__(self, policy: Policy, *, timeout: float, by_workload: bool) -> None:
         self._timeout = timeout
@@ -167,7 +167,10 @@ class _SlackProcess:
 
 
 def placement_messages(told: Mapping[Key, Place], places: Mapping[Key, Place]) -> Iterator[dict[str, Any]]:
-    """Yield the messages that update the worker's pod placements from `told` to `places`."""
+    """Yield the messages that tell the worker which pods were added, moved or removed.
+
+    `told` holds the placements that the worker already knows, and `places` holds the current placements.
+    """
     changed = ([*key, *place] for key, place in places.items() if told.get(key) != place)
     for chunk in _chunks(changed):
         yield {"pods": chunk}

@@ -229,7 +229,10 @@ class SlackAggregator:
         return {**result, "workloads": _lowest_workloads(workloads)} if self._by_workload else result
 
     def _measured(self, slo: Slo, columns: SlackColumns, at: float, failures: dict[str, str]) -> Grid:
-        """Return the latest values. Indicator and age are queried in turn, as each takes 150 MB to decode."""
+        """Return an SLO's latest values.
+
+        Its indicator and age queries run one after the other, because each response can take 150 MB to decode.
+        """
         name = queries.slo_name(slo.name)
         signals = self._signals
         resolver: NameResolver = (
@@ -257,7 +260,7 @@ class SlackAggregator:
 
 
 def _lowest_workloads(workloads: list[WorkloadSlack]) -> list[WorkloadSlack]:
-    """Return the workloads with the least slack, with unmeasured ones last.
+    """Return the workloads with the least slack. Workloads without a measurement come last.
 
     Each workload's list of pods is truncated to an equal share of `_MAX_PODS`.
     """

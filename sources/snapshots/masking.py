@@ -1,8 +1,11 @@
 """Anonymise a snapshot without changing the decisions made from it.
 
-Every name is replaced by a salted hash, so equal names stay equal (a label and its selector, a node and the term that
-names it) and another salt gives other tokens. Well-known Kubernetes names, numbers and trailing ordinals are kept.
-Evidence, free text and annotations that no rail reads are dropped.
+Every name is replaced by a salted hash, so equal names stay equal: a selector still matches its label, and an affinity
+term its node. A different salt gives different hashes. Well-known Kubernetes names, numbers and trailing ordinals are
+kept.
+
+Free text and annotations that no rail reads are dropped, as are the `evidence`, `before` and `after` measurements of
+each eviction.
 """
 
 import hashlib
@@ -173,7 +176,7 @@ class _Mask:
     def _annotation(self, key: str, value: str) -> str:
         """Mask an annotation's value, keeping values that safety checks interpret.
 
-        Free text becomes an empty string, which protects the pod in the same way.
+        Free text becomes an empty string. An annotation that protected the pod still does so with an empty value.
         """
         if key == SAFE_VOLUMES:
             return ",".join(map(self.text, volume_names(value)))
@@ -198,7 +201,7 @@ class _Mask:
         return self.text(value)
 
     def resource(self, name: str) -> str:
-        """Mask a resource name, keeping standard names and the prefix of volume attachments."""
+        """Mask a resource name. Standard names are kept, as is the prefix that marks a volume attach limit."""
         if name in _RESOURCES or name.startswith("hugepages-"):
             return name
         if name.startswith(ATTACHMENTS):
