@@ -286,7 +286,10 @@ html_option = click.option(
 
 
 def console() -> Console:
-    """Return a console for standard output. Its width is that of `COLUMNS` or the terminal, or else unlimited."""
+    """Return a console for standard output.
+
+    Its width comes from `COLUMNS` or the terminal. If there is neither, the width is unlimited.
+    """
     wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH
     return Console(highlight=False, emoji=False, width=wide)
 

@@ -134,7 +134,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
 
 
 def _read_policy(process: ProcessSettings) -> PolicyFile:
-    """Read the policy. If it is invalid, record that in the report, which would otherwise go stale."""
+    """Read the policy. If it is invalid, say so in the DeschedulerReport, which would otherwise go stale."""
     try:
         return PolicyFile(process.policy)
     except PolicyErrors as errors:
@@ -193,7 +193,7 @@ def _once(made: Process) -> CycleResult:
 
 
 def _require_authenticated(api: KubeApi) -> None:
-    """Fail early if the credentials are rejected, so that the cycle's steps do not each retry and report it."""
+    """Fail early if the credentials are rejected. Otherwise every step of the cycle would hit the same error."""
     try:
         api.request("GET", "/version")
     except Unauthorized as problem:

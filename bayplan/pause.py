@@ -56,7 +56,10 @@ def resume(*, kubeconfig: Path | None, namespace: str) -> None:
 
 
 def _read_pause(api: KubeApi, namespace: str) -> Pause | None:
-    """Return the pause, or None if it cannot be read. Neither command requires read permission."""
+    """Return the current pause, or None if it cannot be read.
+
+    A failed read is not an error, so that `pause` and `resume` work without permission to read the Lease.
+    """
     try:
         return leases.decode_pause(api.request("GET", leases.leases_path(namespace, leases.PAUSE)).body)
     except ApiError:

@@ -40,8 +40,8 @@ def open_prometheus(
 ) -> tuple[QuerySource, str]:
     """Connect to Prometheus through the API server's Service proxy, or else directly.
 
-    Also returns why the proxy could not be used. The direct URL is the fallback because a user without proxy permission
-    may still reach it, for example over a VPN.
+    Return the connection and the reason why the proxy could not be used, if any. A user who may not use the proxy can
+    sometimes still reach Prometheus directly, for example over a VPN.
     """
     why = ""
     try:

@@ -1,5 +1,6 @@
-"""Helpers of `PlanTracker` that track the active plan, pods' claims, and planned nodes that were not offered.
+"""Helpers of `PlanTracker`.
 
+They track the active plan, the claims of pods, and filter calls in which kube-scheduler left out a pod's planned node.
 None of these classes is thread-safe. Times are monotonic seconds.
 """
 
@@ -31,7 +32,8 @@ _REPORT_OMISSION_FOR: Final = 3600.0
 class ActivePlan:
     """Tracks the plan that this replica enforces (`obeyed`) and the plans that it has dropped.
 
-    `dropped` maps a plan's UID to its version. A later revision does not revive a dropped plan.
+    A plan is dropped if the descheduler does not renew the PlanSlot in time, and stays dropped even if it is revised
+    later. `dropped` maps the UID of each such plan to its version.
     """
 
     def __init__(self) -> None:
@@ -47,9 +49,9 @@ class ActivePlan:
         return None if self.obeyed is None else self.obeyed.plan.version
 
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:
-        """Record the PlanSlot object, which names the active plan, or None if it does not exist.
+        """Record the PlanSlot object, which names the active plan. `slot` is None if the object does not exist.
 
-        A renewal that comes too late does not revive a plan.
+        If the descheduler renewed the slot too late, the plan is still dropped.
         """
         self._drop_silent(now)
         if slot is None:
@@ -65,11 +67,11 @@ class ActivePlan:
             self._plans[after.uid] = after
 
     def known(self) -> tuple[Plan, ...]:
-        """Return all plans of the cluster, ended ones included."""
+        """Return all plans in the cluster, including plans that have ended."""
         return tuple(self._plans.values())
 
     def due(self, now: float) -> ObeyedPlan | None:
-        """Return the plan that should be in force now, dropping one whose slot was not renewed in time."""
+        """Return the plan that should be in force now. Drop the current plan if the slot was not renewed in time."""
         self._drop_silent(now)
         plan = None if self._heard is None else self._plans.get(self._heard.slot.plan_uid)
         return obey(self.obeyed, self._heard, plan, dropped=self.dropped, now=now)
@@ -79,9 +81,9 @@ class ActivePlan:
         return self.obeyed is not None and self.obeyed.holds_everybody(now)
 
     def in_force(self, now: float) -> bool:
-        """Return whether the active plan still applies at `now`, without waiting for the next periodic review.
+        """Return whether the active plan still applies at `now`, without waiting for `PlanTracker.review` to run.
 
-        A plan ends as soon as the slot stops naming it, even if the next one cannot be activated.
+        A plan ends as soon as the slot stops naming it, even if the next plan cannot be activated.
         """
         obeyed, heard = self.obeyed, self._heard
         named = obeyed is not None and heard is not None and heard.slot.plan_uid == obeyed.plan.uid
@@ -96,8 +98,9 @@ class ActivePlan:
     def lease_annotations(self, *, synced: bool, now: float) -> Mapping[str, str | None]:
         """Return the plan annotations for this replica's Lease.
 
-        No plan is acknowledged before the caches are synced, or while renewals are overdue: the plan could be dropped
-        before an eviction has ended. The dropped-plan annotation is never removed, so a restarted replica finds it.
+        The replica acknowledges a plan only if its caches are synced and the slot was renewed recently. Otherwise it
+        might drop the plan in the middle of an eviction. The annotation that names the last dropped plan is never
+        removed, so that the replica finds it after a restart.
         """
         sure = self._heard is not None and self._heard.sure(now)
         words = {PLAN: self.version if synced and sure and self.in_force(now) else None}
@@ -134,7 +137,7 @@ class ActivePlan:
 class ClaimTracker:
     """Tracks the capacity claimed under the active plan by pods that are not yet bound.
 
-    The `nudged` event is set when a claim that kept other pods waiting ends.
+    When a claim ends and other pods were waiting for that capacity, the `nudged` event is set to have them retried.
     """
 
     def __init__(self, cache: PodAndNodeCache, waiting: PlanWaitList, *, nudged: threading.Event) -> None:
@@ -144,7 +147,7 @@ class ClaimTracker:
         self._nudged = nudged
 
     def put(self, uid: str, claim: PlacementClaim | None) -> None:
-        """Replace a pod's claim, and trigger a retry of pods waiting for the nodes that this releases."""
+        """Replace a pod's claim. If that frees any nodes, trigger a retry of the pods that are waiting for them."""
         before = self.claims.drop(uid)
         if claim is not None:
             self.claims.put(replace(claim, behind=self._is_behind(claim)))
@@ -183,9 +186,9 @@ class ClaimTracker:
             self._nudged.set()
 
     def _is_behind(self, claim: PlacementClaim) -> bool:
-        """Return whether the watch may still report the pod's earlier scheduling attempts.
+        """Return whether the pod watch may still deliver events from the pod's earlier scheduling attempts.
 
-        That happens if the watch lags, or if such an attempt was refused just now.
+        That happens if the watch lags, or if the extender has only just refused the pod in an earlier attempt.
         """
         last = self._waiting.of(claim.uid)
         return claim.differs(self._cache.waiter(claim.uid)) or (last is not None and not claim.differs(last.pod))
@@ -204,7 +207,7 @@ class Omission:
 class OmissionTracker:
     """Counts the filter calls in which kube-scheduler's node sampling skipped a pod's planned node.
 
-    `calls` is their number and `last` is the most recent one.
+    `calls` is the count, and `last` describes the most recent such call.
     """
 
     def __init__(self) -> None:

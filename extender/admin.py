@@ -1,6 +1,6 @@
 """The admin listener: liveness, readiness, metrics, `/explain` and `/nodes`.
 
-It runs in its own server thread, so that probes need neither gunicorn's TLS nor one of its few threads.
+It is a separate server in its own thread, so that probes need no TLS and do not occupy gunicorn's few threads.
 """
 
 import logging
@@ -36,8 +36,9 @@ _NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]*[a-z0-9])?")
 class Readiness:
     """A replica's readiness conditions and diagnostics.
 
-    All `conditions` must hold, and failing ones are reported by name. `remarks` describe problems that do not affect
-    readiness, such as with signals, the policy file or waking. `plan` returns the version of the plan in force.
+    The replica is ready if all `conditions` hold; unmet conditions are reported by name. `remarks` returns problems
+    that do not affect readiness, such as failing queries or an invalid policy file. `plan` returns the version of the
+    plan in force.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -137,7 +138,7 @@ def _refuse_remote_diagnostics() -> Response | None:
 
 
 def _without_details(report: dict[str, Any]) -> dict[str, Any]:
-    """Remove the free text from a readiness report, but still show whether there are remarks."""
+    """Remove the free text from a readiness report, but still show whether the replica has problems to report."""
     return report | {
         "remarks": [REMARKS_WITHHELD] if report["remarks"] else [],
         "tasks": {name: task | {"detail": ""} for name, task in report["tasks"].items()},

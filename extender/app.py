@@ -1,7 +1,7 @@
 """The Flask application that serves kube-scheduler's filter, prioritize and preempt calls.
 
-Every reply is JSON of the verb's shape. A failure never stops scheduling and never evicts: the filter passes every
-node, all scores are 0, and preemption is vetoed.
+Every reply has the JSON format that kube-scheduler expects for that call. A failure never stops scheduling and never
+evicts: the filter passes every node, all scores are 0, and preemption is vetoed.
 """
 
 import logging
@@ -127,10 +127,11 @@ VERBS: Final = {verb.name: verb for verb in (FILTER, PRIORITIZE, PREEMPT)}
 class FastPathMiddleware:
     """WSGI middleware that answers kube-scheduler's webhook calls without going through Flask.
 
-    It handles POST requests of known length and passes all others to Flask.
+    kube-scheduler waits for two calls per pod, and Flask adds 0.2 ms to each call. On a busy machine, that is a tenth
+    of the time it takes to schedule a pod.
 
-    kube-scheduler waits for two calls per pod. Flask's request and response objects took 0.2 ms of each, a tenth of the
-    time between two pods on a busy machine. `verbs` maps paths to verbs; `serve` takes up to `longest` bytes.
+    `verbs` maps URL paths to verbs. A POST request to one of these paths goes to `serve` if it declares a length of at
+    most `longest` bytes. All other requests go to Flask.
     """
 
     app: "WSGIApplication"

@@ -1,7 +1,7 @@
 """Decode kube-scheduler's requests and encode the replies.
 
-Keys have the exact case of the Go types. Unreadable parts are skipped where that is safe; `RequestError` is raised if
-not even the request's nodes can be read.
+JSON keys are capitalised exactly as in kube-scheduler's Go types. Unreadable parts of a request are skipped where that
+is safe. If the list of nodes is unreadable, `RequestError` is raised.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -44,9 +44,10 @@ class NodesRequest:
 
 
 class Victims(NamedTuple):
-    """One node's victims in a preempt request: their UIDs in the order sent, and the PDB violations.
+    """The pods that kube-scheduler would preempt on one node.
 
-    `priorities` has the priority by UID of each victim that was sent as a full pod.
+    `uids` keeps the order of the request, and `violations` is the number of PDB violations. `priorities` maps UID to
+    priority for each victim that was sent as a full pod.
     """
 
     uids: tuple[str, ...]

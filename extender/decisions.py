@@ -1,7 +1,7 @@
-"""The handler behind the three verbs and `/explain`.
+"""The handler behind the filter, prioritize and preempt calls and `/explain`.
 
-Each call builds a view from in-memory state and passes it to `policies.placement`. The verbs then record the resulting
-holds and claims.
+Each call builds a `PlacementView` from in-memory state and passes it to `policies.placement`. The handler then records
+any resulting holds and claims, except for `/explain`.
 """
 
 import logging
@@ -74,8 +74,8 @@ class HandlerState:
     """The state from which webhook calls are answered.
 
     Setting `nudged` asks kube-scheduler to retry waiting pods. `refused_at` returns when a pod (by UID) was first seen
-    unschedulable, and is used if the pod's condition has no time. `kept_room` returns the nodes where a pod would use
-    room reserved by `plan.keepRoom`.
+    unschedulable; it is used if the pod's PodScheduled condition has no timestamp. `kept_room` returns the nodes where
+    a pod would use room reserved by `plan.keepRoom`.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -184,9 +184,9 @@ class ExtenderHandler:
         )
 
     def _plan_first(self, pod: Pod) -> bool:
-        """Return whether the pod must wait for a possible plan before it preempts.
+        """Return whether the pod must delay preemption, because the descheduler may still make a plan that places it.
 
-        It waits for at most `plan.beforePreemption`.
+        The delay lasts at most `plan.beforePreemption`.
         """
         policy, plans, now = (
             self._state.compiled_policies.current.policy,
@@ -230,9 +230,9 @@ class ExtenderHandler:
         self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes)
 
     def _recheck(self, decision: FilterDecision) -> None:
-        """Trigger a retry of the pod if a node recovered just after refusing it.
+        """Trigger a retry of the pod if a node recovered just after the filter refused that node for low buoyancy.
 
-        The pod's hold was not yet recorded at that moment, so the recovery itself would not have triggered a retry.
+        The pod's hold was not yet recorded at that moment, so the recovery itself did not trigger a retry.
         """
         low = self._state.nodes.ratings.below
         if any(name not in low for name in decision.refused[Reason.BUOYANCY]):
@@ -251,7 +251,7 @@ def explain(
     nodes: NodeScoreCache,
     objects: Mapping[str, Node] | None = None,
 ) -> dict[str, Any]:
-    """Return the filter and prioritize results for all the names, with reasons, without recording anything."""
+    """Return the filter and prioritize results for the named nodes, with reasons, without recording anything."""
     standings = {name: nodes.standing(name) for name in names}  # before the lock, which filter calls wait for
     with handler.lock:
         view = handler.view(pod)

@@ -199,7 +199,10 @@ class Gauges(Collector):
         return states
 
     def _ledger(self) -> Iterator[Metric]:
-        """Export the descheduler's records and totals, since its own runs may be too short to be scraped."""
+        """Export the eviction records and the descheduler's totals.
+
+        The extender exports them because a descheduler run may end before Prometheus can scrape it.
+        """
         records = Counter((r.rule, r.state.value, r.verification.landing.value) for r in self._memory.ledger.all())
         evictions = GaugeMetricFamily(
             "bayplan_eviction_records",

@@ -28,9 +28,9 @@ _MOST_NODES: Final = 16
 class Hold:
     """The waiting state of a pod that was refused every node.
 
-    `since` is the time of the first refusal and `until` the end of the hold. `asleep` says whether the pod is still
-    refused. `wakes` is when to retry it, because the hold or a steering ends. `congested` is False if the pod was
-    refused to make it preempt.
+    `since` is the time of the first refusal, and `until` is the end of the hold. `asleep` says whether the pod is still
+    being refused. `wakes` is when to retry the pod: when the hold ends, or earlier if steering stops keeping it off a
+    node. `congested` is False if the nodes were refused not for their load, but to make the pod preempt.
     """
 
     since: float
@@ -90,11 +90,11 @@ class BuoyancyHolds:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanWait:
-    """The record of a pod that the active plan refused every node.
+    """The record of a pod for which the active plan left no node.
 
     `at` is the time of the refusal, and `held` says whether the plan holds the pod back from all nodes. `claimed` lists
-    the nodes closed to it by other pods' claims, or is None if there are too many. `pod` is taken from the request.
-    `kind` is set if the plan has a place for the pod.
+    the nodes that the pod cannot use because other pods have claimed them, or is None if there are too many. `pod` is
+    taken from the request. If the plan has a place for the pod, `kind` is its group of interchangeable pods.
     """
 
     at: float
@@ -144,18 +144,18 @@ class PlanWaitList:
             self._alike[wait.kind].discard(uid)
 
     def release(self) -> None:
-        """Clear the "held" and "planned" marks of every waiting pod.
+        """Reset `held` and `kind` in the record of every waiting pod.
 
-        The next plan marks each pod again when it is filtered.
+        If another plan follows, both fields are set again at the pod's next filter call.
         """
         self._waits = {uid: replace(wait, held=False, kind=None) for uid, wait in self._waits.items()}
         self._held.clear()
         self._alike.clear()
 
     def sweep(self, now: float, *, known: Callable[[str], bool]) -> None:
-        """Drop pods that should have been retried by now, and pods the watch does not show as pending.
+        """Forget pods whose retry is overdue, and pods that the watch does not show as pending.
 
-        A pod may be deleted or bound before its call is answered.
+        The second case arises if a pod is deleted or bound while the extender is still answering its filter call.
         """
         over = {True: _ASKS_WITHIN, False: _KNOWN_AFTER}
         for uid in [uid for uid, wait in self._waits.items() if now > wait.at + over[known(uid)]]:
@@ -166,7 +166,7 @@ class PlanWaitList:
         return len(self._held) - (beside in self._held)
 
     def alike(self, kind: PodKind, *, beside: str) -> int:
-        """Count the pods of this kind that are waiting for a planned node, excluding the pod with UID `beside`."""
+        """Count the pods of a `PodKind` that are waiting for a planned node, excluding the pod with UID `beside`."""
         alike = self._alike.get(kind, ())
         return len(alike) - (beside in alike)
 

@@ -1,7 +1,7 @@
 """The replica's own Lease: a heartbeat renewed every 2 s, not a leader election.
 
-Its annotations name the schedulers that the replica serves, the plan that it obeys and the last one it dropped. They
-are written as soon as they change.
+Its annotations name the schedulers that the replica serves, the plan that it enforces and the last plan that it
+dropped. The annotations are written as soon as they change.
 """
 
 import logging
@@ -28,7 +28,7 @@ _LOOK_EVERY: Final = 0.02
 
 @dataclass(frozen=True, slots=True)
 class PlanAcknowledgement:
-    """Supplies the Lease's annotations. A replica serves no scheduler and no plan until its caches are synced."""
+    """Supplies the Lease's annotations. They name no scheduler and no active plan until the caches are synced."""
 
     plans: PlanTracker
     synced: Callable[[], bool]
@@ -67,9 +67,9 @@ class LeaseAnnotations(Protocol):
         ...
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
-        """Record the annotations that were sent, and the full set that the Lease now has.
+        """Record the annotations that were sent, and all annotations that the Lease now has.
 
-        `at` (monotonic) is when the request was sent; others may have read the annotations from then on.
+        `at` is the monotonic time at which the request was sent. From then on, the descheduler may have read them.
         """
         ...
 
@@ -108,7 +108,8 @@ class ReplicaLease:
     def _due(self) -> bool:
         """Return whether the Lease should be renewed now.
 
-        It is renewed at a fixed interval, and as soon as its annotations change unless the last write failed.
+        It is renewed at a fixed interval. It is also renewed as soon as its annotations change, provided that the last
+        write succeeded.
         """
         if self._clock.monotonic() - self._tried >= RENEW_EVERY:
             return True

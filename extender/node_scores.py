@@ -1,6 +1,7 @@
 """The cache of node scores: computed at each poll, and updated as pods come and go and as samples expire.
 
-A poll replaces all scores; a pod's arrival or end changes one node's. Requests read without locking.
+A poll replaces all scores. When a pod is bound or terminates, only its node is scored again. Requests read the cache
+without locking.
 """
 
 import math
@@ -68,10 +69,12 @@ class _Computed:
 
 
 class NodeScoreCache:
-    """The scores of all nodes. `freed` is set when a node is no longer below the threshold.
+    """The scores of all nodes.
 
-    `lines` holds the scores as encoded prioritize entries, so that a reply need not encode them; `table` holds them for
-    requests with thousands of names. Nodes that are left out have no scores, so they are never refused for their load.
+    The `freed` event is set when a node is no longer below `buoyancy.filterBelow`. `lines` holds the scores as
+    ready-made JSON entries for prioritize replies, and `table` holds them as arrays for requests with thousands of
+    nodes. Nodes that Bayplan ignores (`ratings.left_out`) have no scores, so they are never refused
+    for their load.
     """
 
     def __init__(
@@ -185,7 +188,10 @@ class NodeScoreCache:
         return with_rate_windows(self._compiled_policies.current.policy, history.rate_windows)
 
     def largest_loads(self) -> dict[str, float]:
-        """Return the largest assumed load of any node, by resource."""
+        """Return the largest assumed load of any node, by resource.
+
+        Assumed load is the estimated effect of recent pod changes that the measurements do not show yet.
+        """
         computed = self._computed
         if computed is None or not computed.standings.nodes:
             return {}

@@ -1,4 +1,4 @@
-"""Fast filter and prioritize calls for node names that are still packed as bytes.
+"""Fast filter and prioritize calls for node names that are kept as raw bytes (see `packed_names`).
 
 `policies.placement` decides on the few nodes that need individual checks, and NumPy handles the rest.
 

@@ -1,7 +1,8 @@
 """The node names of a large request, kept as raw bytes and processed without a Python string for each.
 
-Making, hashing and freeing 5,000 strings is most of a call, and each of them misses the processor's caches. Here the
-names stay one block of bytes, and arrays of their 64-bit hashes are joined with those of the known nodes.
+Creating, hashing and freeing 5,000 strings would take most of a call's time, with a CPU cache miss for each string.
+Instead, the names stay in one block of bytes, and NumPy matches their 64-bit hashes against the hashes of the known
+nodes.
 """
 
 import random
@@ -154,9 +155,10 @@ class NodeTable:
         return self._scores.take(self._rows(names))
 
     def classify(self, names: IndexedNames, special: Iterable[str]) -> tuple[Flags, Flags]:
-        """Return two masks over the names: the nodes that need an individual check, and the other congested nodes.
+        """Return two boolean masks over the names.
 
-        A node needs an individual check if it is in `special` or unknown.
+        The first marks the nodes that need an individual check, because they are in `special` or unknown. The second
+        marks which of the remaining nodes are congested.
         """
         rows, unknown = self._rows(names), len(self._row)
         marked = np.zeros(unknown + 1, np.bool_)

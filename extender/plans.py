@@ -30,7 +30,7 @@ _SAME_ATTEMPT: Final = 2.0
 class ActivePlanStats:
     """The active plan and its counts: reserved nodes, expected pods, claims, waiting and held pods, dropped plans.
 
-    `omissions` counts the filter calls that omitted a planned pod's node.
+    `omissions` counts the filter calls in which kube-scheduler did not offer a pod its planned node.
     """
 
     plan: Plan | None
@@ -55,8 +55,8 @@ class _Refusal(NamedTuple):
 class PlanTracker:
     """Tracks the active plan and the pods that it keeps waiting.
 
-    `nudged` is set when waiting pods should be retried. `released` is set when a plan ends, because pods unknown to
-    this replica may then be waiting: the replica that refused them may be gone.
+    The `nudged` event is set when waiting pods should be retried. The `released` event is set when a plan ends, to have
+    pending pods retried even if this replica knows of none. Another replica may have refused them and then exited.
     """
 
     def __init__(self, cache: PodAndNodeCache | None = None, *, nudged: threading.Event | None = None) -> None:
@@ -78,7 +78,7 @@ class PlanTracker:
     # ------------------------------------------------------------------ watch events
 
     def slot(self, slot: PlanSlot | None, *, now: float) -> None:
-        """Record the PlanSlot object, which names the active plan, or None if it does not exist."""
+        """Record the PlanSlot object, which names the active plan. `slot` is None if the object does not exist."""
         with self._lock:
             self.active_plan.slot(slot, now=now)
         self.review(now)
@@ -107,10 +107,10 @@ class PlanTracker:
                 self._eased()
 
     def leader(self, lease: tuple[str, str] | None, *, now: float) -> None:
-        """Record the holder and version of the descheduler leader's Lease.
+        """Record a heartbeat of the descheduler's leader, given the holder and version of its Lease.
 
-        Any change counts as a heartbeat if the Lease has a holder. So does the first observation, since a new leader
-        has not renewed it yet.
+        Every update of the Lease counts as a heartbeat, as long as it has a holder. Seeing the Lease for the first time
+        counts too, because a new leader has not renewed it yet.
         """
         self._leader_at = now if lease is not None and lease[0] else -math.inf
 
@@ -122,7 +122,7 @@ class PlanTracker:
 
     @property
     def lock(self) -> AbstractContextManager[Any]:
-        """The lock to hold from building a pod's view until its answer is recorded."""
+        """The lock to hold for a whole decision, from the call to `plan_view` until the result is recorded."""
         return self._lock
 
     turn = lock  # the released name
@@ -145,9 +145,9 @@ class PlanTracker:
             return now - self.preempting.since(pod.uid, now=now)
 
     def answered(self, plan_view: PodPlanView | None, pod: Pod, decision: FilterDecision, *, now: float) -> None:
-        """Record a filter decision: the pod's claim, and whether it waits.
+        """Record the result of a filter call: the pod's claim, and whether the pod has to wait.
 
-        A late answer for a pod that is already bound is ignored: kube-scheduler had given up on that call.
+        If the pod is already bound, the result is ignored, because kube-scheduler has stopped waiting for that call.
         """
         self._refused = None
         if self._cache.pod(pod.uid) is not None:
@@ -164,11 +164,13 @@ class PlanTracker:
             self.waiting.forget(pod.uid)
 
     def passes(self, plan_view: PodPlanView | None, pod: Pod, candidates: Container[str], *, now: float) -> bool:
-        """Return whether the pod is only temporarily blocked, by a plan, a hold or other pods' claims.
+        """Return whether a preempting pod is only temporarily blocked, by a plan, a hold or other pods' claims.
 
-        A plan being installed counts, since many fail validation. This applies only right after the filter's refusal,
-        in the same scheduling attempt (kube-scheduler handles one pod at a time): a pod the filter did not refuse
-        cannot be woken. Claims on `candidates` are ignored, as those nodes have no room unless their victims go.
+        A plan that is still being installed counts as temporary, because many such plans fail validation. Claims on
+        `candidates` are ignored, because those nodes have no room anyway unless pods are preempted.
+
+        The result is True only if the filter has just refused this pod, in the same scheduling attempt (kube-scheduler
+        handles one pod at a time). The extender cannot trigger a retry of a pod that the filter did not refuse.
         """
         refused = self._refused
         if refused is None or refused.uid != pod.uid or now > refused.at + _SAME_ATTEMPT:
@@ -220,7 +222,7 @@ class PlanTracker:
             self.preempting.sweep(now)
 
     def review(self, now: float) -> None:
-        """Determine the plan in force and activate it; the previous one applies until that is done."""
+        """Determine which plan should be in force and activate it. Until then, the previous plan still applies."""
         with self._reviewing:
             with self._lock:
                 obeyed = self.active_plan.due(now)
@@ -286,6 +288,9 @@ class PlanTracker:
             self._nudged.set()
 
     def _eased(self) -> None:
-        """Trigger a retry of waiting pods, as their last attempt may have come before we saw the change."""
+        """Trigger a retry of waiting pods after a pod or node change that may let them be scheduled.
+
+        kube-scheduler may have retried them already, but before this replica saw the change.
+        """
         if self.waiting:
             self._nudged.set()

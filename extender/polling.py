@@ -41,7 +41,7 @@ class NodeSignals(Protocol):
 
 
 class Slacks(Protocol):
-    """The lowest slack among each node's pods, aggregated elsewhere from one series per pod."""
+    """A source of the lowest slack among each node's pods, computed in the background from one series per pod."""
 
     def newest(self) -> NodeSlacks:
         """Return the most recent slack values without waiting for a query."""
@@ -71,8 +71,8 @@ class Sources:
 class Poller:
     """Polls the signal sources until stopped. `sources` is replaced as a whole when the policy changes.
 
-    `asks_at` returns the time (Unix seconds) to query for. A clock that lags behind the sources' would hide the newest
-    samples.
+    `asks_at` returns the evaluation time of the queries, in Unix seconds. That time must not lag behind the clock of
+    the sources, or the queries would miss the newest samples.
     """
 
     def __init__(
@@ -148,7 +148,7 @@ class SignalExpirer:
     def pause(self) -> float:
         """Return the seconds until the next sample becomes stale.
 
-        The result is at most one second, because a poll may bring in older samples.
+        The result is at most one second, because the next poll may bring samples that become stale sooner.
         """
         return max(_SHORTEST, min(EAGER, self._board.expires() - self._clock.now()))
 
@@ -168,12 +168,12 @@ class SignalReadRequest:
 
 
 class SubprocessSignalReader:
-    """Reads node signals in a child process.
+    """Reads node signals in a child process, which returns them as arrays.
 
     If the child dies or times out, it is replaced at the next read.
 
-    Decoding 30,000 series occupies the interpreter for a third of a second. In this process that raised the p99 of
-    calls to 24 ms with 5,000 nodes, against a target of 10 ms. The child returns arrays instead.
+    Decoding 30,000 series holds the GIL for a third of a second. With 5,000 nodes, doing so in the extender's own
+    process raised the p99 latency of webhook calls to 24 ms, against a target of 10 ms.
     """
 
     def __init__(self, policy: Policy, inventory: InventoryProvider) -> None:

@@ -188,7 +188,10 @@ class _Worker(ThreadWorker):
         self.poller.register(conn.sock, selectors.EVENT_READ, partial(self.on_pending_socket_readable, conn))
 
     def handle(self, conn: TConn) -> bool:
-        """Answer a request and any that follow it closely, recording when each began to occupy the thread."""
+        """Answer a request, and further requests that arrive soon after it on the same connection.
+
+        The start time of each request is recorded, so that slow clients can be disconnected.
+        """
         self._busy[conn] = time.monotonic()
         try:
             keep = super().handle(conn)
@@ -212,7 +215,8 @@ class _Worker(ThreadWorker):
     def _serve_calls(self, conn: TConn, webhooks: DirectWebhooks) -> bool:
         """Answer calls in this thread until the connection is idle; return whether to keep it open.
 
-        gunicorn passes a connection to its main thread and back for each request, and kube-scheduler waits meanwhile.
+        Normally gunicorn hands the connection to its main thread and back between requests. Avoiding this shortens
+        kube-scheduler's wait.
         """
         unreader = cast("Any", conn.parser).unreader
         readable = select.poll()
@@ -258,7 +262,10 @@ class _Worker(ThreadWorker):
 
 
 def _read_body(sock: socket.socket, start: bytes, length: int) -> tuple[bytes, bytes]:
-    """Return a body of known length that begins with `start`, and the bytes received beyond it."""
+    """Read the rest of a body of `length` bytes, of which `start` has already been received.
+
+    Return the whole body, and any bytes that were received after its end.
+    """
     parts, missing = [start], length - len(start)
     while missing > 0:
         part = sock.recv(max(missing, _READ_SIZE))

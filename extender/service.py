@@ -131,7 +131,7 @@ class ExtenderService:
     def step(self) -> None:
         """Run the background work that is due, once, in the calling thread.
 
-        The API's watches must end after delivering their queued events.
+        This needs an API client whose watches return after delivering their queued events, instead of blocking.
         """
         self._watch.step(self._stopping)
         if self._watch.synced:
@@ -241,7 +241,10 @@ class ExtenderService:
             pass
 
     def _freeze_heap(self, stop: threading.Event) -> None:
-        """Periodically collect and `gc.freeze()` the survivors, since a long collection stalls every request."""
+        """Periodically run the garbage collector and `gc.freeze()` the surviving objects.
+
+        This keeps later collections short. A long collection would stall every request.
+        """
         gc.set_threshold(*_COLLECT)
         while True:
             pause = _SETTLE_EVERY if self._watch.synced else _SETTLE_WHILE_LISTING

@@ -54,7 +54,7 @@ class PodAndNodeCache:
         return self._refused.get(uid)
 
     def residents(self, uids: Iterable[str]) -> list[WorkloadPod | None]:
-        """Return the bound pod and its workload for each UID, or None if it is not bound."""
+        """Return the pod and its workload for each UID. The entry is None if no bound pod has that UID."""
         return [*map(self._residents.get, uids)]
 
     def pods(self) -> list[Pod]:

@@ -1,8 +1,7 @@
-"""Make kube-scheduler retry pods that were refused every node, by annotating the extender's own pod.
+"""Make kube-scheduler retry ("wake") pods that were refused every node, by annotating the extender's own pod.
 
-The annotation is written at most once a second.
-
-kube-scheduler does not retry them when metrics or Bayplan's objects change, but does on any update of an assigned pod.
+kube-scheduler does not retry pending pods when metrics or Bayplan's objects change, but it does when any bound pod is
+updated. The annotation is written at most once a second.
 """
 
 import logging
@@ -58,7 +57,7 @@ class Waker:
     def wake_untracked_pods(self) -> None:
         """Request one retry of pending pods even if this replica knows of none that are waiting.
 
-        A replica that was killed may have left some waiting.
+        Another replica may have refused pods and been killed before it could have them retried.
         """
         self._strangers = True
         self._memory.nudged.set()

@@ -1,6 +1,7 @@
-"""Compares the cluster's CRDs with those of this release.
+"""Compares the cluster's CRDs with the CRDs of this release.
 
-The wheel has no manifests, so `make docs` runs this module to write their outline to `crds.json`.
+The Python package contains no manifests, so `make docs` runs this module to list the fields and enum values of each CRD
+in `crds.json`.
 """
 
 import json

@@ -19,7 +19,7 @@ _SETTING: Final = "set `scope.enrolment: true` in the policy"
 
 
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
-    """Report labels that have no effect, and why labelled namespaces are not being enrolled."""
+    """Report enrolment labels that have no effect, and anything that keeps a labelled namespace from being enrolled."""
     cluster, policy = installation.cluster(), installation.policy
     for name, labels in sorted(cluster.namespace_labels.items()):
         if labels.get(ENROLL, "true") not in {"true", "false"}:

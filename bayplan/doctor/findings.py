@@ -51,7 +51,7 @@ class CannotCheckError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class DoctorResult:
-    """The findings of each check, in the order in which they should be fixed. A skipped check has None."""
+    """The findings of each check, in the order in which they should be fixed. A skipped check maps to None."""
 
     checks: Mapping[str, Sequence[Finding] | None]
 

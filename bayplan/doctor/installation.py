@@ -188,7 +188,11 @@ class InstallationReader:
 
     @cached_property
     def policy_file(self) -> MountedFile:
-        """The policy that the services mount. A service that mounts a different one is detected by its hash."""
+        """The policy file that the services mount.
+
+        If they mount different files, this is the first file found. Other checks detect the mismatch by comparing
+        policy hashes.
+        """
         for one in self.running(EXTENDER, DESCHEDULER):
             if file := self.mounted(one, one.option("--policy", str(DEFAULT_POLICY))):
                 return file
@@ -216,7 +220,7 @@ class InstallationReader:
             return cluster
 
     def cluster(self, *needed: str) -> Cluster:
-        """Return the cluster's objects, or raise `CannotCheckError` if a required kind cannot be read."""
+        """Return the cluster's objects, or raise `CannotCheckError` if a resource in `needed` cannot be listed."""
         for kind in needed:
             if cause := self._listed.unreadable.get(kind):
                 raise CannotCheckError(f"{kind} cannot be listed: {cause}", f"run as a user who may list {kind}")

@@ -68,7 +68,10 @@ def check_scheduler_names(installation: InstallationReader) -> Iterator[Finding]
 
 
 def check_placed(installation: InstallationReader) -> Iterator[Finding]:
-    """Report pods in scope that no scheduler has tried to place, and selected pods that use another scheduler."""
+    """Report pods in scope that no scheduler has tried to place.
+
+    Also report pods that match the scope's namespaces and selector, but whose scheduler is not in scope.
+    """
     wanted, now, live = installation.policy.scope, installation.cluster(PODS).now, _live(installation)
     scope = PodScope.of(wanted, installation.namespace, installation.cluster())
     untried = (pod for pod in live if pod.node is None and not pod.gated and not pod.unscheduled)
@@ -174,7 +177,7 @@ def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
 
 
 def _fix(installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
-    """Return the steps that would make the least-blocked pod evictable.
+    """Return the steps that would make one pod evictable, choosing the pod that is easiest to fix.
 
     All steps are listed at once, so that applying one fix does not just reveal the next refusal.
     """

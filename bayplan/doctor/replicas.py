@@ -52,9 +52,10 @@ def read_replicas(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[Replic
 
 
 def _read_with_remarks(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
-    """Read a replica's status, using port forwarding only if the replica withholds details of its problems.
+    """Read a replica's status through the API server's pod proxy.
 
-    Permission on `pods/proxy` is therefore enough to check a healthy replica.
+    A replica may give the details of its problems only on loopback. Port forwarding is used only in that case, so
+    permission on `pods/proxy` is enough to check a healthy replica.
     """
     status = _read(get_page, pod)
     if REMARKS_WITHHELD not in status.readyz.get("remarks", ()):

@@ -79,7 +79,7 @@ def extender_rights(policy: Policy, own: str) -> Iterator[NeededRight]:
 def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequence[str] = ()) -> Iterator[NeededRight]:
     """Yield the permissions needed by a descheduler installed in the namespace `own`.
 
-    `optional` lists the API paths of the optional kinds that are in use.
+    `optional` lists the API paths of additional resources that the descheduler reads only in some installations.
     """
     paths = (*(kind.path for kind in DESCHEDULER_KINDS if not kind.optional), *optional)
     yield from _rights("list" if once else "list watch", *map(_resource, paths))

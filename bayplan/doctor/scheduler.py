@@ -71,7 +71,7 @@ class LeaderElectionEntry(_ConfigurationPart):
 
 
 class KubeSchedulerConfiguration(_ConfigurationPart):
-    """The parts of kube-scheduler's configuration that matter to Bayplan. `origin` names their source."""
+    """The parts of kube-scheduler's configuration that matter to Bayplan. `origin` says where they were read from."""
 
     origin: str
     extenders: tuple[ExtenderEntry, ...] = ()
@@ -132,7 +132,10 @@ def configurations(installation: InstallationReader) -> Iterator[KubeSchedulerCo
 
 
 def _entries(installation: InstallationReader, configuration: KubeSchedulerConfiguration) -> list[ExtenderEntry]:
-    """Return the `extenders` entries that point to Bayplan, recognised by port and path or by name."""
+    """Return the `extenders` entries that point to Bayplan.
+
+    Such an entry has a URL that ends in `/v1`, and that uses the extender's port or contains "bayplan".
+    """
     ends = tuple(f":{one.option('--port', '8888')}/v1" for one in installation.running(EXTENDER))
     urls = ((one, one.url_prefix.rstrip("/")) for one in configuration.extenders)
     return [one for one, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]

@@ -1,4 +1,4 @@
-"""Compares the hard rules in kube-scheduler's profiles with `scheduler.profiles` of the policy."""
+"""Compares the scheduling constraints in kube-scheduler's profiles with `scheduler.profiles` in the policy."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any, Final

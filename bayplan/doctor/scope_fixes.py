@@ -1,4 +1,7 @@
-"""Instructions for bringing pods into scope. They only add a scheduler to the scope if it calls the extender."""
+"""Instructions for bringing pods into scope.
+
+They suggest adding a scheduler to the scope only if that scheduler calls the extender.
+"""
 
 from collections.abc import Iterator, Sequence
 

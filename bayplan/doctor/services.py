@@ -153,7 +153,7 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
 
 
 def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
-    """Report a descheduler CronJob that is suspended or failing, or a Deployment whose pods are not running."""
+    """Report a descheduler that is not running: its CronJob is suspended or failing, or its pods are down."""
     for container in installation.running(DESCHEDULER):
         yield from (_check_cron_job if container.kind == "cronjob" else _check_pods)(installation, container)
 

@@ -67,7 +67,10 @@ def _remarks(installation: InstallationReader, replica: ReplicaStatus) -> list[s
 
 
 def _probes_passed(installation: InstallationReader) -> bool:
-    """Return whether the extender's own probes found no problems, which also rules out harmful clock skew."""
+    """Return whether the extender tested the policy's queries itself and found no problems.
+
+    If so, any clock skew is too small to affect the samples.
+    """
     replicas = _probing_replicas(installation)
     doubtful = any(one.remarks_failure for one in installation.replicas) or any(
         _remarks(installation, one) for one in replicas

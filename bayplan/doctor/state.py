@@ -1,4 +1,4 @@
-"""Reports a pause, or any state in the descheduler's report that prevents evictions."""
+"""Checks whether evictions are paused, or are prevented by a state that the descheduler reports."""
 
 from collections.abc import Iterator
 from typing import Final

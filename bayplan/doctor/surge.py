@@ -1,4 +1,4 @@
-"""Checks the component `surge`: its permissions, the admission policy that limits them, and pods left detached."""
+"""Checks surge moves: the permissions they need, the admission policy that limits those, and pods left detached."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -17,7 +17,10 @@ _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
 
 
 def check_component(installation: InstallationReader) -> Iterator[Finding]:
-    """Report missing permissions for surges, and permission to patch pods that no admission policy restricts."""
+    """Report permissions that surge moves need but the descheduler lacks.
+
+    Also report if the descheduler may patch pods and no admission policy restricts what it can change.
+    """
     policy = installation.policy
     namespaces = policy.scope.namespaces.include or ("",)
     for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):

@@ -26,7 +26,7 @@ MOST_PODS: Final = 20  # per workload; each one requires listing the pods on its
 
 
 def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
-    """Explain which nodes accept a pod, and why it is pending or whether it would be evicted."""
+    """Explain which nodes accept a pod. Also explain why it is pending or, if it runs, whether it would be evicted."""
     cluster, scheduler = inputs.find("pod", namespace, name), inputs.loaded.policy.scheduler
     pods = cluster.pods.values()
     pod = next((one for one in pods if (one.namespace, one.name) == (namespace, name)), None)
@@ -152,7 +152,7 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
 
 
 def _evictions(case: EvictionCase, pods: Sequence[Pod]) -> list[Json]:
-    """Evaluate several pods for eviction. Candidates come first, ordered by rank."""
+    """Evaluate several pods for eviction. Pods that an eviction rule selects come first, ordered by rank."""
     found = (_eviction(case, pod) for pod in pods)
     return sorted(found, key=lambda one: (min((rule["rank"] for rule in one["rules"]), default=math.inf), one["pod"]))
 

@@ -1,4 +1,7 @@
-"""The inputs of an explanation, from a live cluster or a saved snapshot. Both record which information is missing."""
+"""The inputs of an explanation, read from a live cluster or a saved snapshot.
+
+In both cases, inputs that are unavailable are recorded as missing.
+"""
 
 import threading
 from collections.abc import Container, Mapping, Sequence
@@ -111,7 +114,7 @@ class LiveInputs:
 
     @cached_property
     def controls(self) -> Controls:
-        """The pause state, the live extenders, and any policy rejection that the descheduler reported."""
+        """Whether evictions are paused, which extenders are alive, and whether the descheduler rejected its policy."""
         schedulers = self.loaded.policy.scope.scheduler_names
         controls = read_controls(self._api, self.namespace, schedulers=schedulers, now=SystemClock().now())
         if controls.unreadable is not None:  # for this user; the descheduler has its own rights
@@ -120,7 +123,10 @@ class LiveInputs:
         return replace(controls, unreadable=None, rejection=self.report.get("cause") if rejected else None)
 
     def find(self, kind: str, namespace: str, name: str) -> Cluster:
-        """Read the named pod, node or workload, and return a cluster that contains it and its pods, if it exists."""
+        """Read the named pod, node or workload, and return a `Cluster` with that object and its pods.
+
+        If the object does not exist, the result does not contain it.
+        """
         if kind == "pod":
             self._objects.read([named(listing.PODS, name, namespace)])
         elif kind == "node":
@@ -219,7 +225,10 @@ class LiveInputs:
         return found
 
     def _read_for_cluster_stop(self) -> None:
-        """List all pods and controllers, but only if the eviction records suggest that `pods-not-starting` applies."""
+        """List all pods and controllers if the rail `pods-not-starting` may need them.
+
+        That is the case when too many workloads have an eviction whose replacement pod is overdue.
+        """
         policy = self.loaded.policy
         overdue = overdue_records(_context(self._objects.cluster(), policy, self.records, self.namespace, measured=()))
         if len({record.workload for record in overdue}) > policy.eviction.max_failed_workloads:
@@ -355,7 +364,7 @@ class SavedInputs:
         return f"{left.open.sum()}/{len(cluster.nodes)} nodes are available{reasons}"
 
     def planning(self, pod: Pod) -> list[str]:
-        """Compute a plan for the snapshot. If the pod would stay pending, try again without limits."""
+        """Compute a plan for the snapshot, and say where it would place a pending pod or why it would not."""
         from bayplan.plan_solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
         from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
 

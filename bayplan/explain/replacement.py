@@ -10,7 +10,7 @@ from policies.values.resources import CPU, MEMORY, NodeSelectorTerm, Requirement
 
 
 def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) -> list[str]:
-    """Describe how a running pod differs from its template, and which rules its scheduler's profile adds."""
+    """Describe how a running pod differs from its template, and which constraints the scheduler profile adds."""
     made, placed = Replacements(cluster).of(pod), Replacements(cluster, scheduler).of(pod)
     lines = [*_from_template(pod, made), *_from_profile(made, placed)]
     if pod.node is not None and pod.owner is not None and pod.owner.kind not in BUILT_IN:

@@ -47,7 +47,7 @@ _TOTALS: Final = {
 
 @dataclass(frozen=True, kw_only=True)
 class TrialReport:
-    """The outcomes of one or two trials on the same scenario or recording.
+    """The outcomes of one or two simulated runs (trials) of the same scenario or recording.
 
     `start` is the start time of the recording, if there is one. `notes` describe what is simulated.
     """

@@ -18,10 +18,10 @@ _KINDS: Final = {RecordState.ACCEPTED: "evicted", RecordState.OBSERVED: "observe
 
 
 class RefusalLog:
-    """Recent refusals, collected from successive reports, since a report holds only the last cycle.
+    """Recent refusals, collected from successive DeschedulerReports, since a report holds only the last cycle.
 
-    Refusals by one rail on one node (or for one workload) in consecutive cycles are a single entry, with the messages
-    of its first cycle. `entries` is replaced as a whole, so readers need no lock.
+    If a rail refuses evictions on the same node (or for the same workload) in consecutive cycles, these refusals form
+    one entry, which keeps the messages of the first cycle. `entries` is replaced as a whole, so readers need no lock.
     """
 
     def __init__(self) -> None:
@@ -132,8 +132,8 @@ def describe_plan(plan: Plan) -> Json:
 def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
     """Yield the remaining evictions under each rolling limit.
 
-    Each entry is for the workload, namespace or node that has used most of the limit. As in the `limits` rail,
-    evictions that were only observed count only in observe mode.
+    Each entry is for the workload, namespace or node that has used most of the limit. Evictions that were recorded but
+    not carried out count in observe mode but not in enforce mode, as in the `limits` rail.
     """
     sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
     if policy.plan.active:
