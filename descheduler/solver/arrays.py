@@ -27,8 +27,9 @@ class ProblemArrays:
     nodes.
 
     `running` pods are on a node and may stay there; `leaving` pods are relief victims that must move. `origin` is a
-    running pod's node. `left` is a victim's node, where it remains until it is placed. Both are `NOWHERE` for other
-    pods. `home` combines the two in a list, which is faster in Python loops and is shared by all constraint trackers.
+    running pod's node. `left` is the node where a victim remains until the plan places it elsewhere. Both are `NOWHERE`
+    for other pods. `home` combines the two in a list, which is faster in Python loops and is shared by all
+    `ConstraintTracker` objects.
 
     `closed` nodes accept no new pods and are left out of the masks. If `exact` is false, amounts were rounded, so
     optimality cannot be proven.
@@ -153,7 +154,9 @@ def _masks(problem: Problem, closed: Bools) -> tuple[Bools, Ints]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodClasses:
-    """Classes of interchangeable pods. Models count pods per class; `assign_within_classes` picks them afterwards.
+    """Classes of interchangeable pods.
+
+    Models only count the pods of each class; `assign_within_classes` picks the individual pods afterwards.
 
     `of[pod]` is a pod's class. For each class, `sample` is one of its pods, `size` its number of pods and `run` its
     number of running pods. `order` lists the pods class by class, and `start` is each class's offset in that list.
@@ -181,7 +184,8 @@ class PodClasses:
 def classify(problem: Problem, tables: ProblemArrays) -> PodClasses:
     """Group the pods into classes of interchangeable pods.
 
-    Pods in a class have the same requests, tier, eligible nodes, weight, node to leave and binding constraints.
+    Pods in a class have the same requests, tier, eligible nodes and weight, and the same roles in the constraints that
+    could restrict a plan. Relief victims must also be leaving the same node.
     """
     keys = np.column_stack(
         [tables.requests, tables.tier, tables.mask_of, tables.weight, tables.left, _bound_by(problem, tables)]
@@ -199,7 +203,7 @@ def classify(problem: Problem, tables: ProblemArrays) -> PodClasses:
 
 
 def _bound_by(problem: Problem, tables: ProblemArrays) -> Ints:
-    """Return an ID for each pod, shared by pods that have the same roles in the same binding constraints."""
+    """Return an ID for each pod. Pods share an ID if they are in the same sets of `binding_member_sets`."""
     sets: list[list[int]] = [[] for _ in problem.items]
     for number, members in enumerate(binding_member_sets(problem, tables)):
         for member in members:
@@ -283,7 +287,7 @@ def assign_within_classes(tables: ProblemArrays, classes: PodClasses, where: Int
 def _assign_class(tables: ProblemArrays, members: Ints, places: Ints) -> Ints:
     """Assign the nodes planned for a class to its individual pods.
 
-    Pods that already run on a planned node come first, then the other running pods, then the pending ones.
+    Pods that already run on a planned node come first, then the other running pods, then the pending pods.
     """
     # The sort is stable, so ties follow the problem's order and runs are reproducible.
     ranked = np.lexsort((-tables.keep_first[members], ~tables.running[members]))

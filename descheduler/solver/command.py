@@ -1,7 +1,7 @@
 """A solver that runs an external program, exchanges JSON with it and kills it at the time limit.
 
-The program may write successively better answers; the last complete one is used, and is untrusted until checked. The
-format is described in docs/reference/solver.md.
+The program may write successively better answers; Bayplan uses the last complete answer, and only if the checker
+accepts it. The format is described in docs/reference/solver.md.
 """
 
 import logging
@@ -131,7 +131,10 @@ class _Deadline:
 
 
 def _wait(child: "subprocess.Popen[bytes]", output: Sequence[IO[bytes]], deadline: _Deadline) -> bool:
-    """Return whether the program exited within its limits. It is not reaped, so its group ID stays reserved."""
+    """Return whether the program exited within its limits.
+
+    The process is not reaped, so that its process group ID cannot be reused before the group is killed.
+    """
     while os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) is None:
         if deadline.over() or _largest(*output) > _MOST_BYTES:
             return False

@@ -1,6 +1,6 @@
-"""Searches on the full CP-SAT model, which place more pods or prove a plan optimal.
+"""Two searches on the full CP-SAT model: `TargetLadder` places more pods, and `Prover` proves a plan optimal.
 
-Both constrain the model relative to the incumbent. See docs/design/optimiser.md, section 5.
+Both derive the model's limits from the incumbent (the best plan so far). See docs/design/optimiser.md, section 5.
 """
 
 from dataclasses import dataclass
@@ -74,7 +74,8 @@ class LowerBounds:
 class TargetLadder:
     """Places more pods by limiting a tier's unplaced pods and relaxing the limit until the model is feasible.
 
-    Disruptions are minimised. Lower tiers keep at least what they have, so an interrupted solve is still usable.
+    Each attempt minimises disruptions and leaves no tier with fewer placed pods, so the search can be interrupted at
+    any time.
     """
 
     def __init__(self, search: IncumbentSearch, model: Model, known: LowerBounds) -> None:
@@ -138,8 +139,9 @@ class _Objective:
 class Prover:
     """Minimises the objective vector component by component on the exact model of the whole problem.
 
-    A component is proven minimal if no plan that matches the incumbent in all earlier components lowers it within the
-    price. Later components are unconstrained, so lower tiers may lose pods: this is preemption.
+    A component is proven minimal if no plan can lower it without worsening an earlier component or exceeding the
+    allowed disruptions per pod (the price). Later components are unconstrained, so lower tiers may lose pods: this is
+    preemption.
     """
 
     def __init__(self, search: IncumbentSearch, model: Model, known: LowerBounds) -> None:
@@ -205,7 +207,8 @@ class Prover:
     def _claimed(self, at: int) -> bool:
         """Whether a component of the objective has been proven minimal.
 
-        If a price is set, the proof lapses when the best plan's cost rises.
+        If a price is set, the proof only holds while the best plan has no more weighted disruptions than it had at the
+        time of the proof.
         """
         if at not in self._claims:
             return False

@@ -18,8 +18,8 @@ class DisruptionLimits:
     `of[pod]` lists a pod's budgets as indices into `allowed`. It is padded with index 0, a budget that is never
     exhausted.
 
-    `movable` are the running pods that no exhausted budget pins. No plan disrupts more than `total` pods, or more than
-    `by_node` on a node. `binding` says whether `total` is less than all pods that have a node.
+    `movable` marks the running pods whose budgets all allow a disruption. No plan disrupts more than `total` pods, or
+    more than `by_node` on a node. `binding` says whether `total` is less than the number of pods that have a node.
     """
 
     def __init__(self, problem: Problem, tables: ProblemArrays) -> None:
@@ -39,7 +39,10 @@ class DisruptionLimits:
 
 
 def _budgets(problem: Problem, tables: ProblemArrays) -> tuple[Ints, Ints]:
-    """Return the disruptions that each binding budget allows, and each pod's budgets with the tightest first."""
+    """Return the disruptions that each budget allows, and each pod's budgets with the tightest first.
+
+    Budgets that no plan could exceed are left out.
+    """
     budgets = [
         (max(0, budget.allowed), {pod for pod in budget.members if tables.home[pod] >= 0}) for budget in problem.budgets
     ]
@@ -65,8 +68,8 @@ def least_within_limits(tables: ProblemArrays, limits: DisruptionLimits, lost: B
 
     They are cumulative by tier, like those of `least_unplaced`, and also hold for plans with evictions.
 
-    A node that loses k pods gains at most the room of its k largest, and takes at most the smallest pending pods that
-    fit then. The plan's limit is shared out among the nodes by Lagrangian relaxation.
+    A node that loses k pods gains at most the room of its k largest pods. At best, it then fills up with the smallest
+    pending pods. The plan's disruption limit is shared out among the nodes by Lagrangian relaxation.
     """
     least = np.zeros(tables.tiers, dtype=np.int64)
     if limits.binding:

@@ -1,7 +1,8 @@
 """Large neighbourhood search: the exact model on about a dozen nodes at a time, with the rest of the plan fixed.
 
-A grow round places one more pod within the price; a polish round keeps all pods placed and reduces disruptions. A
-failed round proves nothing about the whole problem. See docs/design/optimiser.md, section 5.
+A round of `grow` places one more pod without exceeding the allowed disruptions per pod. A round of `polish` keeps all
+pods placed and reduces disruptions. A failed round proves nothing about the whole problem. See
+docs/design/optimiser.md, section 5.
 """
 
 from typing import Final
@@ -52,7 +53,7 @@ class NeighbourhoodSearch:
             self._failures = 0 if better else self._failures + 1
 
     def polish(self, until: float, failures: int) -> None:
-        """Reduce disruptions until the deadline, until none is left, or until `failures` rounds in a row fail."""
+        """Reduce disruptions until they reach zero, the deadline passes or `failures` rounds in a row fail."""
         search, failed = self._search, 0
         clock = search.clock
         while clock.used() < until and clock.allows_model() and search.score.weight and failed < failures:

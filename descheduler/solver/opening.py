@@ -47,8 +47,9 @@ _PROVEN: Final = frozenset([Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER])
 def solve_with_gangs(solver: Solver, problem: Problem, options: Options, stop: Stop) -> Solution:
     """Run a solver that ignores gangs, ensuring that each gang gets at least its minimum of pods or none.
 
-    The solver is rerun without gangs that it left incomplete, so no pod is moved for a gang that cannot start. Only
-    half of them are dropped in a round: of two gangs competing for the same room, the more complete one is retried.
+    If the solver leaves gangs incomplete, it is run again without them, so that no pod is moved for a gang that cannot
+    start. Each round drops only half of the incomplete gangs. If two gangs compete for the same room, one of them thus
+    gets another chance.
     """
     if not problem.gangs:
         return solver.solve(problem, options, stop)
@@ -91,7 +92,10 @@ def _incomplete(problem: Problem, assignment: Assignment) -> list[Gang]:
 
 
 def _merge_rounds(answers: list[Solution]) -> Solution:
-    """Return the last answer with the counts of all rounds. Dropping a gang voids any proof of optimality."""
+    """Return the last answer, with the event counts of all rounds added up.
+
+    If a round dropped a gang, the answer no longer counts as proven optimal.
+    """
     first, last = answers[0], answers[-1]
     if first is last:
         return last
@@ -199,7 +203,7 @@ def _unsound(problem: Problem, name: str, unsound: tuple[str, ...]) -> Solution:
 
 
 def _recomputed(problem: Problem, options: Options, solution: Solution) -> Solution:
-    """Recompute vector, baseline and proof from the assignment instead of trusting the solver's."""
+    """Recompute `vector`, `baseline` and `proof` from the assignment instead of trusting the solver's values."""
     findings = SolverReport(solver=solution.solver, proven=solution.proof in _PROVEN)
     verified = conclude(problem, solution.assignment, options, findings)
     return replace(
@@ -272,7 +276,10 @@ def in_process(name: str) -> Solver:
 
 
 def replay(saved: Rejected, solver: GuardedSolver, stop: Stop) -> Iterator[str]:
-    """Check and solve a saved problem again, and yield the lines of a report that starts with its original errors."""
+    """Check and solve a saved problem again, and yield the lines of a report.
+
+    The report starts with the errors that were saved with the problem.
+    """
     problem = saved.problem
     yield f"solver {saved.solver}, {len(problem.items)} pods on {len(problem.sites)} nodes; original errors:"
     yield from _indented(saved.violations)

@@ -1,8 +1,8 @@
 """The placement problem: nodes (sites), movable pods (items) and their constraints, as plain integers.
 
-All indices are positions in the tuples of one `Problem`. Pods that must not be touched are not items: they are
-subtracted from `Site.room` and appear in constraints as constants. A constraint's *carriers* are the pods whose spec
-declares it. See docs/design/optimiser.md.
+All indices are positions in the tuples of one `Problem`. *Fixed* pods, which a plan must not touch, are not items:
+their requests are subtracted from `Site.room`, and they appear in constraints as constants. A constraint's *carriers*
+are the pods whose spec declares it. See docs/design/optimiser.md.
 """
 
 from dataclasses import dataclass
@@ -13,7 +13,7 @@ Domains = tuple[int, ...]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Site:
-    """A node. `room` is `allocatable` minus the requests of fixed pods; both are indexed by resource.
+    """A node. `room` is `allocatable` minus the requests of the pods that cannot move; both are indexed by resource.
 
     `room` is negative if the node shrank below its usage. If `accepts` is False, pods on the node may stay but no pod
     may arrive, as on a node below the buoyancy filter's threshold.
@@ -88,10 +88,11 @@ class PodAntiAffinity:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PodAffinity:
-    """Required affinity: each pod in `carriers` needs a pod in `matching`, or a fixed match, in its domain.
+    """Required affinity: each pod in `carriers` needs a matching pod in its topology domain.
 
-    `fixed` lists the domains with a fixed match. With `first_exempt`, while no pod matches anywhere, the first pod of a
-    group that matches itself may go to any node that has the topology key.
+    `matching` lists the matching pods that the plan may place or move, and `fixed` lists the domains with a matching
+    pod that cannot move. With `first_exempt`, while no pod matches anywhere, the first pod of a group that matches
+    itself may go to any node that has the topology key.
     """
 
     name: str

@@ -25,7 +25,7 @@ _MIN_SOLVE_SECONDS: Final = 0.01  # a solve with less time finds nothing
 
 
 class SolveClock:
-    """The time budget of a solve: wall-clock time, or in deterministic mode the effort charged to it."""
+    """The time budget of a solve: wall-clock time, or in deterministic mode the work reported to `charge`."""
 
     def __init__(self, options: Options, stop: Stop, *, pods: int) -> None:
         self.deterministic = options.deterministic is not None

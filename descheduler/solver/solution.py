@@ -35,8 +35,9 @@ class Options:
 
     `order` selects how plans are compared (docs/design/optimiser.md). `evict_for_count` drops the rule that a pod is
     evicted only for a strictly higher tier. `price` is the number of extra disruptions allowed for each extra placed
-    pod, or None for no limit. `deterministic` replaces the time limit with one in CP-SAT's deterministic time, which
-    makes runs reproducible. `start` is an earlier plan to start from; it need not be valid, and a solver may ignore it.
+    pod, or None for no limit. `deterministic` replaces the time limit with a limit in CP-SAT's deterministic time,
+    which makes runs reproducible. `start` is an earlier plan to start from; it need not be valid, and a solver may
+    ignore it.
     """
 
     time_limit: float = 10.0
@@ -148,7 +149,7 @@ def disturbed(item: Item, node: int | None) -> bool:
 
 
 def effective_node(item: Item, node: int | None) -> int | None:
-    """Return the node the pod ends up on, or None. An unplaced relief victim stays on its own."""
+    """Return the node the pod ends up on, or None. An unplaced relief victim stays where it is."""
     return item.node if node is None and item.must_leave else node
 
 
@@ -194,7 +195,9 @@ def better(problem: Problem, left: Assignment, right: Assignment, options: Optio
 
 
 def usage(problem: Problem, assignment: Assignment) -> Fraction:
-    """Return the largest requested share of any primary resource, fixed pods included.
+    """Return cluster usage: the requested share of CPU or memory, whichever is higher.
+
+    Pods that cannot move are included.
 
     Resources that no node has are left out.
     """

@@ -143,7 +143,7 @@ def _assignment(where: Ints) -> Assignment:
 
 
 def _by_tier(least: tuple[int, ...]) -> tuple[int, ...]:
-    """Convert cumulative lower bounds into one bound per tier, assuming that all higher tiers reach theirs."""
+    """Convert cumulative lower bounds into one bound per tier, assuming that higher tiers reach their bounds."""
     return tuple(here - before for before, here in zip((0, *least), least, strict=False))
 
 
@@ -218,7 +218,11 @@ class _Stages:
             self._search.offer(state.where)
 
     def _within_limits(self) -> None:
-        """Place the cheapest pods first, improve the plan with the size-based model, then use any remaining moves."""
+        """Place as many pods as the disruption limits allow.
+
+        Pods that need the fewest moves are placed first. `SizeSearch` then improves the plan, and a greedy pass uses
+        any moves that remain.
+        """
         run, search, clock, options = self._run, self._search, self._clock, self._run.options
         if options.price is None:
             options = replace(options, price=run.limits.total * int(run.tables.weight.max()))
@@ -313,7 +317,8 @@ class _Stages:
     def _rework(self, share: float) -> None:
         """Run ruin-and-recreate trials for a share of the remaining time.
 
-        Trials never choose other victims, so they are skipped if the plan evicts and the full model is available.
+        Trials cannot change which pods are evicted, so they are skipped if the plan evicts pods and the full model is
+        available.
         """
         if self._clock.over() or (self._run.model is not None and any(self._search.score.evicted)):
             return

@@ -1,7 +1,7 @@
 """Runs a solver in a long-lived worker process, which is killed on timeout and restarted after a crash.
 
-The worker is reused because importing OR-Tools takes half a second. The parent never imports it, and a search cannot
-stall the parent's threads.
+The worker is reused because importing OR-Tools takes half a second. A separate process also spares the parent that
+import, and keeps a search from stalling the parent's threads.
 """
 
 import threading
@@ -121,5 +121,5 @@ class ResidentSolver:
 
 
 def _longest(options: Options) -> float:
-    """Return a solve's wall-clock limit; a deterministic second takes up to ten real ones."""
+    """Return a solve's wall-clock limit; one deterministic second takes up to ten real seconds."""
     return options.time_limit if options.deterministic is None else 10 * options.deterministic

@@ -27,7 +27,8 @@ class SearchSpace:
     """A baseline's search space, which always contains the current placement.
 
     `rooms` is indexed by node and resource. `reach` lists each pod's candidate nodes, its own node first. `homes` is
-    the node where each pod may stay. A relief victim has none: it counts as pending, but its capacity is not freed.
+    the node where each pod may stay. A relief victim has no such node: it counts as pending, but still uses capacity
+    where it runs.
     """
 
     rooms: tuple[tuple[int, ...], ...]

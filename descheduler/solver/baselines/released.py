@@ -2,9 +2,9 @@
 
 The module also holds the code that runs one phase, which the repaired version shares.
 
-Its errors are kept on purpose: the second phase prefers an eviction to a move, a timeout in any tier discards the whole
-plan, at least one pending pod must be placed, and hints name placed pods only.
-It ignores budgets, so the checker rejects an answer that exceeds one.
+The algorithm's errors are kept on purpose: the second phase prefers an eviction to a move, a timeout in any tier
+discards the whole plan, at least one pending pod must be placed, and hints name placed pods only. It ignores budgets,
+so the checker rejects an answer that exceeds one.
 
 Time is split as in the released plugin: 0.40 of the limit for placing and 0.30 for moves, both divided among the tiers.
 Building the model is not counted.
@@ -47,7 +47,7 @@ class TimeBudget:
     unused: float
 
     def offer(self, share: float) -> float:
-        """Return how long a phase with this share may take."""
+        """Return how long a phase may take: its own share of the time plus the spare time."""
         return max(0.0, share + self.unused)
 
     def pay(self, share: float, used: float) -> None:

@@ -1,8 +1,8 @@
 """Algorithm 8 of the paper with its errors fixed (B3), to separate Bayplan's gains from mere bug fixes.
 
-For each tier it maximises placed pods, then minimises disruptions; a failed phase leaves the plan unchanged. Running
-pods of lower tiers stay placed, as do those of all tiers unless `evict_for_count` is set. A second pass may preempt
-lower tiers, and is used only if it completes.
+For each tier it maximises placed pods, then minimises disruptions; a failed phase leaves the plan unchanged. The first
+pass evicts no pod of a lower tier, and no pod at all unless `evict_for_count` is set. A second pass may preempt lower
+tiers, and is used only if it completes.
 """
 
 import time
@@ -86,7 +86,7 @@ class PodModel:
             self.cp.add_linear_constraint(Metric(calm, len(calm)).expression(), _LEAST, max(0, allowed))
 
     def _calm(self, members: Iterable[int]) -> Iterator[tuple[cp_model.IntVar, int]]:
-        """Yield the "not disrupted" literal, with coefficient -1, of each member that could be disrupted."""
+        """Yield the "not disrupted" literal, with coefficient -1, of each of these pods that could be disrupted."""
         for index in sorted(members):
             home = self._ground.homes[index]
             if home is not None:

@@ -44,8 +44,9 @@ class Violation:
 class ResolvedAssignment:
     """A problem and an assignment, prepared for the checks.
 
-    `places` is each pod's final node; an unplaced relief victim stays on its own. `comers` are the pods that arrive on
-    a new node, the only ones kube-scheduler would filter. `steps` is the order of the disruptions, if given.
+    `places` is each pod's final node; an unplaced relief victim stays where it is. `comers` are the pods that arrive on
+    a new node; kube-scheduler would run its filters only for these pods. `steps` is the order of the disruptions, if
+    given.
     """
 
     problem: Problem

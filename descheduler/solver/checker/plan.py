@@ -45,7 +45,7 @@ def _overdrawn(where: str, seen: int, allowed: int) -> Iterator[Violation]:
 
 
 def check_evictions(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Report tiers whose pods are evicted although no higher tier gets an extra pod placed.
+    """Report each tier from which the plan evicts pods without placing more pods of a higher tier.
 
     The check is skipped if `evict_for_count` is set.
     """
@@ -101,7 +101,9 @@ def _text(named: dict[str, int]) -> str:
 
 
 def check_ordering(judged: ResolvedAssignment) -> Iterator[Violation]:
-    """Report steps that are unplanned, repeated or over a budget, and disruptions that have no step.
+    """Report errors in the order of the plan's steps.
+
+    A step is wrong if it is unplanned, repeated or over a budget. A disruption without a step is also reported.
 
     Capacity needs no check here: an eviction only frees room, and a moved pod waits until later steps have made room on
     its new node.
@@ -164,7 +166,8 @@ def check(
 ) -> tuple[Violation, ...]:
     """Return all violations of a plan; it is valid if there are none.
 
-    `steps` lists the items in the order of their disruption. A malformed assignment is not checked further.
+    `steps` lists the pods' indices in the order in which they are disrupted. A malformed assignment is not checked
+    further.
     """
     unreadable = tuple(check_assignment(problem, assignment))
     if unreadable:

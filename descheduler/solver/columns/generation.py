@@ -63,8 +63,8 @@ class UnplacedAllowance:
 class MasterSolution:
     """An optimal solution of the master LP.
 
-    `prices` are the dual values of the pod classes and `nodes` those of the nodes. `missing` holds the values of the
-    artificial variables.
+    `prices` holds the dual value of each pod class, and `nodes` the dual value of each node. `missing` holds the values
+    of the artificial variables.
     """
 
     cost: float
@@ -271,7 +271,7 @@ class ColumnSelection:
         return where
 
     def _cover(self, allowance: UnplacedAllowance) -> None:
-        """Require every pod to be placed, except for the allowance of pending ones."""
+        """Require every pod to be placed, except for as many pending pods as `UnplacedAllowance` permits."""
         counts = self._found.counts
         spare = [unplaced > 0 for unplaced in allowance.unplaced]
         out = [Sum() for _ in spare]
@@ -303,7 +303,10 @@ def _fewer(counts: Ints, spare: Ints, surplus: int) -> Ints:
 
 
 class GapCloser:
-    """Closes the gap between the best plan's disruptions and their lower bound, without placing more pods."""
+    """Closes the gap between the best plan's disruptions and their lower bound.
+
+    It raises the bound and searches for a plan with fewer disruptions, but does not try to place more pods.
+    """
 
     def __init__(self, search: IncumbentSearch, frame: Subproblem) -> None:
         self._search, self._frame, self._until = search, frame, 0.0
@@ -338,7 +341,8 @@ class GapCloser:
     def choose(self, until: float) -> None:
         """Search for a plan whose cost equals the lower bound, raising the bound by one whenever none exists.
 
-        The reduced costs of a plan's columns sum to at most its gap to the bound, so each step needs few columns.
+        Each search needs few columns, because the reduced costs of a plan's columns add up to no more than the plan's
+        cost minus the bound.
         """
         self._until = until
         best = self._generator.best

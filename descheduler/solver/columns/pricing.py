@@ -1,8 +1,9 @@
 """The pricing step: finds each node's best columns by solving all knapsacks at once, item by item.
 
-An item is one more pod of a kind. Its reduced value is its value minus the Lagrangian price of its resources. A
-knapsack's upper bound takes every item with a positive reduced value; a column loses against that bound by deviating
-from this choice and by leaving room unused. Partial columns are pruned once their loss exceeds the gap.
+An item is one pod from a class of interchangeable pods (a *kind*). The item's reduced value is its value minus the
+Lagrangian price of its resources. A knapsack's upper bound takes every item with a positive reduced value; a column's
+*loss* is how far it falls below that bound, by choosing other items or leaving room unused. A partial column is pruned
+once its loss is too large for it to reach the required value.
 """
 
 from collections.abc import Callable
@@ -24,14 +25,14 @@ _ROUNDING_MARGIN: Final = 1e-7  # allowance for floating-point error
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Knapsacks:
-    """One knapsack per node. Its items are the first, second, ... pod of each kind on that node.
+    """One knapsack per node. Its items are the first, second, ... pod of each class (`kind`) on that node.
 
-    Each kind has `size` pods of the same `weight`. `own[node, kind]` of them run on a node now, and at most `most[node,
-    kind]` fit there. Each item has a `kind` and nodes on which it is `allowed`. `saved[node, item]` is the disruption
-    avoided if the item keeps a running pod in place.
+    Each class has `size` pods of the same `weight`. `own[node, kind]` of them run on a node now, and at most
+    `most[node, kind]` fit there. Each item has a `kind` and nodes on which it is `allowed`. `saved[node, item]` is the
+    disruption avoided if the item keeps a running pod in place.
 
-    `sizes` (by item) and `room` (by node) are exact integers for the resources that can bind. `share` and `left` are
-    the same amounts multiplied by `scale`, which makes them fractions of the largest node.
+    `sizes` (by item) and `room` (by node) are exact integers for the resources that could run out. `share` and `left`
+    are the same amounts multiplied by `scale`, which makes them fractions of the largest node.
     """
 
     size: Ints
@@ -53,7 +54,7 @@ class Knapsacks:
         return len(self.room)
 
     def values(self, prices: Floats) -> Floats:
-        """Return each item's value on each node, given the price of a pod of each kind."""
+        """Return each item's value on each node, given the price of a pod of each class."""
         return prices[self.kind][None, :] + self.saved
 
     def disturbed(self, node: int | Ints, counts: Ints) -> Ints:
@@ -130,9 +131,9 @@ def _best_multiplier(loads: Knapsacks, values: Floats, found: Floats, resource: 
 class UndecidedItems:
     """The knapsack items that are left to branch on, by node and step.
 
-    The most decisive pod classes come first. `forced` items are always taken.
+    Pod classes with the largest absolute reduced value come first. `forced` items are always taken.
 
-    To break symmetry, identical items are taken in order; `first` marks the first undecided one of each kind.
+    To break symmetry, identical items are taken in order; `first` marks the first undecided item of each class.
     `rest[node, step, resource]` is the total share of the items at that step and all later steps.
     """
 
@@ -255,7 +256,10 @@ def price_columns(
 
 
 class _PartialColumns:
-    """The partial columns of all nodes. `_record` holds each one's unforced items as a chain of parent links."""
+    """The partial columns of all nodes.
+
+    `_record` holds the items that branching chose for each column, as a chain of parent links.
+    """
 
     def __init__(self, loads: Knapsacks, items: UndecidedItems, worth: Floats, gap: Floats, each: int) -> None:
         self._loads, self._items, self._worth, self._gap, self._each = loads, items, worth, gap, each
@@ -315,7 +319,7 @@ class _PartialColumns:
         self._keep(np.flatnonzero(loss <= self._gap[node]))
 
     def _drop(self) -> None:
-        """Cut each node's columns to the beam width, keeping the smallest losses."""
+        """Keep only the partial columns with the smallest losses, up to the beam width on each node."""
         order = np.lexsort((self._loss, self.node))
         node = self.node[order]
         late = np.arange(len(order)) - np.searchsorted(node, node) >= self._each

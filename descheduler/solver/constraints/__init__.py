@@ -1,6 +1,7 @@
 """The placement constraints, with one module for each kind.
 
-Each is implemented as CP-SAT constraints and, except for capacity, as a tracker for the heuristic.
+Each is implemented as CP-SAT constraints and, except for capacity, as a `ConstraintTracker`, which checks the
+constraint while the heuristic moves pods.
 
 Like kube-scheduler they restrict only pods that arrive on a node, and they share no code with the checker.
 """

@@ -2,9 +2,9 @@
 
 A *carrier* is a pod that declares the affinity term.
 
-Pods that stay, fixed pods and independent matches (see `affinity_order`) count as bound before. While nothing matches
-anywhere, the first pod of a self-matching group may open one domain. Other arriving matches are *late*: they may be
-bound before or after that pod, so they must go to the same domain.
+A matching pod counts as bound first if it stays on its node, cannot be moved, or is listed by `independent_matches`.
+While no pod matches anywhere, the first pod of a group with affinity to itself may go to any domain. All other matching
+pods that arrive are *late*: they may be bound before or after that first pod, so they must go to its domain.
 """
 
 import numpy as np
@@ -151,7 +151,7 @@ def _require(builder: ModelBuilder, region: DomainSums, matched: Sum) -> None:
 
 
 def _bound(layout: ModelVariables, affinity: PodAffinity, settled: frozenset[int]) -> dict[int, Sum]:
-    """Return, for each domain, the number of matching pods that are bound before any carrier arrives."""
+    """Count, by domain, the matching pods that are bound before any pod that declares the term."""
     found: dict[int, Sum] = {}
     late = set(affinity.matching) - settled
     for domain, region in domain_sums(layout, settled.intersection(affinity.matching), affinity.domains).items():

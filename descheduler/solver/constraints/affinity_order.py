@@ -1,6 +1,7 @@
 """Orders affinity terms by dependency, to find the matching pods that can be bound first.
 
-There may be millions of dependent pairs of terms, so terms are counted per pod instead, in time linear in the members.
+There may be millions of dependent pairs of terms, so the pairs are never listed. Counting each pod's terms instead
+takes time linear in the number of pods that the terms name.
 """
 
 from collections import Counter
@@ -36,7 +37,7 @@ class _Order:
 
     A term is blocked while a pod that matches it declares another term that is still unresolved.
 
-    `carried` counts each pod's unresolved terms, and `_held` the matches that block each term.
+    `carried` counts each pod's unresolved terms, and `_held` counts the matching pods that block each term.
     """
 
     def __init__(self, attractions: Sequence[PodAffinity]) -> None:
@@ -73,7 +74,7 @@ class _Order:
                     yield other
 
     def _let_go(self, pod: int) -> list[int]:
-        """Return the terms that a pod stops blocking now that one of its own is resolved."""
+        """Return the terms that a pod stops blocking now that one of its own terms is resolved."""
         if self.carried[pod] == 1:
             last = next(number for number in self._carrying[pod] if number in self._left)
             return [last] if pod in self.matching[last] else []

@@ -1,4 +1,4 @@
-"""Builds the trackers for all constraints of a problem."""
+"""Builds a `ConstraintTracker` for each constraint of a problem."""
 
 from collections.abc import Iterable
 
@@ -13,7 +13,7 @@ from descheduler.solver.problem import PodAntiAffinity, Problem
 
 
 def build_trackers(problem: Problem, tables: ProblemArrays) -> dict[int, list[ConstraintTracker]]:
-    """Return the constraint trackers by pod. Budgets that no plan could exceed are not tracked."""
+    """Return the `ConstraintTracker` objects that involve each pod, omitting budgets that no plan could exceed."""
     of: dict[int, list[ConstraintTracker]] = {}
     regions, over = IdentityMemo(DomainNodes), IdentityMemo(MinimumDomains.of)
 

@@ -1,7 +1,8 @@
 """Required pod anti-affinity, in both directions, and host ports, which are anti-affinity by node.
 
-A domain that receives a member holds either pods that only carry the term, or pods that only match it, or a single pod
-that does both: `has[carriers] + has[others] + both <= 1`.
+If a pod that declares or matches the term arrives in a domain, that domain may hold only pods that declare the term
+(`carriers`), only pods that match it (`others`), or a single pod that does both: `has[carriers] + has[others] + both <=
+1`.
 """
 
 from collections.abc import Sequence
@@ -68,12 +69,12 @@ class AntiAffinityTracker:
 
 
 def _others(counts: list[int], role: int) -> int:
-    """Return the number of the domain's pods in other roles."""
+    """Return the number of pods in the domain whose role (see `roles`) differs from `role`."""
     return sum(counts[:_COMERS]) - counts[role]
 
 
 def _has_conflict(counts: list[int]) -> bool:
-    """Whether an arriving pod conflicts with another; a pod in both roles does not conflict with itself."""
+    """Whether an arriving pod conflicts with another pod in the domain. A pod never conflicts with itself."""
     carriers, others, both, new_carriers, new_others, new_both = counts
     return bool(
         (new_carriers and others + both)

@@ -12,8 +12,9 @@ from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum
 class BudgetTracker:
     """Tracks a disruption budget by counting the pods it covers that have left their node.
 
-    A relief victim counts once it is placed elsewhere, and a negative budget counts as zero. Like every tracker, this
-    one starts with all pods unplaced, so they count as disrupted until they are put on their nodes.
+    A relief victim counts once it is placed elsewhere, and a negative budget counts as zero. Like every
+    `ConstraintTracker`, it starts with all pods unplaced, so running pods count as disrupted until the caller puts them
+    on their nodes.
     """
 
     __slots__ = ("_home", "_left", "_tables")
@@ -54,7 +55,7 @@ def add_budgets(builder: ModelBuilder, layout: ModelVariables) -> None:
 
 
 def disruptions(layout: ModelVariables, members: Ints) -> Sum:
-    """Return the number of members that leave their node; a relief victim counts only if it is placed."""
+    """Return how many of these pods leave their node; a relief victim counts only if it is placed."""
     frame = layout.frame
     tables = frame.prepared.tables
     fixed = members[~frame.free[members]]

@@ -1,4 +1,4 @@
-"""CP-SAT rows for node capacity and for the rule that a plan must not lower cluster usage."""
+"""CP-SAT constraints for node capacity and for the rule that a plan must not lower cluster usage."""
 
 from collections.abc import Iterator, Sequence
 from fractions import Fraction
@@ -17,9 +17,9 @@ def add_capacity(builder: ModelBuilder, layout: ModelVariables, *, exact: bool) 
 
     Return whether any amount was rounded.
 
-    Memory in bytes gives coefficients of 10^11, so each row is divided by its GCD. If that is not enough and `exact` is
-    false, the unit becomes a millionth of the largest node, with requests rounded up and room down, provided that the
-    starting plan and the current placement still fit.
+    Memory in bytes gives coefficients of 10^11, so each constraint is divided by the GCD of its coefficients. If that
+    is not enough and `exact` is false, amounts are rounded to millionths of the largest node: requests up and room
+    down. Rounding is skipped if the starting plan or the current placement would no longer fit.
     """
     frame = layout.frame
     tables = frame.prepared.tables
@@ -111,7 +111,7 @@ def _excuse(builder: ModelBuilder, unplaced: Sum, before: int, lost: Sum) -> int
 
 
 def _needs(layout: ModelVariables) -> Iterator[tuple[Sum, int]]:
-    """Yield each primary resource's requested total and the amount that would match the current usage."""
+    """Yield, for each primary resource, the plan's total requests and the total needed to maintain cluster usage."""
     problem = layout.frame.prepared.problem
     tables = layout.frame.prepared.tables
     stands = tables.running | tables.leaving

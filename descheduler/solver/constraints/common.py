@@ -1,4 +1,4 @@
-"""Code shared by the constraints: the tracker protocol, and helpers that count by topology domain."""
+"""Code shared by the constraints: `ConstraintTracker`, and helpers that count by topology domain."""
 
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
@@ -25,7 +25,9 @@ _NONE: Final[Ints] = np.zeros(0, dtype=np.int64)
 
 
 class ConstraintTracker(Protocol):
-    """Incrementally tracks where one constraint's members are and which of them have arrived on a new node.
+    """Checks one constraint incrementally while the heuristic moves pods.
+
+    It records where the constraint's pods are and which of them have arrived on a new node.
 
     There may be thousands of trackers with a few pods each, so their memory and time must scale with their members
     rather than with the cluster.
@@ -86,7 +88,7 @@ class DomainNodes:
 class IdentityMemo(Generic[Key, Made]):
     """Memoises a function, looking keys up by identity before hashing them.
 
-    Keys have one entry per node, and thousands of constraints share a few of them.
+    Hashing is slow because a key has one entry per node, and thousands of constraints share the same few keys.
     """
 
     def __init__(self, make: Callable[[Key], Made]) -> None:
@@ -105,10 +107,11 @@ class IdentityMemo(Generic[Key, Made]):
 
 @dataclass(slots=True)
 class DomainSums:
-    """A constraint's members in one domain, as sums of model variables.
+    """Counts of a constraint's pods in one topology domain, as sums of model variables.
 
-    `standing` counts all of them, `staying` those that stay, and `coming` the arrivals per cell with an upper bound.
-    `most` is the upper bound of `standing`; `arrived` counts arrivals fixed outside the subproblem.
+    `standing` counts all pods that end up there and is at most `most`. `staying` counts the pods that keep their node.
+    `coming` lists the arrivals and their upper bound for each pod class and node. `arrived` counts the arriving pods
+    that are outside the subproblem.
     """
 
     standing: Sum = field(default_factory=Sum)

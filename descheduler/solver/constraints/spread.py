@@ -18,7 +18,9 @@ from descheduler.solver.problem import Spread
 
 
 class MinimumDomains(NamedTuple):
-    """The topology domains that count towards a spread constraint's global minimum. Trackers share instances.
+    """The topology domains that count towards a spread constraint's global minimum.
+
+    Several `SpreadTracker` objects may share one instance.
 
     `named` is the number of domains listed, including the one for nodes without the topology key.
     """
@@ -28,7 +30,7 @@ class MinimumDomains(NamedTuple):
 
     @staticmethod
     def of(named: tuple[int, ...]) -> "MinimumDomains":
-        """Build from a list of domains, dropping the one for nodes without the key."""
+        """Build from a list of domains, dropping the domain that stands for nodes without the topology key."""
         names = frozenset(named)
         return MinimumDomains(frozenset(domain for domain in names if domain >= 0), len(names))
 

@@ -1,6 +1,6 @@
 """The parts of a CP-SAT model: a proto builder, the subproblem to decide, and its variables.
 
-A subproblem frees some pods on some nodes and fixes everything else as in the starting plan.
+A subproblem lets the solver place some pods on some nodes. All other pods stay where the starting plan has them.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -25,9 +25,10 @@ _PLENTY: Final = 2**40
 
 
 class ByMember(Generic[Constraint]):
-    """Constraints of one kind, indexed by member pod.
+    """Constraints of one type, indexed by the pods that they involve.
 
-    A large cluster has thousands of constraints; a subproblem of a dozen nodes needs about a hundred of them.
+    The index saves time because a subproblem of a dozen nodes needs only about a hundred of a large cluster's thousands
+    of constraints.
     """
 
     def __init__(self, constraints: Iterable[Constraint], members: Callable[[Constraint], Sequence[int]]) -> None:
@@ -198,8 +199,8 @@ class Subproblem:
     """The part of a problem that one model decides, starting from the plan `where`.
 
     A cell pairs a class (`kind`, an index into `kinds`) with a node (`site`, an index into `sites`). For each cell,
-    `most` is the number of pods that fit and `present` the number running there now. `pods` lists the free pods, `free`
-    is their mask and `count` is their number by kind.
+    `most` is the number of pods that fit and `present` the number running there now. `pods` lists the pods that the
+    model may place, `free` is their mask and `count` is their number by class.
     """
 
     prepared: PreparedProblem
@@ -216,7 +217,7 @@ class Subproblem:
 
     @property
     def sample(self) -> Ints:
-        """One pod of each kind."""
+        """One pod of each class in the subproblem."""
         return self.prepared.classes.sample[self.kinds]
 
     @property
@@ -287,7 +288,7 @@ class ModelVariables:
     the unplaced and the evicted pods of each class.
 
     `stay` equals `put` if no pod can arrive in the cell, and is -1 if none runs there. `evict` equals `out` if all pods
-    of the kind run, and is -1 if none does.
+    of the class are running, and is -1 if none is.
     """
 
     frame: Subproblem

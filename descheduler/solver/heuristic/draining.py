@@ -1,7 +1,8 @@
-"""Makes room for a pod by draining a node step by step, moving its pods away or swapping them for smaller ones.
+"""Makes room for a pod by draining a node step by step, moving its pods away or swapping them for smaller pods.
 
-In a full cluster no pod fits elsewhere, but many nodes can absorb the difference between two pods. Each step frees the
-most missing room per disruption. See docs/design/optimiser.md, section 5.
+In a full cluster no node has room for an extra pod, but many can exchange one of their pods for a slightly larger pod.
+Each step is chosen to free as much of the needed room as possible per disruption. See docs/design/optimiser.md, section
+5.
 """
 
 from collections.abc import Callable

@@ -109,7 +109,7 @@ def _makes_room(state: WorkingPlan, pod: int, index: Ints) -> Ints:
 
 
 def _fits_elsewhere(state: WorkingPlan, classes: PodClasses, index: Ints) -> Bools:
-    """Return which pods fit on a node other than their own, ignoring constraint trackers."""
+    """Return which pods fit on a node other than their own, ignoring inter-pod constraints and budgets."""
     tables = state.tables
     kinds, of = np.unique(classes.of[index], return_inverse=True)
     of = of.reshape(-1)

@@ -1,4 +1,4 @@
-"""Enumerates insertions: a node for one pod, together with the moves that make room for it.
+"""Finds ways to place a pod. Each way, called an *insertion*, is a node and the moves that make room there.
 
 An insertion can be reused later, as long as the pods it moves are on the same nodes and the room is still free. See
 docs/design/optimiser.md, section 5.
@@ -28,7 +28,10 @@ _NEIGHBOURS: Final = 12  # pods per node considered for pairs, in random order
 
 
 class FittingNodes:
-    """The nodes on which each class currently fits, ignoring constraint trackers. Stale once the plan changes."""
+    """The nodes on which each pod class currently fits, ignoring inter-pod constraints and budgets.
+
+    An instance is out of date as soon as the plan changes.
+    """
 
     def __init__(self, state: WorkingPlan, classes: PodClasses, pods: Ints) -> None:
         tables = state.tables
@@ -87,14 +90,14 @@ class Insertions:
         return len(self.node)
 
     def possible(self, state: WorkingPlan, rows: Ints) -> Ints:
-        """Return the rows that are still applicable, ignoring constraint trackers."""
+        """Return the rows whose pods have not moved and whose room is still free. Constraints are not checked."""
         before = self.before[rows]
         rows = rows[((state.where[self.who[rows]] == before) | (before < 0)).all(axis=1)]
         enough = state.free[self.touched[rows]] >= self.asked[rows]
         return rows[enough.reshape(len(rows), math.prod(enough.shape[1:])).all(axis=1)]
 
     def draw(self, state: WorkingPlan, most: int, random: np.random.Generator) -> int | None:
-        """Pick an insertion that is still applicable and costs at most `most`, or return None.
+        """Pick a way to place the pod that still applies and costs at most `most`, or return None.
 
         The result is a row number, chosen at random among the cheapest rows of a sample.
         """
@@ -110,7 +113,7 @@ class Insertions:
         return int(random.choice(rows[cost == cost.min()]))
 
     def go(self, state: WorkingPlan, pod: int, row: int) -> bool:
-        """Apply an applicable insertion; roll back and return False if it violates a constraint."""
+        """Place the pod and make the moves of this row; roll back and return False if that violates a constraint."""
         mark = state.mark()
         steps = [(int(one), int(to)) for one, to in zip(self.who[row], self.after[row], strict=True) if one >= 0]
         for one, _ in steps:
@@ -134,7 +137,7 @@ class InsertionMoves:
 
 
 def price_insertions(tables: ProblemArrays, where: Ints, pod: int, steps: InsertionMoves) -> Insertions:
-    """Compute the cost and needed room of a pod's insertions, starting from the plan `where`."""
+    """Compute the cost and the needed room of each way to place a pod, starting from the plan `where`."""
     who, after, node = steps.who, steps.after, steps.node
     moves = who >= 0
     before = np.where(moves, where[who], NOWHERE)
@@ -162,7 +165,7 @@ def _asked(own: Ints, requests: Ints, before: Ints, touched: Ints) -> Ints:
 
 
 def merge_insertions(first: Insertions, second: Insertions) -> Insertions:
-    """Merge two sets of insertions, cheapest first."""
+    """Merge two lists of ways to place a pod, cheapest first."""
     width = max(first.who.shape[1], second.who.shape[1])
     parts = [_widened(ways, width) for ways in (first, second)]
     cost = np.concatenate([ways.cost for ways in parts])
@@ -198,7 +201,7 @@ def _widened(ways: Insertions, width: int) -> Insertions:
 def insertion_from_changes(
     tables: ProblemArrays, where: Ints, pod: int, changed: Sequence[tuple[int, int]]
 ) -> Insertions:
-    """Convert the (pod, node) changes by which a search placed `pod` into an insertion relative to `where`."""
+    """Record how a search placed `pod` as one `Insertions` row, given its (pod, node) changes to the plan `where`."""
     others = [(one, to) for one, to in changed if one != pod and to != where[one]]
     node = np.array([to for one, to in changed if one == pod], dtype=np.int64)
     who = np.array([[one for one, _ in others]], dtype=np.int64)
@@ -230,7 +233,8 @@ def find_insertions(
 
     Two moved pods either come from the same node or form a chain, in which one displaces the other.
 
-    Large sets are sampled. Trackers are consulted only for the pod itself; moved pods are checked on application.
+    If there are many candidates, only a sample is examined. Inter-pod constraints and budgets are checked only for the
+    pod itself; `Insertions.go` checks them for the moved pods.
     """
     finder = _Finder(state, ends, search, random)
     return price_insertions(state.tables, state.where, search.pod, finder.steps())
@@ -245,7 +249,7 @@ def _allowed(state: WorkingPlan, pod: int) -> Bools:
 
 
 class _Finder:
-    """Finds one pod's insertions in the current plan."""
+    """Finds the ways to place one pod in the current plan."""
 
     def __init__(
         self, state: WorkingPlan, ends: FittingNodes, search: InsertionQuery, random: np.random.Generator
@@ -260,7 +264,7 @@ class _Finder:
         self._movable = ends.elsewhere(self._pods)
 
     def steps(self) -> InsertionMoves:
-        """Return all insertions found, one per row."""
+        """Return all the ways found to place the pod, one per row."""
         free = np.flatnonzero(self._ours & (self._state.free >= self._asked).all(axis=1))
         found = [self._rows(self._sample(free))]
         alone = np.flatnonzero(self._ours[self._state.where[self._pods]] & (self._room >= self._asked).all(axis=1))
@@ -284,7 +288,7 @@ class _Finder:
         return rows
 
     def _one(self, pods: Ints) -> Ints:
-        """Return insertions in which one pod moves to another node."""
+        """Return the ways to make room by moving one pod to another node."""
         pods = self._sample(np.repeat(pods, min(_PLACES, len(self._ends.nodes))))
         nodes = self._state.where[pods]
         return self._rows(nodes, pods, self._ends.draw(pods, (nodes,), self._random))
@@ -301,7 +305,7 @@ class _Finder:
         )
 
     def _some(self, alone: Ints) -> Ints:
-        """Limit the pods that may start a chain of moves to the smallest ones and a random sample.
+        """Limit the pods that may start a chain of moves to the smallest pods and a random sample.
 
         The limit makes it affordable to examine every pair.
         """
@@ -332,7 +336,7 @@ class _Finder:
     def _comes_in_stead(self, head: Ints, spare: Ints, tail: Ints) -> Bools:
         """Return a matrix of which `tail` pod (column) could take the place of which `head` pod (row).
 
-        The tail pod must fit next to the pod being inserted.
+        The `tail` pod must fit on that node together with the pod being placed.
         """
         tables = self._tables
         fits = fit_matrix(tables.requests[tail], spare)
@@ -340,13 +344,13 @@ class _Finder:
         return fits.T
 
     def _exchanges(self, head: Ints, tail: Ints, links: Bools) -> Ints:
-        """Return the insertions in which a pod of `head` and a pod of `tail` swap nodes."""
+        """Return the ways to make room by swapping a pod of `head` with a pod of `tail`."""
         one, other = self._drawn(links)
         head, tail, where = head[one], tail[other], self._state.where
         return self._rows(where[head], head, where[tail], tail, where[head])
 
     def _shifts(self, head: Ints, tail: Ints, links: Bools) -> Ints:
-        """Return the insertions in which a pod of `head` displaces a pod of `tail` to a third node."""
+        """Return the ways to make room in which a pod of `head` displaces a pod of `tail` to a third node."""
         one, other = self._drawn(links)
         head, tail, where = head[one], tail[other], self._state.where
         ends = self._ends.draw(tail, (where[tail], where[head]), self._random)
@@ -358,7 +362,7 @@ class _Finder:
         return one[chosen], other[chosen]
 
     def _pairs(self) -> Ints:
-        """Return insertions in which two pods of one node move to other nodes."""
+        """Return the ways to make room by moving two pods of one node to other nodes."""
         where, requests = self._state.where, self._tables.requests
         pods = self._pods[self._movable & self._ours[where[self._pods]]]
         pods = pods[np.lexsort((self._random.random(len(pods)), where[pods]))]

@@ -131,8 +131,9 @@ def fill(
 ) -> None:
     """Place as many pods as possible without evictions, by best fit or else by `make_room`.
 
-    Under a price, each tier is placed in rounds of rising cost, so that expensive placements do not use up the room
-    that cheap ones need. `after` is called before each search and returns whether to continue.
+    If a price limits the disruptions per pod, each tier is placed in rounds that allow more and more disruptions. This
+    keeps expensive placements from using up the room that cheap placements need. `after` is called before each search
+    and returns whether to continue.
     """
     filler = _Filler(state, classes, frozen=options.order == "frozen")
     for tier in range(state.tables.tiers):
@@ -202,7 +203,8 @@ class _Filler:
 def resume(state: WorkingPlan, start: Assignment, rules: HeuristicContext) -> None:
     """Reuse the moves and placements of an earlier plan that still fit; `state` must be the empty plan.
 
-    Steps that share nodes are kept or dropped together. Evictions are not reused, as they may no longer be needed.
+    Moves and placements that share a node are kept or dropped together. Evictions are not reused, as they may no longer
+    be needed.
     """
     tables = state.tables
     targets = {pod: node for pod, node in enumerate(start) if node is not None and node != tables.origin[pod]}
@@ -257,8 +259,8 @@ def waiting(state: WorkingPlan, hopeless: Bools) -> list[int]:
 def undo_unneeded_moves(state: WorkingPlan, *, over: Callable[[], bool], among: Container[int] | None = None) -> None:
     """Return moved pods to their original nodes until no more can, keeping every placed pod placed.
 
-    Searches for more placements leave many unneeded moves. This removes most in milliseconds and leaves the rest to the
-    exact model.
+    The searches that place more pods leave many unneeded moves behind. This function undoes most of those moves in
+    milliseconds and leaves the rest to the CP-SAT model.
     """
     returned = True
     while returned:
@@ -284,7 +286,7 @@ def _return(state: WorkingPlan, pod: int) -> bool:
 
 
 def _in_the_way(state: WorkingPlan, pod: int, home: int) -> list[int]:
-    """Return each newcomer on a pod's original node whose removal would be enough to let the pod return."""
+    """Return the pods newly placed on the original node of `pod` whose removal alone would let `pod` return."""
     tables = state.tables
     index = np.flatnonzero((state.where == home) & (tables.origin != home))
     enough = (state.free[home] + tables.requests[index] >= tables.requests[pod]).all(axis=1)
@@ -296,7 +298,7 @@ def _in_the_way(state: WorkingPlan, pod: int, home: int) -> list[int]:
 def _swap(state: WorkingPlan, pod: int, other: int) -> bool:
     """Return `pod` to its original node by moving away `other`, a pod that the plan put there.
 
-    This adds no disruption.
+    This adds no disruption, because `other` was pending or has already been moved.
     """
     mark = state.mark()
     home = int(state.tables.origin[pod])

@@ -1,8 +1,8 @@
 """Ruin and recreate: repeatedly undoes part of a plan, rebuilds it in random order and keeps it if it is no worse.
 
-In the greedy plan, early pods take roomy nodes that later pods needed more. A trial removes a few pods, undoes the
-moves made for them and reinserts them at least cost. Every placed pod stays placed. See docs/design/optimiser.md,
-section 5.
+In the greedy plan, the pods placed first take room that later pods need more. A *trial* removes a few pods, undoes the
+moves made for them and places the pods again as cheaply as possible. Every placed pod stays placed. See
+docs/design/optimiser.md, section 5.
 """
 
 from collections.abc import Callable
@@ -45,7 +45,8 @@ class PodTrials:
 
     A trial removes a few placed or moved pods, undoes the moves that are no longer needed, and places the pods again.
 
-    In a small cluster a few moves connect all nodes, and finding a pod's insertions takes under a millisecond.
+    Unlike `ComponentTrials`, it caches nothing: in a small cluster, finding the ways to place a pod takes under a
+    millisecond, and the plan does not split into independent parts.
     """
 
     def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
@@ -68,7 +69,7 @@ class PodTrials:
         )
 
     def _chosen(self, guests: Ints) -> list[int]:
-        """Choose a few pods: a random one, then others that share its source or destination node, then any."""
+        """Choose a random pod and a few more, preferring pods that share its source or destination node."""
         where, origin = self._state.where, self._state.tables.origin
         first = int(self._random.choice(guests))
         node = where[first] if origin[first] < 0 or self._random.random() < 0.5 else origin[first]  # noqa: PLR2004  # even odds
@@ -87,7 +88,7 @@ class PodTrials:
             returned = any([state.send_home(pod) for pod in self._random.permutation(pods[fits]).tolist()])  # noqa: C419  # all of them
 
     def _place(self, pod: int, budget: int) -> bool:
-        """Place a pod by one of its cheapest insertions within the budget, chosen at random."""
+        """Place a pod in one of the cheapest ways, chosen at random, at a cost of at most `budget`."""
         if budget < 0:
             return False
         state = self._state
@@ -132,10 +133,12 @@ class _Component:
 class ComponentTrials:
     """Ruin-and-recreate trials for large clusters.
 
-    A trial undoes groups of connected moves and places their pods again, using insertions cached by pod class.
+    A trial undoes groups of connected moves and places their pods again, using the ways to place a pod (`Insertions`)
+    that are cached for each pod class.
 
-    Moves connect nodes, and a large plan splits into many small components. Undoing one restores its original
-    placement, so an insertion can be reused, which is hundreds of times faster than finding it.
+    A *component* is a group of nodes connected by moves, and a large plan has many small components. Undoing a
+    component restores its nodes' original pods, so the cached ways apply again. Reusing them is hundreds of times
+    faster than a new search.
     """
 
     def __init__(self, state: WorkingPlan, rules: HeuristicContext) -> None:
@@ -202,12 +205,12 @@ class ComponentTrials:
             self._state.move(pod, int(self._state.tables.origin[pod]))
 
     def _go(self, pod: int, row: int) -> bool:
-        """Apply a cached insertion if it is applicable now."""
+        """Place a pod in the cached way numbered `row`, if that way still applies."""
         ways = self._ways(pod)
         return bool(len(ways.possible(self._state, np.array([row])))) and ways.go(self._state, pod, row)
 
     def _again(self, pods: list[int], piece: _Component, most: int) -> bool:
-        """Place pods again using cached insertions, and occasionally search for new ones if those fail."""
+        """Place pods again using the cached `Insertions`. If some pods remain, occasionally search for new ways."""
         lacking = self._by_known_ways(pods, most - disrupted_weight(self._state))
         if not lacking:
             return True
@@ -217,7 +220,7 @@ class ComponentTrials:
         return all(self._search(pod, most - disrupted_weight(self._state), among) for pod in lacking)
 
     def _by_known_ways(self, pods: list[int], budget: int) -> list[int]:
-        """Place pods using cached insertions, cheapest first; return those that the budget did not cover."""
+        """Place pods using the cached `Insertions`, cheapest first; return the pods not placed within `budget`."""
         drawn = [(self._ways(pod).draw(self._state, budget, self._random), pod) for pod in pods]
         lacking = [pod for row, pod in drawn if row is None]
         known = [(int(self._ways(pod).cost[row]), row, pod) for row, pod in drawn if row is not None]
@@ -230,7 +233,7 @@ class ComponentTrials:
         return lacking
 
     def _first(self, pod: int, row: int, budget: int) -> int | None:
-        """Apply this insertion, or another if it no longer applies; return the cost, or None on failure."""
+        """Place a pod in the cached way `row`, or else in another cached way; return the cost, or None on failure."""
         ways = self._ways(pod)
         if ways.cost[row] > budget or not len(ways.possible(self._state, np.array([row]))):
             again = ways.draw(self._state, budget, self._random)
@@ -240,7 +243,7 @@ class ComponentTrials:
         return int(ways.cost[row]) if ways.go(self._state, pod, row) else None
 
     def _search(self, pod: int, budget: int, among: Bools) -> bool:
-        """Search the nodes in `among` for a way to place a pod, and cache the insertion found."""
+        """Search the nodes in `among` for a way to place a pod, and cache the result."""
         state, mark, where = self._state, self._state.mark(), self._state.where.copy()
         if budget < 0 or not self._rules.place(state, pod, budget, among):
             return False
@@ -251,7 +254,7 @@ class ComponentTrials:
         return True
 
     def _near(self, piece: _Component) -> Bools:
-        """Return a mask of a component's nodes and some random others, favouring those with free room.
+        """Return a mask of a component's nodes and some random nodes, favouring nodes with free room.
 
         The mask's last entry stands for `NOWHERE`.
         """
@@ -263,7 +266,7 @@ class ComponentTrials:
         return near
 
     def _ways(self, pod: int) -> Insertions:
-        """Return the cached insertions for a pod's class. On first use, compute them from the original placement."""
+        """Return the cached ways to place a pod of this class, computing them from the original placement if needed."""
         kind = int(self._rules.classes.of[pod])
         if kind not in self._known:
             self._known[kind] = self._found(pod)

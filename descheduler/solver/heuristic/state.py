@@ -1,4 +1,4 @@
-"""The heuristic's mutable plan, with free room, constraint trackers and an undo log."""
+"""The heuristic's mutable plan, with each node's free room, the `ConstraintTracker` objects and an undo log."""
 
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from typing import NamedTuple
@@ -58,7 +58,7 @@ class WorkingPlan:
 
     @property
     def tied(self) -> bool:
-        """Whether any pod has a constraint tracker."""
+        """Whether any pod is subject to an inter-pod constraint or to a budget that a plan could exceed."""
         return bool(self._ties)
 
     def affordable(self, price: int) -> int:
@@ -72,12 +72,12 @@ class WorkingPlan:
         return len(self._undo_log)
 
     def changed(self, mark: int) -> list[tuple[int, int]]:
-        """Return each pod moved since the mark, with its current node."""
+        """Return each pod moved since the checkpoint `mark`, with its current node."""
         pods = dict.fromkeys(pod for pod, _ in self._undo_log[mark:])
         return [(pod, int(self.where[pod])) for pod in pods]
 
     def undo(self, mark: int) -> None:
-        """Undo every change since the mark."""
+        """Undo every change since the checkpoint `mark`."""
         while len(self._undo_log) > mark:
             pod, place = self._undo_log.pop()
             self._put(pod, place)
@@ -114,7 +114,7 @@ class WorkingPlan:
         return fits & ~self.blocked(pod) if pod in self._ties else fits
 
     def blocked(self, pod: int) -> Bools:
-        """Return the nodes that trackers forbid to an unplaced pod; its original node is never forbidden."""
+        """Return the nodes that constraints forbid to an unplaced pod; its original node is never forbidden."""
         blocked = np.zeros(len(self.free), dtype=np.bool_)
         for tie in self._ties.get(pod, ()):
             stands = self._stand(pod, NOWHERE)
@@ -157,7 +157,8 @@ class WorkingPlan:
 
         They are taken in order and go to the nodes that `settle` would choose.
 
-        Pods that have a node or a tracker need individual checks, so nothing is placed if any such pod is included.
+        Nothing is placed if any of the pods already has a node or is subject to a constraint or budget, because such
+        pods need individual checks.
         """
         if any(self._home[pod] >= 0 or pod in self._ties for pod in pods):
             return 0

@@ -1,4 +1,5 @@
 """The size-based model, which places as many pods as possible within the disruption limits.
 
-See docs/design/optimiser.md, section 5.
+It groups pods by their requests and eligible nodes, which together are called a *size*. See docs/design/optimiser.md,
+section 5.
 """

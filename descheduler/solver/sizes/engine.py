@@ -1,7 +1,8 @@
 """The search on the size-based model: generate patterns, choose an integer mix of them, and turn it into a plan.
 
-Only the last step considers inter-pod constraints. It places one pod at a time through the heuristic's trackers, so a
-choice that breaks a constraint yields a plan with fewer pods, never an invalid one. No pod is evicted.
+A `Pattern` says which pods leave a node and which pod sizes fit there afterwards. Only the last step considers
+inter-pod constraints. It checks them for one pod at a time, so a pattern that breaks a constraint yields a plan with
+fewer pods, never an invalid plan. No pod is evicted.
 """
 
 import math
@@ -62,7 +63,7 @@ class SizeSearch:
             self._tier(cluster, tier, until if last else until - (until - clock.used()) / 3)
 
     def _tier(self, cluster: SizedCluster, tier: int, until: float) -> None:
-        """Place more pods of a tier, or as many with fewer moves, without placing fewer pods of higher tiers."""
+        """Place more pods of a tier, or the same number with fewer moves. Higher tiers keep their placed counts."""
         search, tables = self._search, self._tables
         placed = self._placed(cluster, tier)
         each = min(self._limits.total * int(tables.weight.max()) + 1, _MAX_WORTH)
@@ -95,7 +96,7 @@ class SizeSearch:
         return np.bincount(self._tables.tier[pods], minlength=tier + 1)
 
     def _generate(self, program: PatternProgram, pricer: PatternPricer, until: float) -> bool:
-        """Add patterns to the LP until none improves it, and return whether it was solved.
+        """Add patterns to the LP until no pattern improves it, and return whether the LP was solved.
 
         Some patterns that almost improve it are added at the end.
         """
@@ -113,7 +114,7 @@ class SizeSearch:
     def _offer(self, tier: int) -> bool:
         """Offer the working plan as the new best plan, unless its extra disruptions exceed the price.
 
-        Pods that cost at most one move are placed first.
+        Before the plan is offered, any pending pods that need at most one move are added to it.
         """
         search, state, rules = self._search, self._state, self._rules
         undo_unneeded_moves(state, over=self._clock.over)
@@ -129,7 +130,8 @@ class SizeSearch:
 def apply_patterns(state: WorkingPlan, cluster: SizedCluster, patterns: Sequence[Pattern]) -> bool:
     """Make `state` a valid plan that follows the patterns as far as the constraints allow, or return False.
 
-    Moved pods take their slots before pending ones. If a moved pod fits nowhere, it stays and the plan is rebuilt.
+    Moved pods are placed before pending pods. If a moved pod fits nowhere, it stays on its node and the plan is
+    rebuilt.
     """
     leaving, slots = _on_nodes(cluster, patterns)
     leaving.sort(key=lambda pod: -state.size[pod])
@@ -154,7 +156,7 @@ def apply_patterns(state: WorkingPlan, cluster: SizedCluster, patterns: Sequence
 def _on_nodes(cluster: SizedCluster, patterns: Sequence[Pattern]) -> tuple[list[int], Ints]:
     """Assign each pattern to a node of its group.
 
-    Return the pods that leave their nodes, and the number of slots by pod size and node.
+    Return the pods that leave their nodes, and how many pods of each size each node then has room for.
     """
     nodes = [iter(group) for group in cluster.groups]
     leaving: list[int] = []
@@ -169,7 +171,10 @@ def _on_nodes(cluster: SizedCluster, patterns: Sequence[Pattern]) -> tuple[list[
 
 
 def _take_slot(state: WorkingPlan, pod: int, slots: Ints) -> bool:
-    """Place a pod on the allowed node with the most slots left, which keeps options open for anti-affine pods."""
+    """Place a pod on the allowed node where the patterns leave room for the most pods of its size.
+
+    This keeps more nodes available for pods with anti-affinity.
+    """
     usable = slots * state.open_to(pod)
     node, mark = int(usable.argmax()), state.mark()
     if usable[node]:

@@ -1,7 +1,8 @@
 """Patterns of the size-based model, and the search for the most valuable ones at given prices.
 
-A size is a request vector with a set of eligible nodes. A pattern says which pods leave a node and how many slots of
-each size it offers then. Patterns respect capacity, eligibility and budgets, but no inter-pod constraint.
+A size is a request vector with a set of eligible nodes. A pattern says which pods leave a node and how many pods of
+each size fit there afterwards. The room for one such pod is a *slot*. Patterns respect capacity, eligibility and
+budgets, but no inter-pod constraint.
 """
 
 from collections import Counter
@@ -67,8 +68,8 @@ class SizedCluster:
     """The cluster grouped by pod size, for placing the `pending` pods.
 
     `size_of` is each pod's size, -1 if the model leaves it out. `requests`, `eligible` and `supply` (the most slots
-    that can be used) are by size. `groups` lists interchangeable nodes, and `residents` each node's movable pods.
-    Nodes of equal `admission` are eligible for the same sizes. `runner` is a running pod of each class that has one.
+    that can be used) are by size. `groups` lists interchangeable nodes, and `residents` each node's movable pods. Nodes
+    with the same `admission` value accept the same pod sizes. `runner` is a running pod of each class that has one.
     """
 
     def __init__(self, search: IncumbentSearch, limits: DisruptionLimits, *, pending: Bools, movable: Bools) -> None:
@@ -150,7 +151,8 @@ class PatternPricer:
 
     The sets of pods that could leave a node are enumerated once. In each round, the room they free is filled greedily.
 
-    Many sets leave the same room, which is filled only once. Neither step is exhaustive, so the LP proves no bound.
+    Sets that leave the same free room share one greedy packing. Neither the enumeration nor the packing is exhaustive,
+    so the LP's value is not a proven bound.
     """
 
     def __init__(self, cluster: SizedCluster, clock: SolveClock, random: np.random.Generator) -> None:
@@ -198,7 +200,10 @@ class PatternPricer:
         return sets.take(within)
 
     def _best(self, sets: _DepartureSets) -> _DepartureSets:
-        """Keep each group's best sets: those that come closest to fitting a pending pod while freeing the least."""
+        """Keep the best sets of departing pods for each node group.
+
+        The best sets come closest to making room for a pending pod, while leaving the least room free.
+        """
         cluster, scale = self._cluster, self._cluster.tables.scale
         sizes, pods = np.unique(cluster.size_of[cluster.pending], return_counts=True)
         targets = cluster.requests[sizes[np.argsort(-pods, kind="stable")[:_TARGETS]]]
@@ -207,9 +212,10 @@ class PatternPricer:
         return sets.take(np.argsort(rank_within(sets.group, key), kind="stable")[:_SETS])
 
     def patterns(self, prices: SlotPrices, *, slack: float = 0.0) -> Iterator[Pattern]:
-        """Yield at most one pattern per node group that improves the LP.
+        """Yield patterns that improve the LP, at most one for each node group.
 
-        With `slack`, the patterns are chosen at random and may be worse than break-even by less than `slack`.
+        With `slack`, the patterns are chosen at random and include patterns that miss improving the LP by less than
+        `slack`.
         """
         worth, slots = self._fill(prices.slot)
         cost = np.concatenate([prices.departure[leaving].sum(axis=1) for leaving in self._leaving])

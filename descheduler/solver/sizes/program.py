@@ -1,8 +1,8 @@
 """The optimisation problem over patterns: its linear relaxation (GLOP) and its integer form (CP-SAT).
 
-It maximises the value of the placed pods minus the weight of the moved ones. Every row is an upper limit: the pods of a
-size are limited by its slots, patterns by the number of nodes in their group, disruptions by each budget and by the
-plan's limit, and placed pods by tier.
+It maximises the value of the placed pods minus the weight of the moved pods. Every constraint is an upper limit. The
+pods of a size must fit into the room that the patterns offer for that size. A node group uses at most one pattern per
+node. Disruptions stay within each budget and the plan's limit, and each tier has a maximum number of pods to place.
 """
 
 from collections import Counter
@@ -27,7 +27,7 @@ _USED: Final = 1e-6
 
 
 class _ProgramColumn(NamedTuple):
-    """An LP variable: the number of nodes that use `pattern` or, if that is None, of placed pods of a class."""
+    """An LP variable. It counts the nodes that use `pattern` or, if `pattern` is None, the placed pods of a class."""
 
     pattern: Pattern | None
     gain: int
@@ -134,7 +134,8 @@ class PatternProgram:
     def integer(self, random: np.random.Generator, *, free: int, least: int) -> tuple[ModelBuilder, Ints]:
         """Return a CP-SAT model for a gain of at least `least`, and the column of each of its variables.
 
-        Only groups with fractional patterns, and `free` other random groups, stay open; the rest keep their LP values.
+        The model only decides the node groups whose LP solution is fractional, plus `free` other groups chosen at
+        random. All remaining groups keep their LP values.
         """
         group = np.array([-1 if one.pattern is None else one.pattern.group for one in self._columns])
         group = group[: len(self._amounts)]
