@@ -12,7 +12,7 @@ STOPPED: Final = "stopped by `bayplan enrolment stop`"
 
 
 def excluded_namespaces(policy: Policy, own_namespace: str) -> tuple[str, ...]:
-    """Return the namespaces that are never enrolled: the protected ones and those that the scope excludes."""
+    """Return the namespaces that are never enrolled: protected namespaces and those outside the scope."""
     signals = policy.signals
     metrics = signals.prometheus.namespace if signals.source == "prometheus" else None
     names = {own_namespace, "kube-system", *policy.eviction.protected_namespaces, *policy.scope.namespaces.exclude}

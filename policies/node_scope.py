@@ -43,8 +43,8 @@ def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Conta
     """Return the nodes that Bayplan ignores, each with the reason.
 
     These are the nodes that the policy excludes, and Fargate, virtual-kubelet or Windows nodes that are not in
-    `measured`. The latter are kept if the policy measures nothing. They are also kept if no Ready node would remain,
-    because that indicates a metrics outage, which must stay visible.
+    `measured`. Nodes of those three kinds are not ignored if the policy defines no resource signals. Nor are they
+    ignored if that would leave no Ready node, because this indicates a metrics outage, which must stay visible.
     """
     excluded = excluded_nodes(nodes, policy)
     if not policy.signals.resources:

@@ -145,7 +145,7 @@ def steered_nodes(records: Iterable[EvictionRecord], *, now: float, avoid_source
 
 
 def confining_nodes(records: Iterable[EvictionRecord], *, now: float) -> frozenset[str]:
-    """Return the only nodes allowed for the unbound replacement pods of a workload's ongoing surges."""
+    """Return the nodes that a surge's unbound replacement must stay within to keep its topology spread, if any."""
     return frozenset(
         node
         for record in records

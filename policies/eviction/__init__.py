@@ -1,4 +1,5 @@
 """The choice of pods to evict.
 
-Rules propose candidates, rails refuse the protected ones, and `choosing` picks those with a better destination.
+Rules propose candidate pods, and rails refuse any pod that is protected. Of the remaining pods, `choosing` picks those
+that have a better node to go to.
 """

@@ -1,8 +1,8 @@
 """Checks that evicting a pod would relieve an oversubscribed node enough to justify the disruption.
 
-A pod that is too small by itself may be evicted as the first of a set. All pods in a set must pass every rail now, fit
-on other nodes together, and be evictable within `SET_WITHIN`. No capacity is reserved for a set: each later member is
-checked in its own cycle.
+A pod that is too small by itself may still be evicted as the first of a set of pods that are large enough together. All
+pods in a set must pass every rail now, fit on other nodes together, and be evictable within `SET_WITHIN`. No capacity
+is reserved for a set: each of its other pods is checked again in a later cycle.
 """
 
 import math
@@ -41,8 +41,8 @@ def check_relief(
 ) -> Victim | Refusal:
     """Return the victim if evicting it removes enough of its node's excess load, otherwise a refusal.
 
-    Smaller pods that could be evicted afterwards count too. `check` evaluates those pods. Without a `forecast`, they
-    are assumed to have a destination.
+    If the victim is too small by itself, the load of smaller pods that could be evicted after it counts too. `check`
+    says whether such a pod could be evicted. Without a `forecast`, those pods are assumed to fit on other nodes.
     """
     candidate = victim.candidate
     if overload.suffices(candidate):
@@ -65,7 +65,7 @@ def check_relief(
 def _still_needed(candidate: Candidate, overload: Overload, context: EvictionContext) -> float:
     """Return how much load must still be removed from the node.
 
-    If earlier evictions of a set have already lowered the load, only the remainder is needed.
+    If the first pods of a set have been evicted and the load has fallen, only the remainder is needed.
     """
     records = context.view.records_on.get(candidate.node, ())
     last = next(filter(context.counts, reversed(records)), None)
@@ -112,7 +112,7 @@ def _members(
 
 
 class _Allowance:
-    """Tracks how many more of a node's pods the limits and cool-downs allow to be evicted within `SET_WITHIN`."""
+    """Tracks how many more pods may be evicted from a node within `SET_WITHIN`, given the limits and cool-downs."""
 
     def __init__(self, context: EvictionContext) -> None:
         self._context = context

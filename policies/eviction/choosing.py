@@ -1,7 +1,7 @@
 """Chooses each proposal's victim: the first candidate that passes every rail and has a destination.
 
-Proposals are handled in order. Each victim is deducted from limits, PDBs, Ready replicas and the destination's capacity
-and headroom before the next proposal.
+Proposals are handled in order. Before the next one is checked, the chosen victim is counted against the limits, its PDB
+and its workload's Ready replicas, and its requests and load are added to its destination.
 """
 
 import math
@@ -76,8 +76,8 @@ def recheck(
 ) -> Refusal | None:
     """Return why a victim must no longer be evicted, or None if it still may be.
 
-    `context` is built from state read after the choice; its `victims` are those already acted on in this cycle. The pod
-    must have the same UID and node, and its destination must still be valid.
+    `context` must be built from cluster state that was read after the victim was chosen. `context.victims` are the pods
+    already acted on in this cycle. The pod must have the same UID and node, and its destination must still be valid.
     """
     chosen = victim.candidate
     pod = context.cluster.pods.get(chosen.pod.uid)
@@ -102,7 +102,7 @@ def _choose_victim(
 ) -> Outcome:
     """Choose the first candidate of a proposal that passes every check, and add it to the forecast.
 
-    A proposal that its own rule refused gets no victim.
+    There is no victim if the rule that made the proposal has already attached a refusal to it.
     """
     if proposal.refusal is not None:
         return Outcome(proposal=proposal)
@@ -133,7 +133,7 @@ def _choose_victim(
 def _with_other_schedulers(
     outcome: Outcome, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
 ) -> Outcome:
-    """If a proposal has no victim, try the candidates that only their scheduler name keeps out of scope."""
+    """If a proposal has no victim, retry the candidates that are out of scope only because of their scheduler."""
     if outcome.victim is not None:
         return outcome
     scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace, forecast.context.cluster)
@@ -216,7 +216,7 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
 
 
 def _scopes(candidate: Candidate, context: EvictionContext) -> tuple[tuple[Scope, object], ...]:
-    """Return the refusal scopes that contain a candidate, widest first."""
+    """Return the keys of cached refusals that apply to a candidate: its cluster, namespace, node and workload."""
     return (
         (Scope.CLUSTER, None),
         (Scope.NAMESPACE, candidate.pod.namespace),
@@ -234,8 +234,8 @@ def promising_destinations(
     destination, clearly more headroom, or a change in the pod's requests or controller. If no destination qualifies, a
     refusal is returned.
 
-    Records that list no alternatives are handled by the cool-down alone. The restriction ends after the longest
-    cool-down, as the load will have changed by then.
+    An earlier move is ignored once it is older than `eviction.coolDown.max`, as the load will have changed by then. It
+    is also ignored if its record does not list the destinations considered; only the cool-down then delays a retry.
     """
     now, longest = context.now, context.policy.eviction.cool_down.max
     vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
@@ -277,7 +277,10 @@ def _moves_that_created(candidate: Candidate, context: EvictionContext) -> Itera
 
 
 def _was_in_vain(record: EvictionRecord) -> bool:
-    """Return whether a move did not help and its alternatives were recorded. A timeout is inconclusive."""
+    """Return whether a move did not help and its record lists the destinations that were considered.
+
+    A move that timed out does not count, because its effect is unknown.
+    """
     return bool(record.alternatives) and is_unhelpful(record) and record.verification.landing is not Landing.TIMED_OUT
 
 

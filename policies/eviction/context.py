@@ -22,17 +22,18 @@ class EvictionContext:
     `records` is the whole ledger, including refused and observed evictions. `victims` are the pods already chosen in
     this cycle, which count as if they had a record. `proposed` holds the UIDs of all candidates in the cycle.
 
-    While `observing`, the records of earlier observing runs count too, and `hypothetical` treats other schedulers' pods
-    as if they were in scope.
+    If `observing` is set, evictions that were only observed in earlier runs count too. If `hypothetical` is set as
+    well, other schedulers' pods are treated as if they were in scope.
 
-    `own_namespace` is the namespace that Bayplan runs in. `section` is the policy section that refusals name, which
-    differs for plans. `per_workload` is how many evictions of one workload may be in flight at once. Only plans may
-    allow more than one.
+    `own_namespace` is the namespace that Bayplan runs in. `section` is the policy section to name in refusal messages:
+    `eviction`, or `plan.eviction` for plans. `per_workload` is how many evictions of one workload may be in flight at
+    once. Only plans may allow more than one.
 
-    `measured` holds the nodes known to have metrics. Nodes of an unmeasurable kind are ignored unless they are in it.
-    `controls` holds the last known pause, live extenders and policy rejection. `idle` names the workloads
-    (`namespace/name`) that use almost no CPU. `surge_obstacle` returns any reason against a pod's surge that a snapshot
-    cannot show. It is called only for pods that would otherwise be chosen.
+    `measured` holds the nodes known to have metrics. Fargate, virtual-kubelet and Windows nodes are ignored unless they
+    are among these nodes. `controls` says whether evictions are paused, which extenders are live and whether the newest
+    policy was rejected. `idle` names the workloads (`namespace/name`) that use almost no CPU. `surge_obstacle` looks
+    for obstacles to a surge that are not visible in a snapshot. It is called only for pods that would otherwise be
+    chosen.
     """
 
     cluster: Cluster
@@ -90,7 +91,7 @@ class EvictionContext:
         return len(ready) - sum(1 for uid in self._leaving(candidate) if uid in ready)
 
     def unready_siblings(self, candidate: Candidate) -> Iterator[Pod]:
-        """Yield the siblings that are neither Ready nor terminating."""
+        """Yield the workload's other pods that are neither Ready nor terminating."""
         leaving = self._leaving(candidate)
         pods = self.view.unready_of.get(self.ref(candidate), ()) if self.ref(candidate) else ()
         return (pod for pod in pods if pod.uid not in leaving)

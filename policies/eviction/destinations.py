@@ -1,8 +1,10 @@
-"""Searches for nodes that can take a candidate's replacement, keep enough headroom and give a net gain.
+"""Searches for destinations: nodes that can take a candidate's replacement and still have enough headroom.
+
+The move must also give a net gain, meaning that the busier of the two nodes ends up less loaded than before.
 
 The search excludes the source node, nodes that are overloaded or not fully measured, and nodes that the workload was
 just evicted from. The rest are ranked by remaining headroom. Capacity that this cycle's victims would free is not
-counted. A rule with a `PlacementGain` replaces the net gain with its own test, and may use nodes that are not measured.
+counted. A rule with a `PlacementGain` uses that test instead of the net gain, and may use nodes that are not measured.
 """
 
 from collections import Counter
@@ -58,7 +60,7 @@ class ClusterForecast:
 
     @cached_property
     def replacements(self) -> Replacements:
-        """The predicted replacement pods, which must fit on the destinations."""
+        """Predicts the pod that would replace an evicted pod. It is that new pod which must fit on a destination."""
         return Replacements(self.context.cluster, self.context.policy.scheduler)
 
     @cached_property
@@ -183,7 +185,7 @@ class ClusterForecast:
         return {name: score * float(self._ratios(source, name)[row]) for name, score in scores.items()}
 
     def _requested(self, pod: Pod, node: str) -> dict[str, float]:
-        """Return a pod's requests as scores on the destination, for the resources that the node declares."""
+        """Return a pod's requests as fractions of a node's capacity, skipping resources whose capacity is unknown."""
         there, signals = self.context.cluster.nodes[node], self.context.policy.signals.resources
         full = {
             name: full_capacity(there, name, Anchors(signals[name].zero, signals[name].full)) for name in self.additive
@@ -253,10 +255,10 @@ class Destination:
 class DestinationSearch:
     """The result of searching for a destination among all nodes except the source.
 
-    `ranked` holds the destinations, most headroom first. `closed` counts the infeasible nodes by reason. `useless` does
-    the same for feasible nodes where a move would not help, and `afterwards` holds the best three of them for the
-    refusal's message. `preempts_up_to` is the placeholders' highest priority, and is set only if the pod would have to
-    preempt a placeholder.
+    `ranked` holds the destinations, most headroom first. `closed` counts, by reason, the nodes that cannot take the
+    pod. `useless` counts, by reason, the nodes that could take it but where the move would not help. `afterwards` holds
+    the best three of those unhelpful nodes, for the refusal's message. `preempts_up_to` is the placeholders' highest
+    priority, and is set only if the pod would have to preempt a placeholder.
     """
 
     ranked: tuple[Destination, ...] = ()
@@ -305,7 +307,7 @@ def search_destinations(
 ) -> DestinationSearch:
     """Search all other nodes for a candidate's destinations. If `only` is given, check just that node.
 
-    Room held by placeholders counts only if no destination has enough free room.
+    If no destination is found, the search is repeated as if the placeholder pods had been preempted.
     """
     found, pod = _search(candidate, forecast, forecast.occupancy, only=only), candidate.pod
     if found.ranked or not pod.preempts or not forecast.placeholders:
@@ -376,9 +378,10 @@ def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: R
 
 
 def _takes_nothing(candidate: Candidate, contested: str) -> bool:
-    """Return whether a pod proposed to relieve its node uses none of the contested resource.
+    """Return whether a pod proposed to relieve its node uses none of that node's most contended resource.
 
-    For a non-additive resource, such as pressure, `move_effects` compares only the two nodes.
+    This needs its own check: for a resource that cannot be summed across pods, such as pressure, `move_effects`
+    compares the source with the destination and ignores the pod's usage.
     """
     score = pod_scores_in(candidate.evidence).get(contested)
     return candidate.rule == buoyancy.NAME and score is not None and not below(0.0, score)
@@ -387,7 +390,8 @@ def _takes_nothing(candidate: Candidate, contested: str) -> bool:
 def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForecast) -> Mask:
     """Return the nodes that must wait for new samples because the effect of an earlier move is unknown.
 
-    With a non-additive resource, each node gains or loses at most one pod until new samples arrive.
+    The effect cannot be predicted for a resource that is not summable across pods, such as pressure. Each node
+    therefore gains or loses at most one pod until new samples arrive.
     """
     rows = forecast.occupancy.rows
     if candidate.node in forecast.giving and moves.contested not in moves.pod:

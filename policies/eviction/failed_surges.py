@@ -1,4 +1,7 @@
-"""Finds a workload's failed surges in the ledger. A failed surge causes no downtime, but is likely to recur."""
+"""Finds a workload's failed surges in the ledger.
+
+A failed surge causes no downtime, but the next one would probably fail too, so the workload gets a cool-down.
+"""
 
 from dataclasses import dataclass
 

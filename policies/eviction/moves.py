@@ -1,7 +1,7 @@
-"""The state machine of a surge, which computes its next record from the current record and the cluster.
+"""The state machine of a surge: given the surge's eviction record and the cluster, it computes the updated record.
 
-This module has no side effects. `descheduler/moving.py` stores each step, evicts the old pod in the Landed phase and
-returns it to its ReplicaSet in the GivingBack phase.
+This module has no side effects. `descheduler/moving.py` stores the updated record and acts on its phase: in Landed it
+evicts the old pod, and in GivingBack it returns that pod to its ReplicaSet.
 """
 
 from collections.abc import Container, Iterator
@@ -67,7 +67,7 @@ class MoveState:
 
 
 def surge_of(record: EvictionRecord) -> Surge:
-    """Return a record's surge, which must not be None."""
+    """Return a record's surge. The record must have one."""
     assert record.surge is not None  # noqa: S101  # narrows the type
     return record.surge
 
@@ -185,8 +185,8 @@ def is_halted(context: EvictionContext) -> bool:
 def is_stray(marks: Detachment, moving: Container[str] | None, *, namespace: str, now: float) -> bool:
     """Return whether a detached pod no longer belongs to an ongoing move.
 
-    `moving` names this installation's ongoing moves, or is None if they are unknown. A move that cannot be looked up,
-    such as another installation's, counts as ongoing until its deadline.
+    `moving` names the ongoing moves of this Bayplan installation, or is None if they are unknown. A move that cannot be
+    looked up, for example because another installation started it, counts as ongoing until its deadline.
     """
     if moving is not None and marks.move.rpartition("/")[0] in {namespace, ""}:
         return marks.move not in moving

@@ -65,7 +65,7 @@ def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool
 def only_placeholders_up_to(priority: int, context: EvictionContext) -> bool:
     """Return whether all bound pods at or below a priority are still placeholders.
 
-    Their CPU usage is not measured again.
+    Unlike when the placeholders were first found, their CPU usage is not checked: they are assumed to be idle.
     """
     found = {pod.uid for pod in find_placeholders(context, is_idle=lambda _pod: True)}
     lowest = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority <= priority)

@@ -1,6 +1,6 @@
 """Detect evictions whose replacement pod failed to start.
 
-The answer depends only on the ledger and the pods, so it survives restarts and does not expire.
+Detection depends only on the ledger and the pods, so it survives restarts and does not expire.
 """
 
 from collections.abc import Sequence

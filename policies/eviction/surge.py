@@ -51,7 +51,7 @@ def why_opted_out(pod: Pod, workload: Workload) -> str | None:
 
 
 def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
-    """Return a message if a Deployment has fewer available pods than desired. Detached pods do not count."""
+    """Return a message if a Deployment has fewer available pods than desired, not counting detached pods."""
     ready_before = view.cluster.now - (workload.strategy.min_ready_seconds if workload.strategy else 0.0)
     ready = (view.cluster.pods[uid] for uid in view.ready_in(workload.ref))
     # A kubelet's clock may be ahead, which must not matter without minReadySeconds.

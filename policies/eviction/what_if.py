@@ -44,9 +44,9 @@ _MOST: Final = 100  # replicas or evictions that a change may add
 class EvictionCase:
     """The inputs for evaluating the eviction of one pod.
 
-    `history` and `pod_use` cover only the nodes in `measured`. `standings` and `use` (by resource and pod UID) are
-    given only with a whole cluster, as the destination search needs every pod. `siblings_unknown` holds the UIDs of
-    pods whose siblings were not read.
+    `history` and `pod_use` cover only the nodes in `measured`. `standings` (node scores) and `use` (usage by resource
+    and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
+    `siblings_unknown` holds the UIDs of pods whose siblings were not read.
     """
 
     context: EvictionContext
@@ -80,9 +80,9 @@ class EvictionCase:
 class EvictionVerdict:
     """The result of evaluating one pod against every rule and rail.
 
-    `wanted` holds the pod's candidate and rank in each proposal that names it. `proposed` is None if no rule proposes
-    the pod but some rules could not be evaluated. `declined` holds the proposals for its node or workload that were
-    refused by the rule that made them.
+    `wanted` has one entry for each proposal that names the pod: the `Candidate` and its rank in that proposal.
+    `proposed` is None if no rule proposes the pod but some rules could not be evaluated. `declined` holds the proposals
+    in which a rule found a problem with the pod's node or workload, but refused to evict anything.
     """
 
     proposed: bool | None
@@ -239,7 +239,7 @@ def _nearest(
 
 
 def _variations(case: EvictionCase, uid: str) -> Iterator[_Variation]:
-    """Yield the changes to try, least intrusive first: waiting, then cluster objects, load and the policy."""
+    """Yield the changes to try, least intrusive first: waiting, then changes to objects, load and the policy."""
     pod = case.context.cluster.pods[uid]
     yield _Variation("{} pass", _wait, range(1, _LONGEST_WAIT), duration_text)
     if case.context.controls.pause is not None:

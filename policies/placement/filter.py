@@ -1,7 +1,8 @@
 """The filter decision: which of the requested nodes a pod may use, and why the others are refused.
 
 Exempt pods pass everywhere. A pod that the active plan places gets its planned node regardless of other checks. For any
-other pod the nominated node passes, and each of `CHECKS` runs on the nodes the previous one left.
+other pod, its nominated node always passes. The other nodes go through `CHECKS` in order, and each check sees only the
+nodes that have passed so far.
 """
 
 import math
@@ -63,17 +64,17 @@ Names: TypeAlias = Mapping[str, None]
 class PlacementView:
     """The state that the extender uses to answer one request.
 
-    `steered` maps nodes the pod's workload was recently evicted from to the newest eviction time. `hold_over` means
-    that `maxHold` has expired for this pod. `emptied` means that its last filter call refused every node, at least
-    partly for low buoyancy.
+    `steered` holds the nodes that the pod's workload was recently evicted from, each with the time of the latest
+    eviction. `hold_over` means that `maxHold` has expired for this pod. `emptied` means that its last filter call
+    refused every node, at least partly for low buoyancy.
 
-    `plan` is the pod's view of the active plan, if there is one. `plan_first` means that preemption waits for a
-    possible plan. `passing` means that the filter has just refused every node for a transient reason: a plan, a hold or
-    claims that have ended or are about to.
+    `plan` says how the active plan, if any, affects the pod. `plan_first` means that the pod must not preempt yet,
+    because a plan may place it. `passing` means that the filter has just refused every node for a temporary reason: a
+    plan, a hold or other pods' claims.
 
     `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
-    `preemption` is set for a replacement that is to take the room of placeholders.
-    `confined_to` are the nodes where the replacement of a surge keeps its topology spread once the old pod is gone.
+    `preemption` is set if the pod is a replacement that is expected to preempt placeholder pods. `confined_to` are the
+    nodes where the replacement of a surge keeps its topology spread once the old pod is gone.
     """
 
     scope: PodScope
@@ -99,8 +100,8 @@ class PlacementView:
 class CandidateNodes:
     """The nodes of a request that a check may still refuse.
 
-    `asked` is the number of nodes in the whole request. `safe` means that the nominated node passes regardless, so all
-    of `left` may be refused.
+    `asked` is the number of nodes in the whole request. `left` holds the nodes not refused so far. `safe` means that
+    the pod's nominated node will pass in any case, so a check may refuse every node in `left`.
     """
 
     asked: int
@@ -137,7 +138,8 @@ def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: flo
 def check_destination(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse every node except the one that the plan chose for the pod.
 
-    A surplus (`spare`) pod is exempt if its planned node is not in the request.
+    A pod is `spare` if enough pods like it are already waiting for the planned places. For a spare pod, nothing is
+    refused if the request contains no planned node.
     """
     if view.plan is None or not view.plan.planned:
         return Reason.PLANNED, []
@@ -163,7 +165,10 @@ def check_plan_anti_affinity(_pod: Pod, field: CandidateNodes, view: PlacementVi
 
 
 def check_placeholders(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Restrict a pod that should preempt placeholders to the nodes checked for it, even if that leaves none."""
+    """Restrict a pod that should preempt placeholders to the destinations in its eviction record.
+
+    This check may refuse every node in the request.
+    """
     expected = view.preemption
     return Reason.PLACEHOLDERS, [] if expected is None else [name for name in field.left if name not in expected.nodes]
 
@@ -212,7 +217,7 @@ def check_surge(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[
 
 
 def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
-    """Keep a recently evicted workload off excluded nodes, as long as another uncongested node is left."""
+    """Keep a recently evicted workload off the nodes that Bayplan ignores, if another uncongested node is left."""
     left_out, below = view.ratings.left_out, view.ratings.below
     if not (view.steered and left_out) or all(name in left_out or name in below for name in field.left):
         return Reason.LEFT_OUT, []
@@ -222,8 +227,9 @@ def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
 def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes where the pod would use capacity kept by `plan.keepRoom`, if an uncongested node remains.
 
-    Otherwise only one of these nodes passes, so that a burst of pods does not fill them all. The check is skipped once
-    a pod has been unschedulable for `maxHold`, because another extender may be rejecting the remaining nodes.
+    If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
+    not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
+    may be rejecting the remaining nodes.
     """
     shut = [name for name in view.kept_room if name in field.left]
     if not shut or (view.hold_over and pod.unschedulable_since is not None):
@@ -288,9 +294,9 @@ def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
 def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
     """Filter the nodes of one request; `names` must have no duplicates.
 
-    If `asked` gives the request's size, `names` may be just the `special_nodes` and one other uncongested node,
-    provided that `most_refusals` covers all congested nodes. Of the omitted nodes, the congested ones are then refused
-    and the rest pass.
+    To save time, a caller may pass only the `special_nodes` and one other uncongested node, with the size of the whole
+    request in `asked`. This is valid only if `most_refusals` allows refusing every congested node. The caller must then
+    refuse the omitted nodes that are congested, and pass the other omitted nodes.
     """
     exempt = view.scope.exemption(pod)
     if exempt is not None:
@@ -315,7 +321,7 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
 def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
     """Return the filter checks that apply to a pod.
 
-    A surplus (`spare`) pod that does not go to a planned node must respect the other reservations.
+    A pod that the plan has no place left for (`spare`) may go elsewhere, but must not use room reserved for other pods.
     """
     if view.plan is None or not view.planned:
         return CHECKS

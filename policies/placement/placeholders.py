@@ -19,16 +19,16 @@ _PREEMPTS_WITHIN: Final = 60.0  # seconds; twice the default grace period of a v
 
 @dataclass(frozen=True, slots=True)
 class ExpectedPreemption:
-    """The nodes that were checked for a replacement, and the highest priority that it may preempt there."""
+    """The destinations that the descheduler found for a replacement, and the highest priority it may preempt there."""
 
     nodes: frozenset[str]
     up_to: int
 
 
 def expected_preemption(pod: Pod, records: Iterable[EvictionRecord], *, now: float) -> ExpectedPreemption | None:
-    """Return the preemption that the workload's eviction records expect of a pod, or None.
+    """Return where a replacement pod should preempt placeholders, according to its workload's eviction records.
 
-    None is also returned once a scheduling attempt for the pod has failed.
+    Return None if no record calls for a preemption, or if a scheduling attempt for the pod has already failed.
     """
     failed = pod.unschedulable_since is not None and pod.nominated_node is None
     if failed or not pod.preempts or now > pod.created_at + _PREEMPTS_WITHIN:

@@ -45,10 +45,11 @@ def _anything() -> float:
 
 
 class PreemptionOption(NamedTuple):
-    """A candidate node and its victims' priorities (None if unknown); a node without victims is free.
+    """A candidate node for a preemption, with the priority of each of its victims (None if unknown).
 
-    `look` computes the relief lazily and `most` gives an upper bound on the gain, so that only candidates that can
-    still win are evaluated. `victims` holds the victims found in the cache.
+    `look` computes the load that the victims would free. `most` gives an upper bound on the buoyancy that the node
+    would gain, so that `look` is called only for nodes that can still win. `victims` holds the victims that the
+    extender found in its pod cache.
     """
 
     node: str
@@ -114,8 +115,8 @@ def _veto(view: PlacementView) -> str | None:
     """Return why the pod may not preempt now, or None.
 
     A planned pod may not preempt, because kube-scheduler does not know the plan's victims and would delete extra pods.
-    Any other pod is vetoed for a plan only if the filter has just refused it, because the extender cannot trigger a
-    retry for a pod that kube-scheduler itself rejected.
+    An active plan stops another pod from preempting only if Bayplan's filter has just refused that pod. If
+    kube-scheduler's own filters rejected the pod, the extender could not trigger a retry later.
     """
     if view.plan is not None and view.plan.planned:
         return PLANNED
@@ -151,15 +152,15 @@ def _weigh(options: Sequence[PreemptionOption], view: PlacementView) -> PreemptD
 
 
 def _fewest_pdb_violations(options: Sequence[PreemptionOption]) -> list[PreemptionOption]:
-    """Return the candidates that violate the fewest PDBs, which matter more than buoyancy or steering."""
+    """Return the candidate nodes with the fewest PDB violations. PDBs matter more than buoyancy or steering."""
     fewest = min([option.violations for option in options if option.priorities], default=0)
     return [option for option in options if not option.priorities or option.violations == fewest]
 
 
 def _weighed(group: Sequence[PreemptionOption], scales: "_GainScorer") -> dict[str, float | None]:
-    """Return the gains of equal-cost candidates; None for a node that stays below the threshold.
+    """Return the buoyancy that each node in a group would gain, or None for a node that would stay congested.
 
-    Candidates are evaluated in order of their highest possible gain, until none of the rest can win. Nodes without
+    The nodes are evaluated in order of their highest possible gain, until none of the rest can win. Nodes without
     victims are always evaluated.
     """
     if not group[0].priorities:
@@ -183,10 +184,11 @@ def _outranked(options: Iterable[PreemptionOption], kept: Iterable[str]) -> dict
 
 
 def _by_cost(options: Iterable[PreemptionOption], steered: Container[str]) -> Iterator[list[PreemptionOption]]:
-    """Yield groups of equal-cost candidates, cheapest first: by highest victim priority, then by the sum.
+    """Yield groups of candidate nodes that have the same cost, cheapest first.
 
-    Nodes that the workload was recently evicted from come after the others, to avoid deleting pods only to undo an
-    eviction. Nodes without victims come last, and are passed to the next extender if nothing else is left.
+    The cost is the highest priority among a node's victims; ties are broken by the sum of their priorities. Nodes that
+    the workload was recently evicted from come after the others, to avoid deleting pods only to undo an eviction. Nodes
+    without victims come last, and are passed to the next extender if nothing else is left.
     """
     groups: dict[tuple[float, float, float], list[PreemptionOption]] = {}
     for option in options:
@@ -210,7 +212,8 @@ def _best(gains: Mapping[str, float]) -> list[str]:
 class _GainScorer:
     """Computes how much buoyancy a candidate node gains from a preemption.
 
-    A node that stays below `least` without its victims is dropped. If `least` is None, no node is dropped.
+    A node is dropped if its buoyancy would still be below `least` once its victims are gone. If `least` is None, no
+    node is dropped.
     """
 
     least: float | None

@@ -1,7 +1,7 @@
 """The prioritize decision: a measured node gets its buoyancy score, any other a neutral score.
 
-The neutral score is the median of the request's fully measured nodes, or 0 if there are none, so that missing metrics
-neither favour nor penalise a node.
+The neutral score is the median score of the fully measured nodes in the request, or 0 if there are none, so that
+missing metrics neither favour nor penalise a node.
 """
 
 from collections import Counter

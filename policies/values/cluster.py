@@ -107,7 +107,8 @@ def why_unusable(node: Node) -> str | None:
 def ready_for(node: Node, now: float) -> float:
     """Return how many seconds a node has been Ready, or its age if the condition has no timestamp.
 
-    The kubelet stamps the condition by its own clock, which may be behind or ahead.
+    The kubelet stamps the condition by its own clock, which may be wrong. The result is therefore kept between 0 and
+    the node's age.
     """
     return max(0.0, now - max(node.created_at, node.ready_since or node.created_at))
 
@@ -178,8 +179,8 @@ class Cluster:
     `dra_resources` are the extended resources that a DeviceClass serves. `enrolled` are the namespaces whose new pods
     are known to be assigned to the second scheduler at admission.
 
-    `unreadable` maps each kind that could not be listed to the cause. Such a list counts as unknown rather than empty,
-    so every check that depends on it refuses.
+    `unreadable` maps each kind that could not be listed to the cause. The objects of that kind count as unknown rather
+    than absent, so every check that needs them refuses the eviction.
     """
 
     now: float

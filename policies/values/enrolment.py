@@ -1,4 +1,4 @@
-"""Enrolment's labels, and the object through which the descheduler turns the admission policy on and off."""
+"""The labels and the switch for enrolment, which assigns new pods to the second scheduler at admission."""
 
 from dataclasses import dataclass
 from typing import Final
@@ -13,9 +13,9 @@ ENROLLED_KINDS: Final = frozenset({"ReplicaSet", "StatefulSet"})
 class Enrolment:
     """The parameter object of the enrolment admission policy, with its last known status.
 
-    Pods are enrolled at admission while `enabled` is set and `stopped` is not. Only an operator sets `stopped`.
-    `include` and `exclude` restrict the labelled namespaces, and an empty `include` allows them all. `working` means
-    that a probe has confirmed that admission works. Otherwise `message` gives the reason.
+    Pods are enrolled at admission while `enabled` is set and `stopped` is not. Only an operator sets `stopped`. A
+    namespace that is labelled for enrolment must also pass `include` and `exclude`; an empty `include` allows every
+    namespace. `working` means that a probe has confirmed that admission works. Otherwise `message` gives the reason.
     """
 
     enabled: bool = False

@@ -82,7 +82,7 @@ class Candidate:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Overload:
-    """An oversubscribed node's contested resource, and the pods that use it, largest first.
+    """An oversubscribed node's most contended resource, and the pods that use it, largest first.
 
     `gap` is how far `score` exceeds the lower of the threshold and 1. `needed` is how much of the score a move must
     remove. `pressure` is the part of `score` that comes from pressure rather than usage. `leverage` is how far the
@@ -100,7 +100,7 @@ class Overload:
     unmeasured: tuple[Pod, ...] = ()
 
     def share(self, candidate: Candidate) -> float:
-        """Return a candidate's score for the contested resource."""
+        """Return a candidate's score for the node's most contended resource."""
         return candidate.evidence[POD_PREFIX + self.resource]
 
     def relief(self, candidate: Candidate) -> float:
@@ -117,10 +117,10 @@ class Overload:
 class Proposal:
     """A problem found by a rule, with the pods whose eviction would help, best first.
 
-    The first pod to pass every rail becomes the victim. `trouble` names the problem: a node's contested resource, or a
-    workload's SLO. `refusal` is set if the rule itself found that no eviction would help. Such a refusal is reported on
-    `node` or `workload`, both of which are None for a bare pod. `overload` is set if the victim must remove a minimum
-    amount of load.
+    The first pod to pass every rail becomes the victim. `trouble` names the problem: a node's most contended resource,
+    or a workload's SLO. `refusal` is set if the rule itself found that no eviction would help. Such a refusal is
+    reported on `node` or `workload`, both of which are None for a bare pod. `overload` is set if the victim must remove
+    a minimum amount of load.
     """
 
     rule: str
@@ -200,12 +200,12 @@ class EvictionRecord:
 
     `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` in observe mode. `at`
     is the server time that limits count from: the record's creation time, or `ended_at` once the attempt is over.
-    `writer` identifies the process that wrote the Intent. Only that process may mark the attempt as not having
-    happened. `alternatives` lists the best possible destinations. `answer` is the Eviction API's response.
-    `resource_version` is needed for the next write.
+    `writer` identifies the process that created the record, in the `Intent` state, before calling the Eviction API.
+    Only that process may mark the attempt as not having happened. `alternatives` lists the best possible destinations.
+    `answer` is the Eviction API's response. `resource_version` is needed for the next write.
 
-    `surge` is set if the replacement starts first. Any leader may advance such a record. While the surge is ongoing,
-    the descheduler treats `at` as the current time.
+    `surge` is set if the replacement starts first. Whichever descheduler replica is the leader may continue a surge,
+    even if it is not the `writer`. While the surge is ongoing, the descheduler treats `at` as the current time.
     """
 
     name: str

@@ -1,4 +1,4 @@
-"""Lookups into one cluster snapshot and its ledger: pods by workload, node and claim; PDBs; eviction records."""
+"""Lookups into one cluster snapshot and its ledger: pods by workload, node and PVC; PDBs; eviction records."""
 
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
@@ -109,7 +109,7 @@ class ClusterIndex:
 
     @cached_property
     def users_of(self) -> Mapping[str, tuple[Pod, ...]]:
-        """The live pods that use each claim, by `namespace/name`."""
+        """The live pods that use each PVC, by the PVC's `namespace/name`."""
         used = ((f"{pod.namespace}/{claim}", pod) for pod in self._live for claim in pod.claims)
         return {claim: tuple(pod for _, pod in uses) for claim, uses in _grouped(used, lambda use: use[0]).items()}
 

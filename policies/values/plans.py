@@ -1,7 +1,7 @@
 """Placement plans: joint decisions over many nodes, shared by the extender and the descheduler.
 
-A plan names the pods that it evicts, but gives targets as numbers of pods (quotas), because the name of a replacement
-is not known in advance.
+A plan names the pods that it evicts. It cannot name their replacements, which do not exist yet, so it says how many
+pods of each controller should run on each target node (see `Quota`).
 """
 
 from collections.abc import Mapping
@@ -139,13 +139,13 @@ class PlanProgress:
 class Plan:
     """A `PlacementPlan` object.
 
-    Revision 0 has no entries and only holds back pending pods during a blocking run, for at most `block_for` seconds.
-    Revision 1 has the entries, and each repair adds a revision.
+    Revision 0 has no entries. With `plan.blocking`, it holds pending pods while the solver runs, for at most
+    `block_for` seconds. Revision 1 has the entries, and each repair adds a revision.
 
     Bare pending pods are assigned to nodes by UID, and all other pods by quota. `abort` is the reason that a user gave
-    for stopping the plan. `started_at` is its creationTimestamp. `vector` holds the solver's objective values, for
-    display. The solver left out `ignored_resources`, so they are neither validated nor reserved. Pods with a priority
-    up to `preempts_up_to` are placeholders, which planned pods may preempt.
+    for stopping the plan. `started_at` is the plan's creationTimestamp. `vector` holds the solver's objective values,
+    for display. The solver left out `ignored_resources`, so they are neither validated nor reserved. Pods with a
+    priority up to `preempts_up_to` are placeholders, which planned pods may preempt.
     """
 
     name: str
@@ -185,7 +185,7 @@ class Plan:
 
     @property
     def version(self) -> str:
-        """The value that a replica writes to its Lease to acknowledge this revision of the plan."""
+        """The value that an extender replica writes to its Lease to acknowledge this revision of the plan."""
         return f"{self.uid}/{self.revision}"
 
 

@@ -281,8 +281,9 @@ class Pod:
     def refused_at(self) -> float | None:
         """When kube-scheduler first found no node for the pod; None if it has not, or if the time is ambiguous.
 
-        PodScheduled keeps its transition time when only its reason changes. A time as old as the pod may therefore come
-        from a scheduling gate or from an immediate refusal; only a watch can tell them apart.
+        PodScheduled keeps its transition time when only its reason changes. A transition time equal to the pod's
+        creation time may therefore come from a scheduling gate or from an immediate refusal; only a watch can tell them
+        apart.
         """
         since = self.unschedulable_since
         return None if since is None or since <= self.created_at + _SAME_MOMENT else since

@@ -54,9 +54,10 @@ def whole(text: str | float) -> int:
 
 
 class _Hashed:
-    """A slot for a cached hash: plans look up the requests of thousands of pods several times a second.
+    """A base class that caches the hash, because plans look up thousands of pods' requests several times a second.
 
-    It is not a dataclass field, so it is neither saved nor sent to another process, where strings hash differently.
+    The hash is kept in a slot rather than a dataclass field, so it is neither saved nor sent to another process, where
+    strings hash differently.
     """
 
     __slots__ = ("_hash",)

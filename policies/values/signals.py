@@ -119,7 +119,10 @@ class Traces:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Undecided:
-    """The objects whose state depends on older evaluations: nodes by resource, and pods or workloads by SLO."""
+    """The objects that cannot be judged from their latest values alone, so that their older history is needed.
+
+    `resources` holds node names by resource, and `slos` holds pod or workload names by SLO.
+    """
 
     resources: Mapping[str, frozenset[str]]
     slos: Mapping[str, frozenset[str]]
@@ -137,11 +140,11 @@ class Confidence(StrEnum):
 class NodeStanding:
     """One node's scores at one moment, including the load assumed for newly placed pods.
 
-    `scores` holds the fresh scores by resource, and `assumed` the part of them that is not measured yet. `headroom` is
-    1 minus the highest score. `slack` is the lowest average slack of the node's pods. `filter_buoyancy` and
-    `score_buoyancy` are the node's buoyancy as used for filtering and for scoring (see `includeSlack`). `refusable` is
-    False if the result depends on a value of unknown age. Such a node may be scored but never filtered out.
-    docs/design/buoyancy.md has the formulas.
+    `scores` holds the fresh scores by resource, and `assumed` holds the part of each score that is estimated for newly
+    placed pods rather than measured. `headroom` is 1 minus the highest score. `slack` is the lowest average slack of
+    the node's pods. `filter_buoyancy` and `score_buoyancy` are the node's buoyancy as used for filtering and for
+    scoring (see `includeSlack`). `refusable` is False if the result depends on a value of unknown age. Such a node may
+    be scored but never filtered out. docs/design/buoyancy.md has the formulas.
     """
 
     node: str

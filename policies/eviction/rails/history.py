@@ -121,7 +121,7 @@ def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
 
 def starting_siblings(candidate: Candidate, context: EvictionContext) -> list[str]:
-    """Return the names of the siblings that are starting."""
+    """Return the names of the workload's other pods that are starting."""
     youngest = context.now - context.policy.eviction.landing_timeout
     one_by_one = context.per_workload == 1
     return sorted(

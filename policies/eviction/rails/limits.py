@@ -49,7 +49,7 @@ def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -
 
 
 def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tuple[EvictionRecord, ...]:
-    """Return the smallest indexed set of records that covers a limit's scope, oldest first."""
+    """Return the records of the candidate's workload, namespace, node or cluster, as `scope` says, oldest first."""
     view = context.view
     match scope:
         case "workload":

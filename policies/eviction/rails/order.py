@@ -3,8 +3,9 @@
 The first refusal is the one reported. Broad and permanent reasons come before narrow and transient ones, so that an
 operator sees the reason that will still hold tomorrow.
 
-Plans pass the same rails with the values of `plan.eviction`, plus `max-grace` and `failed-plan`. The objective vector
-and the solution checker take the place of debounce, net gain and the destination search.
+Plans pass the same rails with the values of `plan.eviction`, plus `max-grace` and `failed-plan`. A plan's evictions
+need no lasting overload and no destination search, because the solver chooses them and its solution is checked
+separately.
 """
 
 import inspect

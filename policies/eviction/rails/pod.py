@@ -243,7 +243,7 @@ def _first_veto(
 
 
 def _veto(key: str, value: str, age: float | None) -> str | None:
-    """Return None if a value does not protect the pod, otherwise a suffix for the message (possibly empty)."""
+    """Return None if an annotation is no veto, otherwise the text to append to the refusal (possibly empty)."""
     if key == SAFE_VOLUMES:
         return None if volume_names(value) else ": not a list of volume names, so treated as a veto"
     if value in {"true", "false"}:

@@ -35,7 +35,7 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
 def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, list[str]]:
     """Return the local volumes that neither the pod's annotations nor the policy mark as disposable.
 
-    Each volume maps to its mount paths that the policy does not cover.
+    The result maps each volume's name to the mount paths that `eviction.discardEmptyDirs` does not match.
     """
     pod, ref = candidate.pod, context.ref(candidate)
     safe = pod.annotations.get(SAFE_TO_EVICT) == "true"
@@ -51,7 +51,7 @@ def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, l
 
 
 def _described(kept: Mapping[str, list[str]], pod: Pod) -> str:
-    """List volumes with their paths, and name `eviction.discardEmptyDirs` if it could cover them all."""
+    """List volumes with their mount paths. If all are emptyDirs, also mention `eviction.discardEmptyDirs`."""
     text = ", ".join(f"{name} at {' and '.join(paths)}" if paths else name for name, paths in kept.items())
     empty_dirs = {one.name for one in pod.node_volumes if not one.host_path}
     return f"{text} (emptyDir, not covered by eviction.discardEmptyDirs)" if empty_dirs.issuperset(kept) else text

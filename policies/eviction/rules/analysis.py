@@ -1,7 +1,7 @@
 """Analyses the cluster, signal history and ledger for the eviction rules, and builds their candidates.
 
-Per-pod usage is a large query, so it is fetched in a second step, and only for the contested resources of nodes with a
-problem.
+Per-pod usage is a large query, so it is fetched in a second step, and only for the most contended resource of each node
+that has a problem.
 """
 
 import math
@@ -72,7 +72,7 @@ def analyse_signals(
 ) -> SignalAnalysis:
     """Analyse a signal history as of its latest evaluation. Pod scores are added later by `with_pod_use`.
 
-    The history is trimmed to the policy's span, so that a long-running loop and a single run decide the same way.
+    The history is trimmed to `policy.history_span`, so that a long-running loop and a single run decide the same way.
     Pass `bound_pods` to avoid indexing the cluster's pods again.
     """
     seen = trim_history(history, span=policy.history_span)
@@ -132,9 +132,10 @@ def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
 def without_departed_load(
     seen: SignalAnalysis, history: SignalHistory, traces: Mapping[str, Traces | None]
 ) -> SignalAnalysis:
-    """Return the analysis without the load of pods that left their nodes without being evicted by Bayplan.
+    """Return the analysis after subtracting the load of departed pods that Bayplan did not evict.
 
-    A resource whose traces are None becomes unknown on every node, since it may include such load.
+    `traces` holds each resource's usage history by pod. If that history is None, the load cannot be subtracted, so the
+    resource becomes unknown on every node.
     """
     policy = seen.policy
     left = [one for name, found in traces.items() if found is not None for one in _departed_loads(seen, name, found)]
@@ -158,7 +159,7 @@ def without_departed_load(
 
 
 def _departed_loads(seen: SignalAnalysis, resource: str, traces: Traces) -> Iterator[DepartedLoad]:
-    """Yield the load of departed pods, except evicted ones, which the ledger already accounts for."""
+    """Yield the load of each departed pod. Evicted pods are skipped, because the ledger already accounts for them."""
     signals = seen.policy.signals
     signal = signals.resources[resource]
     since = float(traces.times.min(initial=math.inf)) - signal.rate_window - signals.stale_after
@@ -189,7 +190,7 @@ def buoyancy_trigger(policy: Policy, *, step: float) -> Trigger:
 
 
 def arithmetic(signals: Signals) -> ResourceArithmetic:
-    """Return the policy's additive resources and the rate window of each resource."""
+    """Return which resources can be summed across pods, and the time window over which each one's rate is taken."""
     resources = signals.resources
     return ResourceArithmetic(
         additive=frozenset(name for name, signal in resources.items() if signal.additive),
@@ -198,13 +199,13 @@ def arithmetic(signals: Signals) -> ResourceArithmetic:
 
 
 def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the nodes that pods may be evicted from: oversubscribed ones and those with a lasting SLO breach."""
+    """Return the nodes that pods may be evicted from because of oversubscription or a lasting SLO breach."""
     lasting = (pod for objective in analysis.objectives for pod in objective.lasting())
     return frozenset(analysis.contention.oversubscribed) | {pod.node for pod in lasting if pod.node is not None}
 
 
 def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the resources whose per-pod usage the rules need: those contested on the source nodes."""
+    """Return the resources whose per-pod usage the rules need: the most contended resource of each source node."""
     contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
     signals = analysis.policy.signals
     return frozenset(name for name in contested if name is not None and signals.measure_pods(name))
@@ -222,7 +223,7 @@ def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAna
 
 
 def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mapping[str, float]:
-    """Return the scores of the pods on known nodes that have a fresh value, by `namespace/name`.
+    """Return each pod's score by `namespace/name`. Pods without a fresh value or a known node are left out.
 
     Values of unknown age (no `age` query) give no scores, because these scores decide which pod is evicted.
     """
@@ -250,7 +251,8 @@ def _capacities(grid: Grid, analysis: SignalAnalysis, resource: str) -> Floats:
 def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: str, slack: float | None) -> Candidate:
     """Return a candidate with the known scores of the pod and its node.
 
-    `evidence` gets all of the pod's scores; `scores` gets only the additive ones, for evaluating moves.
+    The candidate's `evidence` holds all of the pod's scores. Its `scores`, which are used to evaluate moves, cover only
+    the resources that can be summed across pods.
     """
     node = pod.node or ""
     known = {name: scores[str(pod)] for name, scores in analysis.pod_scores.items() if str(pod) in scores}

@@ -1,7 +1,8 @@
-"""The buoyancy rule: evict the largest consumer of an oversubscribed node's contested resource.
+"""The buoyancy rule: on an oversubscribed node, evict the largest consumer of the most contended resource.
 
-It uses headroom alone. An SLO breach never evicts a neighbour, because it may come from a bad release or a slow
-backend. Protected pods stay in the ranking; the rails refuse them.
+The rule looks only at headroom. It never evicts a pod because another pod on the node breaches an SLO, as the breach
+may come from a bad release or a slow backend. It proposes protected pods too, and leaves it to the rails to refuse
+them.
 """
 
 import math
@@ -97,9 +98,10 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
 
 
 def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy: Policy) -> list[Candidate]:
-    """Sort the candidates that are large enough to relieve the node on their own by `eviction.moveCost`.
+    """Sort candidates by `eviction.moveCost`, cheapest first.
 
-    Candidates arrive largest first and keep that order at equal cost. Candidates that are too small stay at the end.
+    Candidates arrive largest first and keep that order at equal cost. Pods that are too small to relieve the node on
+    their own are not sorted, and stay at the end.
     """
     enough = [*takewhile(overload.suffices, candidates)]
     costs = {one.pod.uid: move_cost(one.pod, policy) for one in enough}
@@ -123,9 +125,10 @@ def _overload(
 ) -> Overload:
     """Return an `Overload` that says how much load an eviction must remove from the node.
 
-    `share` is the fraction of the excess load that must go. Pressure is assumed to fall linearly with usage, reaching 0
-    at the usage threshold above which it counts. Non-additive scores only show which pods stand out, so for such a
-    resource a victim also needs `minRelief` of the highest pod score.
+    `share` is the fraction of the excess load that must go. Pressure counts only while usage is above a threshold, and
+    is assumed to fall linearly to 0 as usage falls to that threshold. If a resource cannot be summed across pods, its
+    pod scores only show which pods stand out. A victim's score must then also be at least `share` of the highest pod
+    score.
     """
     policy, scores = analysis.policy, analysis.pod_scores[resource]
     additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]

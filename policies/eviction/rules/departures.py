@@ -1,8 +1,8 @@
 """Finds the pods that have left their nodes, so that their load is not blamed on the remaining pods.
 
-Bayplan's own evictions come from the ledger, whose evidence keys are defined here. Other departures (completion,
-deletion, scale-down) are inferred from the snapshot and from samples that still show the pod, so a single run finds the
-same ones as a loop.
+Bayplan's own evictions are read from the ledger. Each record keeps the numbers behind its eviction in `evidence`, under
+keys that are defined here. Other departures (completion, deletion, scale-down) are inferred from the snapshot and from
+samples that still show the pod, so a single run finds the same departures as a long-running loop.
 """
 
 import math
@@ -165,8 +165,8 @@ def departed_loads(
 def _places(pod: Pod | None, seen_on: frozenset[str]) -> Iterable[str]:
     """Return the nodes that a departed pod ran on.
 
-    `pod` is that pod if it still exists, or a successor of the same name.
-    The successor's node is left out, because the load has returned there.
+    `pod` is the departed pod if it still exists, or a newer pod with the same name. A newer pod's node is left out,
+    because the load has returned there.
     """
     if pod is None or pod.node is None:
         return seen_on

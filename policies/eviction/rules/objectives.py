@@ -1,6 +1,6 @@
 """Evaluates service level objectives (SLOs) per pod or workload, finding average slack and sustained breaches.
 
-Series that match no live pod or workload are ignored, because those of deleted pods linger.
+Series that match no live pod or workload are ignored, because a pod's series linger after it is deleted.
 """
 
 import math
@@ -83,8 +83,8 @@ class SloSubject:
 class SloReading:
     """The result of evaluating one SLO for one pod or workload.
 
-    `average` is the average slack, or None if unknown. `trouble` is whether the breach is sustained, after debounce and
-    hysteresis. `breaching` reflects only the latest evaluation.
+    `average` is the average slack, or None if unknown. `trouble` is whether a breach has lasted long enough to act on
+    and has not cleared since. `breaching` reflects only the latest evaluation.
     """
 
     pods: tuple[Pod, ...]
@@ -98,7 +98,7 @@ class Objective:
     """An SLO with its results for every pod or workload that it measures.
 
     `subjects` and `verdicts` are in the same order. `verified` is False if there is no `age` query, in which case the
-    SLO causes no eviction. `remembers` is False while the history is too short for the window and the debounce.
+    SLO causes no eviction. `remembers` is False while the history is too short to show a sustained breach.
     """
 
     slo: Slo
@@ -168,10 +168,10 @@ def evaluations_averaged(policy: Policy) -> int:
 
 
 def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
-    """Return the pods or workloads whose latest average breaches an SLO if all samples are counted.
+    """Return the pods or workloads that may be in breach of an SLO, judging by their latest average.
 
-    No other object can be in breach: excluding samples (from before a pod was Ready, or before an eviction) can make an
-    average unknown, but cannot change it.
+    This counts all samples, whereas the full evaluation excludes those from before a pod was Ready or before an
+    eviction. No breach is missed, because excluding samples can make an average unknown but cannot change its value.
     """
     grid = history.slos.get(slo.name) or Grid.empty(len(history.times))
     always = np.full(len(grid.objects), -math.inf)
@@ -188,7 +188,7 @@ def slack_by_pod(objectives: Iterable[Objective]) -> Mapping[str, float]:
 
 
 def node_slacks(objectives: Iterable[Objective]) -> NodeSlacks:
-    """Return the lowest average slack on each node, both over all SLOs and over only those with an `age` query."""
+    """Return the lowest average slack on each node twice: over all SLOs, and over the SLOs with an `age` query."""
     measured = tuple(objectives)
     verified = [objective for objective in measured if objective.verified]
     least = _least(_nodes(measured))
@@ -213,7 +213,7 @@ def _objective(
 
 
 def _pods(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
-    """Yield one subject for each series of a live pod."""
+    """Yield an `SloSubject` for each live pod that has a series and that the SLO applies to."""
     matches: dict[tuple[str, int], bool] = {}  # replicas share their labels as one object
     for row, name in enumerate(grid.objects):
         pod = bound_pods.by_name.get(name)
@@ -227,7 +227,7 @@ def _pods(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iter
 
 
 def _workloads(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:
-    """Yield one subject for each workload that has a series and live pods. Bare pods are skipped."""
+    """Yield an `SloSubject` for each workload that has a series and live pods. Bare pods are skipped."""
     members: dict[WorkloadRef, list[Pod]] = {}
     for pod in bound_pods:
         ref = bound_pods.workload(pod)
@@ -249,7 +249,7 @@ def slo_matcher(slo: Slo, policy: Policy) -> PodMatcher:
 def _samples(
     grid: Grid, subjects: Sequence[SloSubject], history: SignalHistory, *, slo: Slo, evictions: PastEvictions
 ) -> IndicatorSamples:
-    """Return the subjects' samples. A pod's samples count only from when it became Ready."""
+    """Return the samples of the given pods or workloads. A pod's samples count only from when it became Ready."""
     if slo.per == "workload":
         since = [-math.inf] * len(subjects)
         judged_from = [_last(evictions.last_by_workload, subject.workload) for subject in subjects]

@@ -23,7 +23,7 @@ FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is 
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
-    """Return the proposals of every objective in the policy's order, workload by workload."""
+    """Return the proposals for all SLOs, in the order in which the policy lists the SLOs and then by workload."""
     verified = (objective for objective in analysis.objectives if objective.verified)
     return tuple(proposal for objective in verified for proposal in _of_objective(analysis, objective))
 
@@ -78,9 +78,9 @@ def _candidates(analysis: SignalAnalysis, slo: Slo, reading: SloReading) -> Iter
 
 
 def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Candidate]) -> Iterator[Proposal]:
-    """Yield one proposal for the pods on contended nodes, and refused proposals for the other pods.
+    """Propose the pods that run on contended nodes, and refuse the other pods.
 
-    A refused proposal names its pods only in its message, so that they cannot be chosen by mistake.
+    Each refusal is yielded as a proposal without candidates, so that its pods cannot be chosen by mistake.
     """
     limit = analysis.policy.eviction.only_if_node_below
     if limit == "off":
