@@ -24,7 +24,7 @@ ALL_ADDRESSES: Final = frozenset({"", "0.0.0.0", "::"})  # noqa: S104
 
 @dataclass(frozen=True, slots=True)
 class RejectedNodes:
-    """The nodes that a filter rejects, with a short reason by which rejections are counted."""
+    """The nodes that a filter rejects, and a short reason. Rejections are counted by reason."""
 
     reason: str
     rows: Mask
@@ -129,8 +129,8 @@ TAINTS = Predicate("taints", filter_taints)
 def filter_resources(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Reject nodes that cannot fit the pod's requests, pod slots and extended resources included.
 
-    Requests count, not usage, so an idle node may be full. Nodes that are full only because of planned moves come
-    first, then the others by resource name.
+    Requests count, not usage, so an idle node may be full. A node that is full only because of planned moves is
+    rejected with that reason. For any other node, the reason names the first resource that it lacks, alphabetically.
     """
     requests = pod.requests.without(occupancy.ignored)
     wanted = {name: amount for name, amount in sorted(requests.amounts.items()) if amount > 0}
@@ -163,8 +163,8 @@ def ignored_resources(cluster: Cluster, scheduler: Scheduler) -> frozenset[str]:
 def filter_extended_resources(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Reject nodes that lack a resource which DRA serves or which no node advertises.
 
-    "Not enough" would be a misleading reason for these. Free DRA devices are not read, so a node passes only if its
-    allocatable has the resource.
+    This is separate from `filter_resources`, whose reason ("not enough") would be misleading here. Bayplan does not
+    read which DRA devices are free, so a node passes only if it lists the resource as allocatable.
     """
     for name, amount in sorted(pod.requests.without(occupancy.ignored).amounts.items()):
         by_dra = name in occupancy.cluster.dra_resources

@@ -220,8 +220,8 @@ def _anti_affinity_terms(pods: Iterable[Pod]) -> Iterator[tuple[PodTerm, list[Po
 def attachments(pod: Pod, cluster: Cluster) -> frozenset[Attachment]:
     """Return the volumes that a pod needs attached on any node.
 
-    Unknown claims and volumes without a driver are left to the other filters. Inline `csi` volumes are mounted without
-    being attached.
+    Unknown PVCs are skipped, as are volumes without a driver; other filters deal with them. Inline `csi` volumes are
+    mounted without being attached.
     """
     if not pod.claims and not pod.disks:
         return _NO_ATTACHMENTS
@@ -297,7 +297,7 @@ def node_attach_limits(rows: NodeRows, driver: str, cluster: Cluster) -> NDArray
 
 
 class AttachedVolumes:
-    """The volumes attached to each node, counted by CSI driver and once per node. Volumes are never detached."""
+    """The volumes attached to each node, counted by CSI driver and once per node. Nothing is ever subtracted."""
 
     def __init__(self, rows: NodeRows, cluster: Cluster) -> None:
         self._nodes, self._cluster = rows, cluster
@@ -353,7 +353,8 @@ class Occupancy:
     """The pods and free resources of each node, planned moves included; computed lazily.
 
     A mutable working copy for one decision. `place` takes resources and nothing frees them: a victim holds its
-    resources until it is gone, and counting on them earlier would evict the next pod for room that does not exist.
+    resources until it is gone. If they counted as free earlier, the next pod could be evicted for room that does not
+    exist.
     """
 
     def __init__(self, view: ClusterIndex, *, ignored: frozenset[str] = frozenset()) -> None:

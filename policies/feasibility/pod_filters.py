@@ -31,9 +31,9 @@ from policies.values.volumes import Claim, StorageClass
 def filter_volumes(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Reject nodes that cannot use a volume because of its node affinity, allowed topologies or access mode.
 
-    A claim fits nowhere if it is unknown, being deleted, or unbound and not waiting for its first consumer. The same
-    holds if it waits for a static volume or for a driver that tracks capacity, because neither available volumes nor
-    storage capacity are read.
+    Every node is rejected if a PVC is unknown, is being deleted, or is unbound and not waiting for its first consumer.
+    The same holds if the PVC waits for a static volume or for a driver that tracks capacity, because Bayplan reads
+    neither available volumes nor storage capacity.
     """
     for name in pod.claims:
         yield from _of_claim(pod, name, occupancy)
@@ -110,8 +110,8 @@ VOLUMES = Predicate("volumes", filter_volumes)
 def filter_csi_drivers(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Reject nodes that lack a volume's CSI driver, if its CSIDriver sets `preventPodSchedulingIfMissing`.
 
-    This follows kube-scheduler's NodeVolumeLimits (since 1.35, enabled by default since 1.37). Any other driver rejects
-    no node, as it may be installed later.
+    This follows kube-scheduler's NodeVolumeLimits (since 1.35, enabled by default since 1.37). Without that setting a
+    missing driver rejects no node, as it may be installed later.
 
     For migrated in-tree volumes this is stricter than kube-scheduler 1.37, which was observed to accept a node without
     a CSINode. That can miss a destination, but never picks a wrong one.
@@ -156,7 +156,7 @@ ATTACH_LIMITS = Predicate("attach-limits", filter_attach_limits)
 
 
 def filter_anti_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
-    """Reject nodes that violate required anti-affinity: the pod's own, or that of a pod in the same domain.
+    """Reject nodes that violate required anti-affinity: this pod's, or that of a pod in the same topology domain.
 
     Terminating pods count, as in kube-scheduler. The pod being moved does not count against itself.
     """

@@ -42,8 +42,8 @@ _CACHE_SIZE: Final = 4096  # templates; pods of one template follow each other, 
 def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
     """Predict the pod that a controller will create to replace a running pod.
 
-    The same object is returned if nothing differs or the template is unknown. Name, UID and node stay the pod's, so
-    that the filters do not count the pod against its own replacement.
+    The same object is returned if nothing differs or the template is unknown. The result keeps the running pod's name,
+    UID and node, so that the filters do not count the pod against its own replacement.
     """
     if template is None:
         return pod
@@ -182,7 +182,10 @@ class Replacements:
         self._inferred: dict[tuple[str, Owner], PodTemplate] = {}
 
     def of(self, pod: Pod) -> Pod:
-        """Return a bound pod's replacement, or a pending pod itself, with the rules of its scheduler's profile."""
+        """Return the pod to be scheduled, with the rules of the scheduler profile added.
+
+        For a bound pod this is its expected replacement. For a pending pod it is the pod itself.
+        """
         if pod.node is not None:
             scheduler = scheduler_by_enrolment(pod, self._cluster)
             pod = expected_replacement(pod, self._template(pod))
@@ -204,7 +207,7 @@ class Replacements:
         return is_read and Counter(pod.requests.amounts) == Counter(template.request_parts.total().amounts)
 
     def _template(self, pod: Pod) -> PodTemplate | None:
-        """Return a pod's template. Custom owners' templates are not read, so one may be inferred from the siblings."""
+        """Return a pod's template. If the owner is a custom resource, it may be inferred from sibling pods."""
         if pod.owner is None:
             return None
         if pod.owner.kind in BUILT_IN:

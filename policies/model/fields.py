@@ -299,7 +299,8 @@ Location: TypeAlias = tuple[str | int, ...]
 class Remark:
     """An error or warning at the location `at`, relative to the section that reports it.
 
-    `about` lists the locations that it depends on. If one of those is itself invalid, the remark is suppressed.
+    `about` lists the locations that the remark depends on. If the value at one of them is invalid, the remark is
+    suppressed.
     """
 
     at: Location

@@ -1,7 +1,7 @@
 """Load a policy from YAML, reporting all errors at once, and dump or hash a loaded one.
 
-Pydantic runs a section's cross-field checks only when all its fields are valid. To find those errors too, invalid
-values are replaced in a copy by a default or an example, and the copy is validated again. Errors caused by a
+Pydantic runs a section's cross-field checks only when all its fields are valid. To find cross-field errors anyway,
+invalid values are replaced in a copy by a default or an example, and the copy is validated again. Errors caused by a
 replacement are not reported.
 """
 

@@ -136,7 +136,7 @@ class Policy(Section):
             )
 
     def broken(self) -> Iterator[Remark]:
-        """Yield syntax errors in queries. They are not fatal: a service starts without those queries."""
+        """Yield syntax errors in queries. They are not fatal: Bayplan starts without the broken queries."""
         if self.signals.source == "prometheus":
             for at, query in self._queries():
                 if (words := find_syntax_error(query)) is not None:
@@ -218,7 +218,7 @@ class Policy(Section):
 def scrape_interval(moments: Iterable[float]) -> float | None:
     """Estimate the scrape interval from sample times, or return None until two gaps between samples agree.
 
-    A single gap may be an outage. Lost scrapes only lengthen gaps, so the estimate uses the short ones. The shortest
+    A single gap may be an outage. Lost scrapes only lengthen gaps, so the estimate uses the short gaps. The shortest
     gap may come from a restart of Prometheus, so it is used only if it is also the newest.
     """
     gaps = [later - earlier for earlier, later in pairwise(sorted(set(moments)))]
@@ -252,8 +252,8 @@ def adaptive_queries(policy: Policy) -> dict[str, str]:
 def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
     """Return the policy adapted to the measured rate windows, which are keyed by query name.
 
-    The defaults suit a scrape interval of 15 s. Only `$rateWindow` in queries and settings that have their default
-    value and are not in `signals.pinned` are adapted.
+    The defaults suit a scrape interval of 15 s. For longer windows, `$rateWindow` in queries is adapted. So are
+    `staleAfter` and `descheduleAfter`, if they have their default value and are not listed in `signals.pinned`.
     """
     longest = max(windows.values(), default=DEFAULT_RATE_WINDOW)
     if longest <= DEFAULT_RATE_WINDOW:

@@ -1,4 +1,4 @@
 """Decisions about placement plans: reservations, claims, validation, progress and when to solve again.
 
-Both services use them, passing in cluster state and time as arguments.
+The descheduler and the extender both use this package, passing in cluster state and time as arguments.
 """

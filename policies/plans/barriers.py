@@ -1,6 +1,7 @@
 """Find the policy settings and PDBs that prevent a plan.
 
-The caller relaxes them with `lift`, solves again, and passes the result to `barriers` to learn what it would violate.
+The caller removes these restrictions with `lift` and solves again. The function `barriers` then reports which of them
+the new plan would violate.
 """
 
 import math
@@ -58,7 +59,7 @@ _OF_PLAN: Final[Mapping[BarrierKind, tuple[str, Any]]] = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Barrier:
-    """A restriction that blocked a plan: its name, its current value and a sufficient value.
+    """A restriction that blocked a plan: its name, its current value, and a value that would allow the plan.
 
     `says` optionally describes the current value in words.
     """
@@ -73,7 +74,10 @@ class Barrier:
 
 
 def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionContext:
-    """Return a context without these restrictions. Those that the API server itself enforces remain."""
+    """Return a context in which the given types of restriction are lifted.
+
+    Restrictions that the API server itself enforces remain.
+    """
     plan = context.policy.plan
     eviction = {name: value for bound, (name, value) in _OF_EVICTION.items() if bound in bounds}
     eviction["limits"] = tuple(limit for limit in plan.eviction.limits if BarrierKind(limit.scope) not in bounds)
@@ -98,7 +102,7 @@ def barriers(context: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _BarrierFinder:
-    """Finds the restrictions that a plan violates after it was solved without them."""
+    """Finds the restrictions that a plan violates, given a plan that was solved with restrictions lifted."""
 
     context: EvictionContext
     entries: tuple[PlanEntry, ...]

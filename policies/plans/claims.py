@@ -1,8 +1,9 @@
 """Claims, which hold capacity for a pod from the time it passes the filter until it is seen bound.
 
-They replace the Reserve phase, which extenders do not get. A planned pod claims one place. Any other pod claims its
-requests on every planned node that passed the filter. Host ports need no claim, since kube-scheduler itself prevents
-conflicts between the pods it places. Times are monotonic seconds.
+Claims stand in for kube-scheduler's Reserve phase, in which extenders are not called. A planned pod claims one place:
+the room that the plan reserves for it on a node. Any other pod claims its requests on every planned node that passed
+the filter. Host ports need no claim, since kube-scheduler itself prevents conflicts between the pods it places. Times
+are monotonic seconds.
 """
 
 import math
@@ -23,9 +24,9 @@ LIVES_FOR: Final = 5.0
 class PlacementClaim:
     """The capacity held for a pod that passed the filter but has not been seen bound yet.
 
-    `pod` is the pod as it appeared in the filter request. A planned pod has a `place`; any other has the `nodes` whose
-    unreserved capacity it may use. `behind` means that the watch has not caught up with the request, so its events
-    still describe earlier scheduling attempts.
+    `pod` is the pod as it appeared in the filter request. For a planned pod, `place` is the reservation that it claims.
+    For any other pod, `nodes` lists the nodes whose unreserved capacity it may use. `behind` means that the watch has
+    not caught up with the request, so its events still describe earlier scheduling attempts.
     """
 
     pod: Pod
@@ -89,7 +90,7 @@ def claim_place(pod: Pod, place: KindOnNode, *, now: float) -> PlacementClaim:
 
 
 def claim_room(pod: Pod, nodes: Iterable[str], *, now: float) -> PlacementClaim:
-    """Return an unplanned pod's claim on the approved nodes that have reservations."""
+    """Create an unplanned pod's claim on `nodes`, which passed the filter and have reservations."""
     return PlacementClaim(pod=pod, at=now, until=now + LIVES_FOR, nodes=frozenset(nodes))
 
 

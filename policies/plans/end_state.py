@@ -1,7 +1,8 @@
 """The cluster as it will be after a plan, and whether every planned pod fits there.
 
-Victims are removed, pods that have arrived stay, and stand-ins represent those still to come. This works at any point
-of a plan's execution, so the same check runs at validation and before each eviction.
+Victims are removed, and planned pods that are already bound stay. Each planned pod that is not bound yet is represented
+by a stand-in: a made-up pod on its target node. This works at any point of a plan's execution, so the same check runs
+at validation and before each eviction.
 """
 
 from collections import Counter
@@ -55,7 +56,7 @@ class EndState:
 class _PlanPods:
     """An index of the pods that a plan's controllers own, used to build stand-ins.
 
-    `waiting` holds the pending pods by name, and `samples` holds one pod of each kind.
+    `waiting` holds the pending pods by name, and `samples` holds one pod for each `PodKind`.
     """
 
     cluster: Cluster
@@ -128,8 +129,9 @@ def _has_arrived(entry: PlanEntry, known: _PlanPods) -> bool:
 def _stand_in_for(entry: PlanEntry, known: _PlanPods) -> Pod:
     """Return the pod that best represents a plan entry in the end state.
 
-    The first choice is the entry's own pod, then a pod of the same name or kind, then one built from the entry. Another
-    pod of the kind has its own volumes, so they are replaced by the same number of placeholders.
+    The first choice is the entry's own pod, then a pending pod of the same name, then a pod of the same `PodKind`, and
+    last a pod built from the entry. A pod chosen by `PodKind` has volumes of its own, so these are replaced by the same
+    number of placeholders.
     """
     itself = known.cluster.pods.get(entry.uid) or known.waiting.get(str(entry))
     if itself is not None:

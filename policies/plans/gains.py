@@ -1,7 +1,8 @@
 """Trim a plan after some of its pods were deleted or scaled away.
 
-Steps that only made room for those pods are dropped. Pods of a kind are interchangeable, so this module also chooses
-which of their places to give up, and it detects absent pods and gangs too small to start.
+Steps that only made room for those pods are dropped. Pods with the same controller and requests (a `PodKind`) are
+interchangeable, so this module also chooses on which nodes to give up their reserved places. It also detects missing
+pods, and gangs that are too small to start.
 """
 
 from collections import Counter
@@ -82,8 +83,8 @@ def _least(group: Group, members: int, placed: int) -> int | None:
 class PlanLoss:
     """The parts of a plan that became obsolete because pods were deleted or scaled away.
 
-    `gone` holds the UIDs of deleted bare pods, `fallen` counts the pods no longer expected in each place, and `dropped`
-    lists the steps that are no longer needed.
+    `gone` holds the UIDs of deleted bare pods, `fallen` counts the pods that are no longer expected, by node and
+    `PodKind`, and `dropped` lists the steps that are no longer needed.
     """
 
     gone: frozenset[str] = frozenset()
@@ -168,10 +169,10 @@ def left_by_itself(plan: Plan, step: PlanEntry, cluster: Cluster) -> bool:
 def still_wanted(plan: Plan, cluster: Cluster, *, counted: Mapping[WorkloadRef, ControllerTally] | None = None) -> Plan:
     """Return the plan without its lost pods and without the steps that only made room for them.
 
-    While every pod is still expected, all steps are kept, since one may clear a topology domain rather than a node.
-    Once a pod is lost, a step must help to clear the node of a remaining one. A node whose pods found room early is not
-    cleared further. This does not apply to relief steps or to plans that place no pod. `counted` holds the plan's
-    tallies, if the caller already has them.
+    A pod is lost if it was deleted or scaled away. While no pod is lost, all steps are kept, since a step may clear a
+    topology domain rather than a node. After a loss, a step is kept only if it helps to make room on the target node of
+    a remaining pod. A node whose pods found room early is not cleared further. Relief steps, and plans that place no
+    pod, are not trimmed in this way. `counted` is the result of `tallies`, if the caller already has it.
     """
     counted = tallies(plan, cluster) if counted is None else counted
     return reduce_plan(plan, _loss(plan, cluster, counted), counted)
@@ -196,8 +197,9 @@ def _loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Controller
 def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, ...]:
     """Return the plan entries that decide whether a step is still worthwhile.
 
-    These are the placements that the step makes room for, and the evictions without a target that serve them. If no pod
-    has been lost, or the step cannot be attributed to a placement, all remaining entries count.
+    These are the placements that the step makes room for, and the evictions without a target node that make room for
+    the same placements. If no pod has been lost, or the step cannot be attributed to a placement, all remaining entries
+    count.
     """
     loss = _loss(plan, cluster, tallies(plan, cluster))
     if not loss.gone and not loss.fallen:
@@ -210,7 +212,7 @@ def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, 
 
 
 def _gains(plan: Plan, loss: PlanLoss) -> Iterator[PlanEntry]:
-    """Yield the placements of pods that have arrived or may still arrive."""
+    """Yield the plan's placements, except for pods that were deleted or scaled away."""
     fallen = Counter(loss.fallen)
     for entry in plan.entries:
         place = place_for(entry)
@@ -248,7 +250,7 @@ def _waits(uid: str, cluster: Cluster) -> bool:
 class _MoveGraph:
     """A graph of a plan's outstanding moves, used to find which evictions a placement depends on.
 
-    It is indexed by source node because places are priced again after every choice, up to 40,000 times for 200 places.
+    It is indexed by source node for speed: choosing which of 200 places to keep can call `price` 40,000 times.
     """
 
     standing: Sequence[PlanEntry]
@@ -283,7 +285,8 @@ class _MoveGraph:
     def price(self, node: str, cleared: set[str]) -> tuple[int, int, int, str]:
         """Return the cost of keeping a place on a node, given the nodes that are cleared anyway; lower is better.
 
-        It prefers the fewest outstanding evictions, then the most completed ones, then the earliest step.
+        The cheapest node needs the fewest further evictions. Ties go to the node with the most completed evictions,
+        then to the node with the earliest step.
         """
         more = self.reach({node}) - cleared
         to_come = sum(self.still[each] for each in more)
@@ -292,7 +295,7 @@ class _MoveGraph:
 
 
 def _awaited(counted: Mapping[WorkloadRef, ControllerTally], standing: Sequence[PlanEntry]) -> Counter[KindOnNode]:
-    """Return how many pods each place expects, excluding those whose predecessors have not left yet."""
+    """Count the pods still expected, by node and `PodKind`, leaving out the moves that have not started."""
     missing = Counter[KindOnNode]()
     for tally in counted.values():
         missing.update(tally.missing)
@@ -308,9 +311,9 @@ def _kept(
 ) -> Counter[KindOnNode]:
     """Return the places that are still to be filled.
 
-    A pod kind that has lost replicas keeps the places that need the fewest evictions. If a controller has several
-    kinds, it is unknown which of them lost pods. Each is charged the whole loss, so that uncertainty never causes an
-    eviction.
+    If a controller has lost replicas, the places that need the fewest evictions are kept. If its pods come in several
+    sizes, it is unknown which size lost pods. The whole loss is then subtracted from each size, so that uncertainty
+    never causes an eviction.
     """
     lost = {controller: tally.excused for controller, tally in counted.items()}
     kept = Counter({place: count for place, count in awaited.items() if not lost[place.kind.controller]})
@@ -354,8 +357,8 @@ def check_absent_pods(plan: Plan, cluster: Cluster) -> Refusal | None:
     """Refuse if a controller has fewer pods than the plan expects, or a gang has too few to start.
 
     The pods may appear in a moment, or never: the namespace is being deleted, a ResourceQuota forbids them, or the
-    owner is gone and its watch has stalled. This check cannot distinguish the two. Victims and terminating pods do not
-    count as absent, since they may be replaced only once they are gone (as in a StatefulSet).
+    owner is gone and its watch has stalled. This check cannot tell a delay from a lasting absence. Victims and
+    terminating pods do not count as absent, since they may be replaced only once they are gone (as in a StatefulSet).
     """
     ending = _ending(plan, cluster)
     for controller, tally in tallies(plan, cluster).items():

@@ -1,7 +1,7 @@
 """Track the plan that an extender replica enforces, and update its reservations as pods and nodes change.
 
-A replica obeys the plan revision that the slot names for as long as it sees the slot renewed, measured on its own
-monotonic clock. If renewals stop for too long, the plan is dropped for good.
+The slot names a plan revision. A replica enforces that revision for as long as it keeps seeing the slot renewed, and
+times the renewals on its own monotonic clock. If renewals stop for too long, the plan is dropped for good.
 """
 
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping
@@ -64,7 +64,7 @@ class SlotObservation:
 
 @dataclass(frozen=True, slots=True)
 class ObeyedPlan:
-    """The plan being enforced, with the monotonic times at which it took effect and our Lease acknowledged it."""
+    """The plan being enforced, when it took effect, and when this replica acknowledged it (monotonic times)."""
 
     plan: Plan
     since: float
@@ -77,7 +77,7 @@ class ObeyedPlan:
     def holds_everybody(self, now: float) -> bool:
         """Return whether every pod in scope must wait because a blocking plan is being computed.
 
-        The hold lasts at most `block_for` from our acknowledgement.
+        The hold lasts at most `block_for` from the time that this replica acknowledged the plan.
         """
         if self.plan.revision != 0:
             return False
@@ -92,8 +92,8 @@ def obey(
     """Return the plan that this replica must enforce now, or None.
 
     `plan` is the plan that the slot names, if it is known. Slot and plan arrive on separate watches. The previous
-    revision stays in force until both show the next, so that no pod slips through between the empty revision and the
-    one with entries.
+    revision stays in force until both watches show the new revision. Otherwise a pod could slip through when a blocking
+    plan goes from its first, empty revision to the solved one.
     """
     if heard is None or heard.silent(now) or heard.slot.plan is None or heard.slot.plan_uid in dropped:
         return None
@@ -112,10 +112,10 @@ def _renewal_key(slot: PlanSlot) -> tuple[object, ...]:
 
 
 class PlanInForce:
-    """A plan's reservations, updated incrementally for its own nodes and pod kinds. Not thread-safe.
+    """A plan's reservations, updated incrementally as its nodes and pods change. Not thread-safe.
 
-    `promised` holds only the nodes that still expect pods. `samples` holds one pod of each kind seen, and `repelling`
-    holds the kinds with required anti-affinity. The `pods` argument takes all pods, bound or not.
+    `promised` holds only the nodes that still expect pods. `samples` holds one pod for each `PodKind` seen, and
+    `repelling` holds the kinds that have required anti-affinity. The `pods` argument takes all pods, bound or not.
     """
 
     def __init__(self, plan: Plan, nodes: Mapping[str, Node], pods: Iterable[Pod] = ()) -> None:
@@ -151,12 +151,12 @@ class PlanInForce:
         return self._shares.keys()
 
     def reservation_key(self, pod: Pod) -> PlannedPodKey | None:
-        """Return the key under which the plan knows a pod (its kind or UID), or None."""
+        """Return the key under which the plan knows a pod (its `PodKind` or UID), or None."""
         reservation_key = pod.uid if pod.owner is None else self._kinds.of(pod)
         return reservation_key if reservation_key in self._awaited else None
 
     def places(self, pod: Pod) -> Mapping[str, int]:
-        """Return how many pods of this pod's kind each node still expects; empty if the plan does not place it."""
+        """Return how many pods of the same `PodKind` each node still expects; empty for an unplanned pod."""
         reservation_key = self.reservation_key(pod)
         return {} if reservation_key is None else self._awaited[reservation_key]
 

@@ -1,6 +1,7 @@
 """Decide when to solve a cluster state again, and clean up after finished plans.
 
-Orphan outcomes, cool-downs and pruning are derived from the plans stored in the cluster, so they survive a restart.
+Three decisions are derived from the plans stored in the cluster, and so survive a restart: how a plan ends if its
+leader is gone, which cool-downs apply, and which plans to delete.
 """
 
 import hashlib
@@ -52,8 +53,9 @@ def passed_validation(plan: Plan) -> bool:
 def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float) -> Mapping[WorkloadOnNode, float]:
     """Return when the cool-down ends for each (workload, node) pair of a failed plan.
 
-    The first failure gives `plan.eviction.coolDown.initial`, and each consecutive one multiplies it by `factor`, up to
-    `max`. A completed plan with the same pair resets the cool-down. Plans made in observe mode do not count.
+    After the first failure the cool-down is `plan.eviction.coolDown.initial`. Each consecutive failure multiplies it by
+    `factor`, up to `max`. A completed plan with the same pair resets the cool-down. Plans made in observe mode do not
+    count.
     """
     cool_down = policy.plan.eviction.cool_down
     streaks: dict[WorkloadOnNode, int] = {}
@@ -100,9 +102,9 @@ def _end(plan: Plan) -> float:
 class SolveConditions:
     """The inputs, other than the cluster, that determine what a plan may do.
 
-    `hot` holds the nodes that accept no pods, or the victims that must leave one. `fixed` holds the UIDs of pods that a
-    rail protects or no plan places. `allowed` is what remains of each PDB and limit, and `young` the nodes that have
-    not been Ready long enough for a move. All of these can change with time alone.
+    `hot` holds the nodes that accept no pods, or the victims that must leave one. `fixed` holds the UIDs of pods that
+    plans must leave alone, for example because a rail protects them. `allowed` is what remains of each PDB and limit,
+    and `young` the nodes that have not been Ready long enough for a move. All of these can change with time alone.
     """
 
     policy_hash: str = ""
@@ -191,7 +193,8 @@ def _joined(texts: Iterable[str]) -> str:
 class SolvedStates:
     """Counts how often each recent cluster state was solved, to avoid repeating work.
 
-    A state with a proven result is not solved again. Any other state is retried only a few times.
+    A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
+    times.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)

@@ -10,7 +10,7 @@ from policies.values.pods import Pod
 
 
 class PlanPodTracker:
-    """Tracks the pods that a plan's progress depends on: those of its owners and those on its nodes.
+    """Tracks the pods that a plan's progress depends on: pods of the workloads in the plan, and pods on its nodes.
 
     Progress is checked several times a second, too often to scan tens of thousands of pods. `nodes` and `owners`
     (controllers and workloads) are those the plan names. Not thread-safe.
@@ -83,7 +83,7 @@ class PlanPodTracker:
         return found
 
     def _count(self, pod: Pod, by: int) -> None:
-        """Update the pod count of a place, by the same rules as `reservations.bound_counts`."""
+        """Update the pod count for a node and `PodKind`, by the same rules as `reservations.bound_counts`."""
         of = self._kinds.of(pod)
         if of is None or pod.node is None or not live(pod) or pod.uid in self._leaving:
             return

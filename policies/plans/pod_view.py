@@ -104,9 +104,9 @@ def plan_may_come(policy: Policy, *, leader_silent_for: float) -> bool:
 class PodPlanView:
     """One pod's view of the active plan.
 
-    `awaited` counts the pods of the same kind that each node still expects, and `open` counts those places that no
-    other pod has claimed. `held` means that the pod has to wait. `rivals` counts other pods of its kind already waiting
-    for those places.
+    `awaited` counts, by node, the unfilled places that the plan reserves for pods of the same `PodKind`. `open` counts
+    only the places that no other pod has claimed. `rivals` is the number of other pods that are already waiting for
+    these places. `held` means that the pod has to wait.
     """
 
     pod: Pod
@@ -136,14 +136,14 @@ class PodPlanView:
 
     @property
     def spare(self) -> bool:
-        """Whether the pod is surplus, because enough pods of its kind are already waiting for the planned places.
+        """Whether the pod is surplus, because enough pods of its `PodKind` already wait for the planned places.
 
         A surplus pod may use any unreserved capacity.
         """
         return self.planned and self.rivals >= sum(self.open.values())
 
     def destination(self, offered: Container[str]) -> str | None:
-        """Return the node that a planned pod should go to, or None if none of its planned nodes is offered.
+        """Return the node that a planned pod should go to; None if kube-scheduler offers none of its planned nodes.
 
         A node that the pod has claimed or is nominated to comes first, so that repeated calls agree. Next comes the
         node that expects the most pods, which spreads out concurrent requests.
@@ -167,13 +167,14 @@ class PodPlanView:
         return next((name for name in self.open if self.force.takes(self.pod, name)), None)
 
     def closed(self, offered: Container[str]) -> list[str]:
-        """Return the offered nodes whose reservations the pod would break."""
+        """Return the nodes in kube-scheduler's request on which the pod would use reserved capacity."""
         return [name for name in self.force.promised if name in offered and self.closes(name)]
 
     def closes(self, node: str, *, victims: Iterable[Pod] = ()) -> bool:
         """Return whether the pod would use reserved capacity on a node, even with these victims gone.
 
-        A place claimed by another pod of its kind is closed too, since both would count against the quota.
+        The result is also True if another pod of the same `PodKind` has claimed the place on that node, since both pods
+        would count against the plan's quota.
         """
         reserve = self.force.promised.get(node)
         if reserve is None or node in self.awaited:
@@ -184,7 +185,8 @@ class PodPlanView:
     def kept_by_claims(self, closed: Iterable[str]) -> list[str]:
         """Return the nodes in `closed` that the pod could use if other pods had not claimed them.
 
-        For a planned pod these are its own places that others have claimed, whether offered or not.
+        For a planned pod, these are the planned nodes where other pods have claimed all its places, even if
+        kube-scheduler did not offer those nodes.
         """
         if self.planned and not self.spare:
             return [name for name in self.awaited if name not in self.open]
@@ -197,7 +199,7 @@ class PodPlanView:
         ]
 
     def barred(self, offered: Collection[str]) -> list[str]:
-        """Return the offered nodes where the pod would block a planned pod by required anti-affinity."""
+        """Return the nodes in kube-scheduler's request where the pod would block a planned pod by anti-affinity."""
         return barred_by_anti_affinity(self.pod, offered, self.force, self.nodes)
 
     def claim(self, passed: Container[str], *, now: float) -> PlacementClaim | None:
@@ -215,9 +217,10 @@ class PodPlanView:
         return claim_room(self.pod, nodes, now=now) if nodes else None
 
     def _freed(self, victims: Iterable[Pod], node: str) -> Amounts:
-        """Return the extra capacity that the pod may use on a node: that of the victims and of its own claim.
+        """Return the extra capacity that the pod may use on a node: the requests of `victims`, plus its own claim.
 
-        The plan's own victims already count as gone. A nominated pod that also has a claim was counted twice.
+        The plan's victims are skipped because they already count as gone. A nominated pod that also has a claim was
+        subtracted twice, so its requests are added back once.
         """
         own = self.claims.own(self.pod.uid, node)
         more = [pod.requests for pod in victims if pod.uid not in self.force.leaving]
@@ -231,7 +234,7 @@ class PodPlanView:
         return nominated.priority >= self.pod.priority and bool(self.claims.own(nominated.uid, node))
 
     def _counts(self, node: str) -> bool:
-        """Return whether the pod's nomination to a node already protects its reservations, so no claim is needed."""
+        """Return whether the pod's nomination to a node already holds its capacity there, so no claim is needed."""
         reserve = self.force.promised.get(node)
         return reserve is not None and bool(self._own_nomination(node)) and not reserve.outranks(self.pod.priority)
 

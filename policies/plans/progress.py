@@ -233,7 +233,8 @@ def _unsettled(tally: ControllerTally) -> Iterator[str]:
 def _counts(plan: Plan, now: Cluster, counted: Mapping[WorkloadRef, ControllerTally]) -> PlanProgress:
     """Count the plan's completed placements, moves and evictions.
 
-    Pods of a kind are interchangeable, so missing pods are attributed to moves before placements.
+    Pods of one `PodKind` are interchangeable, so it is unknown which entry a missing pod belongs to. It counts as an
+    unfinished move if possible, and otherwise as an unfinished placement.
     """
     left = {place: count for tally in counted.values() for place, count in tally.missing.items()}
     unbound = {entry.uid for entry in _unbound(plan, now)}

@@ -36,14 +36,14 @@ class KindOnNode(NamedTuple):
 
 
 def kind_of(pod: Pod) -> PodKind | None:
-    """Return a pod's kind; None for a bare pod, which is identified by its UID."""
+    """Return a pod's `PodKind`; None for a bare pod, which is identified by its UID."""
     if pod.owner is None:
         return None
     return kind(WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name), pod.requests)
 
 
 def kind_among(pod: Pod, controllers: Container[WorkloadRef]) -> PodKind | None:
-    """Return a pod's kind if one of these controllers owns it, or None otherwise."""
+    """Return a pod's `PodKind` if one of these controllers owns it, or None otherwise."""
     if pod.owner is None:
         return None
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
@@ -51,14 +51,17 @@ def kind_among(pod: Pod, controllers: Container[WorkloadRef]) -> PodKind | None:
 
 
 def kinds_among(pods: Iterable[Pod], controllers: Collection[WorkloadRef]) -> list[tuple[Pod, PodKind]]:
-    """Return the pods that these controllers own, each with its kind. Comparing names first skips most pods quickly."""
+    """Return the pods that these controllers own, each with its `PodKind`.
+
+    Names are compared first, which skips most pods quickly.
+    """
     names = {controller.name for controller in controllers}
     likely = [pod for pod in pods if pod.owner is not None and pod.owner.name in names]
     return [(pod, of) for pod in likely if (of := kind_among(pod, controllers)) is not None]
 
 
 def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
-    """Return the kind for a controller and a request vector."""
+    """Return the `PodKind` for a controller and a request vector."""
     if all(requests.amounts.values()):
         return PodKind(controller, requests)
     return PodKind(controller, Resources({name: amount for name, amount in requests.amounts.items() if amount}))
@@ -79,7 +82,7 @@ class PlanKinds:
 
     @staticmethod
     def of_plan(plan: Plan) -> "PlanKinds":
-        """Return the kinds of a plan's headcounts, quotas and entries."""
+        """Collect every `PodKind` that a plan mentions."""
         counted: tuple[Headcount | Quota | PlanEntry, ...] = (*plan.headcounts, *plan.quotas, *plan.entries)
         sizes = {(each.controller, each.requests) for each in counted}
         return PlanKinds(
@@ -88,12 +91,12 @@ class PlanKinds:
         )
 
     def of(self, pod: Pod) -> PodKind | None:
-        """Return the kind under which the plan counts a pod, or None if its controller is not in the plan."""
+        """Return the `PodKind` under which the plan counts a pod, or None if its controller is not in the plan."""
         own = kind_among(pod, self._by_controller)
         return None if own is None else self._covering(own)
 
     def among(self, pods: Iterable[Pod]) -> list[tuple[Pod, PodKind]]:
-        """Return the pods of the plan's controllers, each with the kind that it counts as."""
+        """Return the pods of the plan's controllers, each with the `PodKind` that it counts as."""
         return [(pod, self._covering(own)) for pod, own in kinds_among(pods, self._by_controller)]
 
     def _covering(self, own: PodKind) -> PodKind:
@@ -104,19 +107,19 @@ class PlanKinds:
 
 
 def place_of(quota: Quota) -> KindOnNode:
-    """Return the pod kind and node that a quota applies to."""
+    """Return the `PodKind` and node that a quota applies to."""
     return KindOnNode(kind(quota.controller, quota.requests), quota.node)
 
 
 def place_for(entry: PlanEntry) -> KindOnNode | None:
-    """Return an entry's kind and target node; None for a bare pod or an entry without a target."""
+    """Return an entry's `PodKind` and target node; None for a bare pod or an entry without a target."""
     if entry.controller is None or entry.target is None:
         return None
     return KindOnNode(kind(entry.controller, entry.requests), entry.target)
 
 
 def kinds_of(plan: Plan) -> frozenset[PodKind]:
-    """Return the kinds of pods that the plan counts."""
+    """Return every `PodKind` that the plan counts."""
     return frozenset(kind(headcount.controller, headcount.requests) for headcount in plan.headcounts)
 
 
@@ -131,7 +134,7 @@ def live(pod: Pod) -> bool:
 
 
 def wanted_counts(plan: Plan) -> Mapping[KindOnNode, int]:
-    """Return how many live pods of each kind the plan wants on each node."""
+    """Return how many live pods of each `PodKind` the plan wants on each node."""
     counts: Counter[KindOnNode] = Counter()
     for quota in plan.quotas:
         counts[place_of(quota)] += quota.wanted
@@ -141,7 +144,7 @@ def wanted_counts(plan: Plan) -> Mapping[KindOnNode, int]:
 def bound_counts(
     plan: Plan, pods: Iterable[Pod], *, places: Mapping[KindOnNode, int] | None = None
 ) -> Mapping[KindOnNode, int]:
-    """Return the number of live pods in each of the plan's places, excluding its victims.
+    """Count the live pods for each node and `PodKind` in the plan, excluding the plan's victims.
 
     `places` is the result of `wanted_counts`, if the caller already has it.
     """
@@ -156,7 +159,7 @@ def bound_counts(
 
 
 def remaining_counts(plan: Plan, pods: Iterable[Pod]) -> Mapping[KindOnNode, int]:
-    """Return the number of pods still expected in each of the plan's places, at least 0."""
+    """Return the number of pods still expected for each node and `PodKind` in the plan, at least 0."""
     places = wanted_counts(plan)
     present = bound_counts(plan, pods, places=places)
     return {place: max(0, count - present[place]) for place, count in places.items()}
@@ -165,7 +168,7 @@ def remaining_counts(plan: Plan, pods: Iterable[Pod]) -> Mapping[KindOnNode, int
 def terminating_predecessors(
     plan: Plan, pods: Iterable[Pod], *, left: Mapping[KindOnNode, int] | None = None
 ) -> tuple[Pod, ...]:
-    """Return the terminating pods whose capacity will pass to a planned pod of the same kind on the same node.
+    """Return the terminating pods whose capacity will pass to a planned pod of the same `PodKind` and node.
 
     `left` is the result of `remaining_counts`, if the caller already has it.
     """
@@ -210,7 +213,7 @@ class Reservation:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeTargets:
-    """The pods a plan wants on one node, including those already there: quotas by kind, and bare pods by UID."""
+    """The pods a plan wants on one node, including those already there: counts by `PodKind`, bare pods by UID."""
 
     quotas: tuple[Reservation, ...] = ()
     pins: tuple[Reservation, ...] = ()

@@ -1,7 +1,7 @@
 """Find the spare room that `plan.keepRoom` asks for, and decide when pods may be moved to make more.
 
-A *place* is room for one pod of an entry on one node. Places are derived from pods and nodes and never stored, so the
-descheduler and every replica of the extender find the same ones.
+A *place* is room for one pod of a `keepRoom` entry on one node. Places are derived from pods and nodes and never
+stored, so the descheduler and every replica of the extender find the same ones.
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence
@@ -35,7 +35,7 @@ class Placeholder(Pod):
 
 
 def scheduler_node_terms(policy: Policy) -> tuple[NodeSelectorTerm, ...] | None:
-    """Return the combined `addedAffinity` terms of the schedulers in scope, or None if any may use every node."""
+    """Return the combined `addedAffinity` terms of the schedulers in scope, or None if one of them has none."""
     stated = {profile.scheduler_name: profile.node_terms for profile in policy.scheduler.profiles}
     each = [stated.get(name) for name in policy.scope.scheduler_names]
     return None if None in each else tuple(term for terms in each for term in terms or ())
@@ -119,7 +119,8 @@ class RoomIndex:
 
     Nominated pods count as bound. Terminating pods count as gone: their room is kept before it is free, and no pod is
     moved for room that is about to appear. With `placeholder_room`, pods that look like placeholders count as gone too.
-    That is judged by their spec alone, which is all the extender has, and is safe because counting evicts nothing.
+    Such pods are recognised by their spec alone, because the extender has nothing else. This is safe, since counting
+    room evicts no pod.
     """
 
     def __init__(
@@ -231,7 +232,8 @@ def newly_unschedulable(context: EvictionContext, *, besides: Container[Workload
 def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
     """Return why a `keepRoom` plan must wait, or None if it may start.
 
-    It waits for a newly unschedulable pod, and after a recent bind to a node that could provide missing room.
+    It must wait while a newly unschedulable pod is pending. It must also wait for `plan.room.quietFor` after a pod was
+    bound to a node that could provide the missing room.
     """
     if (waiting := newly_unschedulable(context)) is not None:
         return f"{waiting} is pending and takes precedence"

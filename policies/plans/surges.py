@@ -76,10 +76,10 @@ def _on_their_way(plan: Plan, context: EvictionContext) -> Iterator[tuple[str, R
 def order_surges(
     plan: Plan, context: EvictionContext, *, surge_only: Collection[str]
 ) -> tuple[Plan, tuple[PlanEntry, ...]]:
-    """Mark the moves that surge, and order the steps so that many can. `surge_only` holds UIDs.
+    """Order a plan's steps so that many of its moves can surge, and mark those moves.
 
-    Also return the steps of `surge_only` pods that cannot surge in any order. A plan with such steps must not be
-    carried out.
+    `surge_only` holds the UIDs of pods that may move only by a surge. The result is the reordered plan, together with
+    the steps of any such pods that cannot surge. A plan with such steps must not be carried out.
     """
     able = {step.uid for step in plan.disruptions if can_surge(step, context)}
     if not able:

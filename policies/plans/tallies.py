@@ -1,6 +1,6 @@
 """Pod counts per controller of a plan, and detection of rollouts and scaling since the plan was made.
 
-Only the kinds in the plan's headcounts are counted; a controller's pods with other requests are ignored.
+A pod is counted only if `Plan.headcounts` lists its controller and requests; pods of other sizes are ignored.
 """
 
 from collections import Counter
@@ -83,9 +83,9 @@ def workloads_by_controller(plan: Plan) -> Mapping[WorkloadRef, WorkloadRef]:
 class ControllerTally:
     """The actual and planned pod counts of one controller in a plan.
 
-    `bound` counts live pods by place, excluding victims, and `pending` counts unbound pods. `unplaced` pods get no node
-    from the plan. `grown` is the change in replicas since the plan was made. `by_number` is False for a controller with
-    no replica count and no victims, whose pods run to completion.
+    `bound` counts live pods by node and `PodKind`, excluding victims, and `pending` counts unbound pods. `unplaced`
+    pods get no node from the plan. `grown` is the change in replicas since the plan was made. `by_number` is False for
+    a controller with no replica count and no victims, whose pods run to completion.
     """
 
     controller: WorkloadRef
@@ -98,7 +98,7 @@ class ControllerTally:
 
     @cached_property
     def missing(self) -> Mapping[KindOnNode, int]:
-        """The number of wanted pods not yet bound, by place."""
+        """The number of wanted pods not yet bound, by node and `PodKind`."""
         lacking = {place: count - self.bound.get(place, 0) for place, count in self.wanted.items()}
         return {place: count for place, count in lacking.items() if count > 0}
 
@@ -106,8 +106,8 @@ class ControllerTally:
     def excused(self) -> int:
         """The number of planned pods that are no longer expected, usually because of a scale-down.
 
-        A scale-down is attributed to unplaced pods first. For a controller without a replica count, all planned pods
-        existed already, so only pending ones are expected.
+        A scale-down is assumed to remove first the pods that the plan gives no node. For a controller without a replica
+        count, all planned pods existed already, so only pending ones are expected.
         """
         if not self.by_number:
             return max(0, sum(self.missing.values()) - self.pending)
@@ -131,7 +131,7 @@ class ControllerTally:
 
 
 def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
-    """Return the tally of each controller of the plan."""
+    """Return the actual and planned pod counts of each controller in the plan."""
     bound, pending = _count(plan, now)
     # Group once: a plan with hundreds of controllers is checked several times a second.
     goals, headcounts = dict[WorkloadRef, dict[KindOnNode, int]](), dict[WorkloadRef, list[Headcount]]()

@@ -51,8 +51,9 @@ def validate_plan(
 ) -> Refusal | None:
     """Return the first reason why a plan must not be carried out, or None if it may be.
 
-    `context` is read after every extender replica has acknowledged the plan. Drift is checked first, as it causes other
-    failures; then the end state; then the rails, with each disruption counting against the later ones.
+    `context` is read after every extender replica has acknowledged the plan. Changes in the cluster since the plan was
+    solved are checked first, as they cause other failures. Next comes the predicted end state. The rails come last, and
+    check each disruption as if the earlier ones had already happened.
     """
     context = under_plan(context)
     return (
@@ -90,9 +91,9 @@ def validate_step(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Ref
 
 
 def validate_later_steps(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
-    """Return the refusal that a later step would get, if that makes this step pointless; otherwise None.
+    """Return a refusal if a later step would be refused, which makes this step pointless; otherwise None.
 
-    The refusal may have cleared by the time that step is due.
+    This is a prediction: the obstacle may be gone by the time the later step is due.
     """
     context = under_plan(context)
     cluster = context.cluster
@@ -204,7 +205,7 @@ def _miscounted(plan: Plan, cluster: Cluster) -> Iterator[Refusal]:
 
 
 def _actual_counts(plan: Plan, cluster: Cluster) -> tuple[Counter[KindOnNode], Counter[PodKind]]:
-    """Return how many pods of the plan's kinds stay on each node, nominated ones included, and how many wait."""
+    """Count the pods of each planned `PodKind`: bound or nominated pods by node, and pending pods in total."""
     known = kinds_of(plan)
     gone = plan_victim_uids(plan)
     standing, waiting = Counter[KindOnNode](), Counter[PodKind]()
@@ -222,7 +223,8 @@ def _actual_counts(plan: Plan, cluster: Cluster) -> tuple[Counter[KindOnNode], C
 def _expected_counts(plan: Plan) -> tuple[Counter[KindOnNode], Counter[PodKind]]:
     """Return the bound and pending counts that the plan was made for, to compare with `_actual_counts`.
 
-    A headcount's unplaced pods include the plan's victims without a target, which are not pending yet.
+    `Headcount.unplaced` includes the victims that have no target node. They are not pending yet, so they are
+    subtracted.
     """
     standing = Counter(wanted_counts(plan))
     waiting = Counter(
@@ -297,7 +299,7 @@ def _still_possible(plan: Plan, entry: PlanEntry, context: EvictionContext) -> R
 
 
 def _taken(left: Plan, entry: PlanEntry, cluster: Cluster) -> Refusal | None:
-    """Refuse a move whose place has been taken by an additional pod of the same kind."""
+    """Refuse a move whose place has been taken by an additional pod of the same `PodKind`."""
     if entry.controller is None or entry.target is None:
         return None
     of = kind(entry.controller, entry.requests)

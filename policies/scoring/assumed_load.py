@@ -235,7 +235,7 @@ class LoadEstimator:
         object.__setattr__(self, "_additive", additive)
 
     def relief(self, pods: Sequence[WorkloadPod], node: str) -> dict[str, float]:
-        """Return how much a node's scores fall without these pods: the sum of `R_i` by additive resource."""
+        """Return how much a node's score for each additive resource would fall without these pods."""
         rooms = self._rooms.get(node)
         if rooms is None:
             rooms = self._rooms[node] = self._rooms_on(node)

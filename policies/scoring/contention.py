@@ -30,7 +30,7 @@ def headroom(scores: Floats) -> Floats:
 
 
 def contested(scores: Floats) -> NDArray[np.intp]:
-    """Return the index of the contested resource over the first axis, -1 where nothing is known.
+    """Return the index of the resource with the highest score over the first axis, -1 where nothing is known.
 
     The first resource wins a tie; callers keep resources in alphabetical order.
     """
@@ -118,7 +118,8 @@ class ResourceArithmetic:
 class DepartedLoad:
     """The recent scores of a pod that left a node without being evicted by Bayplan.
 
-    The scores are measured, so they fade with the pod's samples. Evaluations that precede the first score reuse it.
+    The scores are measured, so they end when the pod's samples do. The first score is also used for all earlier
+    evaluations.
     """
 
     node: str
@@ -135,9 +136,9 @@ def without_departed(
 ) -> Saturation:
     """Return the saturation without the load of pods that have left.
 
-    For an additive resource, the pod's score is subtracted from evaluations before its eviction; for other resources,
-    those evaluations are dropped. After the eviction, the correction fades over the rate window, as assumed load does.
-    `gone` is the measured load of other departures.
+    For an additive resource, an evicted pod's score is subtracted from the evaluations before the eviction; for other
+    resources, those evaluations are dropped. After the eviction, the correction fades over the rate window, as assumed
+    load does. `gone` is the measured load of pods that left without being evicted by Bayplan.
     """
     evicted = [departure for departure in departures if departure.node in saturation.row]
     left = [one for one in gone if one.node in saturation.row and len(one.scores)]
@@ -158,8 +159,9 @@ def without_departed(
 def _subtract_load(saturation: Saturation, taken: Floats) -> Saturation:
     """Subtract load from the saturation; NaN means an unknown amount and drops the evaluation.
 
-    Pressure is not additive. It is discarded if the remaining usage is below the gate, or if a notable load has left,
-    since that load may have caused the stalls.
+    Pressure is not additive. It is discarded if the remaining usage is below the level at which pressure starts to
+    count. It is also discarded if a load of at least `NOTABLE_SHARE` has left, since that load may have caused the
+    stalls.
     """
     use = saturation.scores - saturation.pressure
     left = np.where(taken != 0, np.maximum(use - taken, 0.0), use)
@@ -219,7 +221,7 @@ class NodeContention:
         return None if np.isnan(room) else float(room)
 
     def contested_on(self, node: str) -> str | None:
-        """Return a node's contested resource, or None if the node has no scores."""
+        """Return a node's most contended resource, or None if the node has no scores."""
         at = self.saturation.row.get(node)
         return None if at is None or self.contested[at] < 0 else self.saturation.resources[self.contested[at]]
 
@@ -232,7 +234,10 @@ class NodeContention:
         return {resource: score for resource, score in named if not math.isnan(score)}
 
     def pressure_on(self, node: str, resource: str) -> tuple[float, float]:
-        """Return how much of a node's newest score is pressure, and how far its usage is above the pressure gate."""
+        """Return how much of a node's newest score is pressure, and how far its usage is above the gate.
+
+        The gate is the usage at which pressure starts to count.
+        """
         layer, row = self.saturation.resources.index(resource), self.saturation.row[node]
         pressure = float(self.saturation.pressure[layer, row, -1])
         return pressure, float(self.scores[layer, row] - pressure - self.saturation.gates[layer])
@@ -257,10 +262,10 @@ class NodeContention:
 
 
 def detect_contention(saturation: Saturation, trigger: Trigger) -> NodeContention:
-    """Apply a headroom trigger to all nodes, using only complete and verified scores.
+    """Find the nodes whose headroom is below a threshold, using only complete scores of known age.
 
-    Each resource is debounced separately: the contested one must itself have breached in every evaluation of the
-    debounce.
+    Each resource is debounced separately: a node's most contended resource must itself have breached in every
+    evaluation of the debounce.
     """
     usable = np.where(saturation.whole & saturation.verified[:, None, None], saturation.scores, np.nan)
     newest = usable[:, :, -1:]

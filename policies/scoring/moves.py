@@ -1,7 +1,7 @@
 """The effect of moving a pod on the scores of its source and destination.
 
-The effect can be computed only for additive resources for which the pod's score (`R_i`) is known. For the others, the
-destination must have 0.1 more headroom before the move than the filter requires.
+The effect can be computed only for additive resources for which the pod's score (`R_i`) is known. For any other
+resource, the destination's headroom before the move must be 0.1 more than the filter requires.
 
 `move_effects` is `move_effect` vectorised over destinations, because every candidate is tried against every node. A
 property test checks that they agree.
@@ -25,7 +25,7 @@ class MoveScores:
     """The resource scores of a pod and of the two nodes that it would move between.
 
     `pod` holds the pod's scores relative to the source's capacity. `ratios` are the source's capacity divided by the
-    destination's, 1 if absent. `contested` is the source's contested resource.
+    destination's, 1 if absent. `contested` is the resource with the highest score on the source.
     """
 
     source: Mapping[str, float]
@@ -45,7 +45,7 @@ class MoveEffect:
     """The predicted effect of a move on its source and destination nodes.
 
     `headroom` is the destination's headroom after the move. `fits` means that it is at least the required headroom, and
-    `gains` means that the larger of the two nodes' scores gets strictly smaller.
+    `gains` means that the highest score on either node is lower after the move than before.
     """
 
     source: Mapping[str, float]
@@ -97,9 +97,10 @@ def _fits(move: MoveScores, name: str, score: float, *, keep: float) -> bool:
 
 
 def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mapping[str, float]) -> bool:
-    """Return whether the move lowers the higher of the two nodes' scores, for the countable resources.
+    """Return whether the highest score on either node is lower after the move than before.
 
-    If the contested resource is not countable, the destination must have a strictly lower score for it.
+    Only additive resources with a known score for the pod are compared. If the source's most contended resource is not
+    among them, the destination must instead have a lower score for that resource than the source.
     """
     if not move.countable(move.contested):
         return below(move.destination[move.contested], move.source[move.contested])
@@ -113,9 +114,9 @@ def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mappin
 class BatchMoveScores:
     """The resource scores needed to evaluate moving one pod to each of many nodes.
 
-    `source` are the source's scores, `pod` the candidate's countable `R_i` (additive and measured), `contested` the
-    source's contested resource. `destinations` are the nodes' scores (NaN: not measured) and `ratios` the capacity of
-    the source in units of theirs, each an array with one element per node.
+    `source` holds the scores of the source node, and `contested` names its most contended resource. `pod` holds the
+    pod's scores for the additive resources that are measured. `destinations` holds the scores of the other nodes (NaN
+    if not measured), and `ratios` the source's capacity divided by each node's. Both have one array element per node.
     """
 
     source: Mapping[str, float]
@@ -164,7 +165,7 @@ def _known(moves: BatchMoveScores, count: int) -> Flags:
 
 
 def _gains_by_node(moves: BatchMoveScores, after: Mapping[str, Floats], count: int) -> Flags:
-    """Return, for each destination, whether the move lowers the higher of the two nodes' scores."""
+    """Return, for each destination, whether the highest score on it and the source is lower after the move."""
     if moves.contested not in moves.pod:
         contested = moves.destinations.get(moves.contested)
         if contested is None:

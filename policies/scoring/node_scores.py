@@ -59,7 +59,7 @@ def node_scores(buoyancy: Floats) -> NDArray[np.int64]:
 
 
 def neutral_score(known: Iterable[int]) -> int:
-    """Return the score for unmeasured nodes: the median of the request's fully measured nodes, or 0 if none.
+    """Return the score for unmeasured nodes: the median score of the fully measured nodes, or 0 if none.
 
     With an even count, the lower middle score is used, so that an unmeasured node does not beat a measured one.
     """
@@ -142,8 +142,8 @@ class Standings(Mapping[str, NodeStanding]):
     """The scores, headroom and buoyancy of every node, as a mapping from node name to `NodeStanding`.
 
     The arrays have one row per node and hold NaN for unknown values. Iteration follows row order. `headroom`,
-    `filter_buoyancy` and `score_buoyancy` are as in `NodeStanding`, `scores` is `S_n` (0 where unknown), `full` and
-    `known` mark full and at least partial confidence.
+    `filter_buoyancy` and `score_buoyancy` are as in `NodeStanding`, and `scores` holds the integer node scores (0 where
+    unknown). `full` marks the nodes that are fully measured, and `known` the nodes that are at least partly measured.
     """
 
     nodes: tuple[str, ...]
@@ -175,7 +175,7 @@ class Standings(Mapping[str, NodeStanding]):
         return _standing(self.newest, self.row[node], loads)
 
     def marked(self, threshold: float) -> frozenset[str]:
-        """Return the nodes whose filter buoyancy is below a threshold, using only verified values."""
+        """Return the nodes whose filter buoyancy is below a threshold, using only values of known age."""
         return frozenset(self.nodes[at] for at in np.flatnonzero(below(self.filter_buoyancy, threshold)))
 
     @property
@@ -297,9 +297,9 @@ def _confidence(buoyancy: float | None, *, room: float | None, complete: bool) -
 class Ratings:
     """Lookup tables by node name, precomputed so that a request can look up 5,000 nodes within a millisecond.
 
-    `below` holds `B_n` of the nodes that the filter may reject. `scores` and `capped` hold `S_n` of fully and partly
-    measured nodes; a node in neither gets the neutral score. Entries may be updated in place, because a decision reads
-    each only once.
+    `below` holds the buoyancy of the nodes that the filter may reject. `scores` and `capped` hold the scores of fully
+    and of partly measured nodes, respectively; a node in neither gets the neutral score. Entries may be updated in
+    place, because a decision reads each only once.
     """
 
     below: dict[str, float] = field(default_factory=dict)
@@ -351,9 +351,9 @@ def _names(standings: Standings, mask: Flags) -> list[str]:
 
 
 def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHistory:
-    """Return one column of readings as of a later time (Unix seconds), with expired values marked stale.
+    """Return the readings of one evaluation as of a later time (Unix seconds), with expired values marked stale.
 
-    A value of unknown age is at least as old as its reading.
+    A value of unknown age counts as at least as old as the poll that read it.
     """
     elapsed = at - float(history.times[-1])
     if elapsed <= 0:
@@ -382,7 +382,7 @@ def with_last_known(latest: SignalHistory, last: SignalHistory, *, stale_after: 
 def _kept(name: str, latest: SignalHistory, before: ResourceReadings) -> ResourceReadings:
     """Return fallback readings for a resource whose queries failed.
 
-    If only the workload query failed, only its values are taken from the previous readings.
+    If only the workload query failed, only the workload values come from the previous readings.
     """
     now = latest.resources.get(name)
     failed = {query for query in latest.failures if query.partition(".")[0] == name}

@@ -95,11 +95,11 @@ def normalise(raw: Floats, anchors: Anchors) -> Floats:
 
 
 def gated(use: Floats, pressure: Floats, gate: float) -> Floats:
-    """Add pressure to usage wherever usage reaches the gate.
+    """Add pressure to usage wherever usage reaches the gate, the level at which pressure starts to count.
 
     Below the gate pressure is ignored, because on an idle node it comes from the pods' own limits. If the gate is
-    reached but pressure is missing, the result is `u`. That is only a lower bound, which the caller must mark (see
-    `pressure_lacking`).
+    reached but pressure is missing, the result is the usage alone. That is only a lower bound, which the caller must
+    mark (see `pressure_lacking`).
     """
     reached = ~below(use, gate) & np.isfinite(pressure)
     with np.errstate(over="ignore"):
@@ -286,8 +286,8 @@ def _stack(parts: list[NDArray[Kind]], shape: tuple[int, ...], kind: type[Kind])
 def coverage(saturation: Saturation, *, among: Collection[str]) -> float:
     """Return the share of the named nodes whose verified resources are all complete at the newest evaluation.
 
-    Unverified resources are ignored, as they never cause an eviction. Without nodes or verified resources the share is
-    0.
+    A resource is verified if it has an `age` query. Other resources are ignored, as they never cause an eviction.
+    Without nodes or verified resources the share is 0.
     """
     if not among or not saturation.verified.any() or not len(saturation.times):
         return 0.0

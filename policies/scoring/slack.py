@@ -1,7 +1,7 @@
 """SLO slack, its moving average, and soft limits on that average.
 
-Slack is a sample's margin to its objective, as a fraction of the objective, so one `evictBelow` suits any unit. The
-idea is the paper's; the formulas are Bayplan's (docs/design/buoyancy.md, section 1).
+Slack is a sample's margin to its objective, as a fraction of the objective, so one `evictBelow` suits any unit. For the
+origin of the idea and for Bayplan's formulas, see docs/design/buoyancy.md, section 1.
 
 An average takes `w = max(1, round(window / step))` usable samples, none older than twice the window; with fewer it is
 unknown. A small breach is therefore tolerated for a while, whereas a large one shows at once.
