@@ -225,7 +225,7 @@ class _Stages:
         """
         run, search, clock, options = self._run, self._search, self._clock, self._run.options
         if options.price is None:
-            options = replace(options, price=run.limits.total * int(run.tables.weight.max()))
+            options = replace(options, price=run.limits.total * int(run.tables.weight.max(initial=0)))
         until = clock.used() + max(clock.left() * _GREEDY, _MIN_GREEDY_SECONDS)
         self._greedy(search.where, options, until=until)
         finished = search.score if clock.used() < until else None

@@ -66,7 +66,7 @@ class SizeSearch:
         """Place more pods of a tier, or the same number with fewer moves. Higher tiers keep their placed counts."""
         search, tables = self._search, self._tables
         placed = self._placed(cluster, tier)
-        each = min(self._limits.total * int(tables.weight.max()) + 1, _MAX_WORTH)
+        each = min(self._limits.total * int(tables.weight.max(initial=0)) + 1, _MAX_WORTH)
         price = each if search.options.price is None else min(each, search.options.price)
         worth = [*[MOVE_COST * each * _HIGHER_TIER] * tier, MOVE_COST * price + 1]
         program = PatternProgram(cluster, worth=worth, wanted=[*placed[:tier].tolist(), len(cluster.pending)])
