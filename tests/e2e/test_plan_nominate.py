@@ -31,7 +31,9 @@ def test_a_planned_node_that_was_not_offered_is_asked_for_again(
 
     assert plans.told_of(plan)[0] == "Completed"
     plans.wait_on("moved", target)
-    record_property("calls_without_the_node", extender.metric("bayplan_extender_left_out_total"))
+    # A premise, not a result: where kube-scheduler's sample begins is not under the test's control.
+    left_out = wait_until(lambda: extender.metric("bayplan_extender_left_out_total"), "a sample without it", timeout=5)
+    record_property("calls_without_the_node", left_out)
     (remark,) = (one for one in extender.readyz()["remarks"] if "percentageOfNodesToScore" in one)
     assert f"did not offer {target} to {plans.scene.namespace}/moved-" in remark
 
