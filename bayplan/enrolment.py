@@ -37,7 +37,7 @@ def stop(*, kubeconfig: Path | None, namespace: str) -> None:
     Pods that are still waiting for bayplan-scheduler are recreated. Running pods are not touched. Exits with status 5
     if a pod is left waiting.
 
-    Run this command before or after you uninstall with Kustomize. `helm uninstall` runs it for you.
+    If you uninstall with Kustomize, you must also run this command, in either order. `helm uninstall` runs it for you.
     """
     wait = threading.Event().wait
     with cluster_connection(kubeconfig) as api:

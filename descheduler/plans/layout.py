@@ -414,7 +414,7 @@ class CsiAttachSlots:
 
     @property
     def capacity(self) -> list[int]:
-        """The number of volumes that each site can attach."""
+        """The maximum number of volumes that can be attached to each node."""
         return self._bound(self.most)
 
     @property
@@ -493,7 +493,7 @@ class ResourceDemand:
         )
 
     def closed_to(self, item: int) -> Iterator[Mask]:
-        """Yield the sites that are overcommitted on a resource that the item requests."""
+        """For each resource that the pod requests, yield a mask of the nodes where it is overcommitted."""
         return (sites for at, sites in self.crowded.items() if self.amounts.requests[item][at] > 0)
 
 

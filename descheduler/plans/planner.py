@@ -254,7 +254,7 @@ class PlanRun:
         return PlanningResult(outcome=str(carried.plan.phase), detail=stop_reason.reason, plan=carried.plan)
 
     def _forget(self, empty: Plan) -> None:
-        """Delete the empty plan that held pods back during a `plan.blocking` solve that found no improvement."""
+        """Delete the empty plan after a `plan.blocking` solve finds no improvement. It only kept pods waiting."""
         deps = self.deps
         if not deps.store.delete(empty):
             ended = closed(empty, PlanPhase.ABORTED, "nothing better was found", at=deps.reader.now())

@@ -243,9 +243,9 @@ class Signals(Section):
     stale_after: Seconds = Field(
         default=60.0,
         gt=0,
-        description="A value whose newest sample is older than this is stale and causes no refusal or eviction. At "
-        "least `step`. Default 1m, which tolerates three lost scrapes; it grows with `$rateWindow` unless "
-        "`pinned`.",
+        description="A value whose newest sample is older than this is stale and causes no refusal or eviction. Must "
+        "be at least `step`. Default 1m, which tolerates three missed scrapes. With slower scrapes the default grows "
+        "with `$rateWindow`, unless `pinned` lists it.",
     )
     pinned: tuple[Literal["staleAfter", "rateWindow", "descheduleAfter"], ...] = Field(
         default=(),

@@ -250,7 +250,7 @@ def _waits(uid: str, cluster: Cluster) -> bool:
 class _MoveGraph:
     """A graph of a plan's outstanding moves, used to find which evictions a placement depends on.
 
-    It is indexed by source node for speed: choosing which of 200 places to keep can call `price` 40,000 times.
+    Moves are indexed by source node, since `price` may be called 40,000 times for a plan with 200 reservations.
     """
 
     standing: Sequence[PlanEntry]

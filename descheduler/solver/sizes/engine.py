@@ -63,7 +63,7 @@ class SizeSearch:
             self._tier(cluster, tier, until if last else until - (until - clock.used()) / 3)
 
     def _tier(self, cluster: SizedCluster, tier: int, until: float) -> None:
-        """Place more pods of a tier, or the same number with fewer moves. Higher tiers keep their placed counts."""
+        """Place more pods of a tier, or as many with fewer moves, without losing any of a more important tier."""
         search, tables = self._search, self._tables
         placed = self._placed(cluster, tier)
         each = min(self._limits.total * int(tables.weight.max(initial=0)) + 1, _MAX_WORTH)
