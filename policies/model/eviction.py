@@ -220,7 +220,7 @@ class Eviction(Section):
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
         description="Evictions allowed per rolling window; all limits apply at once. Your list replaces the whole "
-        "default. The defaults are low, as a move takes minutes to show its effect.",
+        "default. Default limits are low, as a move takes minutes to show its effect.",
     )
     victims_per_node: int = Field(
         default=1,

@@ -39,7 +39,7 @@ class PlanEviction(Section):
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
         description="Evictions allowed per rolling window, counting single evictions too. Your list replaces the "
-        "whole default. The defaults are higher than for single evictions, because a plan is checked as a whole.",
+        "whole default. Default limits are higher than for single evictions, as a plan is checked as a whole.",
     )
     victims_per_workload: CountOrAny = Field(
         default=1,

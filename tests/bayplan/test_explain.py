@@ -106,7 +106,7 @@ def test_steering_is_read_from_the_saved_ledger(saved):
     record = make_record(
         node="n3", state=RecordState.ACCEPTED, controller=WorkloadRef("ReplicaSet", "default", "web-rs")
     )
-    assert "after the eviction from n3: n3" in explain("workload", "default/web", *saved(records=(record,)))
+    assert "steering.avoidSource expires for n3: n3" in explain("workload", "default/web", *saved(records=(record,)))
 
 
 def test_a_snapshot_shows_the_node_whose_room_is_kept(saved, tmp_path):

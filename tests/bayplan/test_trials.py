@@ -98,7 +98,7 @@ def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
         ("simulate hotnode", Exit.USAGE, "the shipped scenarios are fragmentation, hot-node"),
         ("simulate new.yaml", Exit.BAD_POLICY, "kind: expected 'Scenario', got 'Policy' (a string)"),
         ("replay new.yaml --policy new.yaml", Exit.BAD_SNAPSHOT, "neither a recording (no header line)"),
-        ("record r.jsonl --watch 25h", Exit.USAGE, "1d at most"),
+        ("record r.jsonl --watch 25h", Exit.USAGE, "must not exceed 1d"),
         ("simulate hot-node --policy cautious", Exit.USAGE, "bayplan policy preset cautious > cautious.yaml"),
         ("simulate --policy new.yaml", Exit.OK, "nothing was run"),
         ("simulate hot-node --compare new.yaml --html new.yaml", Exit.USAGE, "would be overwritten"),

@@ -197,7 +197,7 @@ def test_a_protected_namespace_is_not_enrolled():
         shop.deploy("web", None, uses=0.1)
 
         assert schedulers(shop, "web") == ["default-scheduler"]
-        assert "no namespace that may be enrolled" in switch(shop)["status"]["message"]
+        assert "no namespace eligible for enrolment" in switch(shop)["status"]["message"]
 
 
 def test_a_policy_without_enrolment_makes_no_call_for_it():

@@ -175,7 +175,7 @@ def test_first_plan_makes_the_slot(keeper: SlotKeeper) -> None:
 def test_plan_of_somebody_else_is_not_pushed_out(server: ApiServer, clock: ManualClock, keeper: SlotKeeper) -> None:
     keeper.take(PLAN)
 
-    with pytest.raises(SlotTaken, match="holds the plan plan-1 of a"):
+    with pytest.raises(SlotTaken, match="holds plan plan-1, owned by a"):
         other(server, clock).take(Plan(name="plan-2", uid="u2"))
 
 

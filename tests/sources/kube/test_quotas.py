@@ -26,7 +26,7 @@ def shortfall(key, used, hard, **spec):
 )
 def test_pod_needs_room_in_each_resource(key, used, enough, short):
     assert shortfall(key, used, enough) is None
-    assert shortfall(key, used, short).endswith(f"{key} {used} of {short} used")
+    assert shortfall(key, used, short).endswith(f"{key} is at {used} of {short}")
 
 
 @pytest.mark.parametrize("key", ["services", "count/secrets", "requests.storage", "limits.memory"])

@@ -82,7 +82,7 @@ def test_heat_that_grows_old_during_the_solve_relieves_nobody() -> None:
 
     assert result is not None
     assert (result.outcome, site.evictions()) == ("Aborted", [])
-    assert "more than 60 s ago" in result.detail
+    assert "more than 60 s old" in result.detail
 
 
 def test_heat_that_grows_old_between_two_evictions_lets_the_second_stay() -> None:

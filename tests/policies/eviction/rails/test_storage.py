@@ -164,7 +164,7 @@ def test_a_mount_path_is_absolute_with_stars_for_whole_segments(path):
 
 
 def test_an_entry_without_a_condition_is_rejected():
-    with pytest.raises(PolicyErrors, match="expected paths, names or ownerKinds"):
+    with pytest.raises(PolicyErrors, match="expected at least one of paths, names or ownerKinds"):
         discarding("matching: [{paths: []}]")
 
 
