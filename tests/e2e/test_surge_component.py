@@ -48,6 +48,8 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
     admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
     wait_until(lambda: [pod for pod in admin.items(PODS) if pod["status"]["phase"] == "Running"], "the pod")
     (pod,) = admin.items(PODS)
+    # Replacements stay unbound, so the ReplicaSet deletes them first; of two Ready pods it may delete either.
+    cluster.kubectl("cordon", pod["spec"]["nodeName"])
     path, labels = f"{PODS}/{pod['metadata']['name']}", pod["metadata"]["labels"]
     owner = pod["metadata"]["ownerReferences"][0] | {"controller": False}
     detach = {
