@@ -173,8 +173,12 @@ def test_watch_that_cannot_be_trusted_is_told(scene: Scene) -> None:
         first = look()
         scene.site.server.faults.add(Fail(Failure(500, "InternalError", "no")), times=float("inf"))
         scene.site.server.end_watches()
-        scene.site.clock.advance(200)
-        eventually(lambda: cluster.PODS in look().unreadable)
+
+        def is_distrusted() -> bool:
+            scene.site.clock.advance(200)  # each time, as the watch's thread may notice its end only after a step
+            return cluster.PODS in look().unreadable
+
+        eventually(is_distrusted)
 
         assert look() is not first
         assert "could not be read: pods" in progress(scene.plan, look()).missing
