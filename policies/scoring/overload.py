@@ -1,0 +1,147 @@
+"""Expected overload of nodes for one additive resource, and how moves, swaps and new pods change it.
+
+Use is given as rows of scenarios (see `expected_use`) in the resource's own unit, such as cores. Overload, gains and
+prices are shares of a node. These functions know nothing of rails or feasibility: callers pass what is allowed.
+"""
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Final, NamedTuple
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.scoring.node_scores import HIGHEST_SCORE
+from policies.scoring.resource_scores import Flags
+from policies.values.signals import Floats
+
+PRICE_WINDOW: Final = 86400.0  # seconds for which a move makes later ones dearer
+# A node loses a point for each of these shares of the candidate nodes that are a safer place for the pod.
+_RANK_STEPS: Final = (0.0, 0.1, 0.25, 0.5)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RiskModel:
+    """The constants that turn use into overload, and overload into a decision.
+
+    Use above `limit` is overload. `error` is the scale of the forecast's error, so a node just below the limit carries
+    some risk too. A move must remove `price` of expected overload, and as much again for each `doubling` moves per pod
+    within `PRICE_WINDOW`.
+    """
+
+    limit: float = 0.9
+    error: float = 0.04
+    price: float = 0.004
+    doubling: float = 0.05
+
+
+def expected_overload(load: Floats, model: RiskModel) -> Floats:
+    """Return the mean load above the limit, over the scenarios on the last axis. Load is a share of the node.
+
+    The formula is `mean(error * ln(1 + exp((load - limit) / error)))`, a smooth `max(0, load - limit)`.
+    """
+    over = (load - model.limit) / model.error
+    smooth = np.maximum(over, 0.0) + np.log1p(np.exp(-np.abs(over)))
+    return np.asarray(model.error * smooth.mean(axis=-1))
+
+
+@dataclass(frozen=True, kw_only=True, eq=False)
+class NodeLoads:
+    """The expected use of one resource on some nodes. Build a new one after a pod has moved.
+
+    `use` has a row of scenarios per node, and `capacity` is each node's capacity in the same unit. The row of an
+    unmeasured node is NaN, and no pod is ever sent there.
+    """
+
+    use: Floats
+    capacity: Floats
+    model: RiskModel = RiskModel()
+
+    @cached_property
+    def load(self) -> Floats:
+        """The expected use as a share of each node."""
+        return self.use / self.capacity[:, None]
+
+    @cached_property
+    def overload(self) -> Floats:
+        """The expected overload of each node."""
+        return expected_overload(self.load, self.model)
+
+
+def move_price(model: RiskModel, *, recent_moves: float, pods: int) -> float:
+    """Return the expected overload that moving a pod of cost 1 must remove, given the moves within `PRICE_WINDOW`."""
+    return model.price * (1.0 + recent_moves / (max(pods, 1) * model.doubling))
+
+
+def is_cluster_overloaded(nodes: NodeLoads) -> bool:
+    """Return whether the measured nodes would be over the limit now even if their use were spread evenly."""
+    known = np.isfinite(nodes.load[:, 0])
+    return bool(nodes.use[known, 0].sum() > nodes.model.limit * nodes.capacity[known].sum())
+
+
+def relief(nodes: NodeLoads, source: int, use: Floats) -> Floats:
+    """Return how far the expected overload of the node `source` falls without each row of `use`."""
+    after = expected_overload(nodes.load[source] - use / nodes.capacity[source], nodes.model)
+    return np.asarray(nodes.overload[source] - after)
+
+
+def added_overload(nodes: NodeLoads, use: Floats) -> Floats:
+    """Return how far each node's expected overload rises with a pod: one value per node for each row of `use`."""
+    after = nodes.load + use[..., None, :] / nodes.capacity[:, None]
+    return expected_overload(after, nodes.model) - nodes.overload
+
+
+def move_gains(nodes: NodeLoads, source: int, use: Floats) -> Floats:
+    """Return the fall in expected overload on both nodes, for each pod of `source` (rows) and destination (columns).
+
+    The gain is minus infinity for the source itself, for unmeasured nodes, and for nodes that the pod would take over
+    the limit right now: a move must not pass the overload on.
+    """
+    gains = relief(nodes, source, use)[:, None] - added_overload(nodes, use)
+    stays_cool = nodes.load[:, 0] + use[:, :1] / nodes.capacity <= nodes.model.limit
+    stays_cool[:, source] = False
+    return np.where(stays_cool & np.isfinite(gains), gains, -np.inf)
+
+
+def swap_gains(
+    nodes: NodeLoads, source: int, use: Floats, *, partner_use: Floats, partner_nodes: NDArray[np.intp]
+) -> Floats:
+    """Return the fall in expected overload on both nodes, for each pod of `source` (rows) and partner (columns).
+
+    The two pods trade places. The gain is minus infinity in the same cases as in `move_gains`.
+    """
+    shift = use[:, None, :] - partner_use
+    there = nodes.load[partner_nodes] + shift / nodes.capacity[partner_nodes, None]
+    gains = relief(nodes, source, shift) + nodes.overload[partner_nodes] - expected_overload(there, nodes.model)
+    stays_cool = (there[..., 0] <= nodes.model.limit) & (partner_nodes != source)
+    return np.where(stays_cool & np.isfinite(gains), gains, -np.inf)
+
+
+class Choice(NamedTuple):
+    """The best entry of a table of gains: the pod's row, the destination's or partner's column, and the gain."""
+
+    pod: int
+    target: int
+    gain: float
+
+
+def best_choice(gains: Floats, *, prices: Floats | float, allowed: Flags | bool = True) -> Choice | None:
+    """Return the allowed move or swap whose gain exceeds its price by the most, or None if none pays.
+
+    `prices` and `allowed` broadcast against `gains`. A price is `move_price` times the cost of the pods that move.
+    """
+    net = np.where(allowed, gains - prices, -np.inf)
+    if not net.size or not net.max() > 0:
+        return None
+    pod, target = np.unravel_index(net.argmax(), net.shape)
+    return Choice(int(pod), int(target), float(gains[pod, target]))
+
+
+def placement_scores(added: Floats) -> NDArray[np.int64]:
+    """Return a score from 0 to 4 for each candidate node, by the rank of the overload that a new pod adds there.
+
+    The safest nodes get 4, the rest of the best tenth 3, of the best quarter 2 and of the better half 1. Equal values
+    get equal scores.
+    """
+    safer = np.searchsorted(np.sort(added), added) / max(len(added), 1)
+    return HIGHEST_SCORE - np.searchsorted(_RANK_STEPS, safer).astype(np.int64)
