@@ -14,7 +14,7 @@ from policies.enrolment import scheduler_by_enrolment
 from policies.model.scheduler_profiles import SchedulerProfile
 from policies.model.scope import Scheduler
 from policies.values.cluster import BUILT_IN, Cluster
-from policies.values.pods import DEFAULT_SCHEDULER, Constraints, Owner, Pod, Toleration, live_pods
+from policies.values.pods import DEFAULT_SCHEDULER, Constraints, Owner, Pod, Preferences, Toleration, live_pods
 from policies.values.resources import (
     PODS,
     ContainerRequests,
@@ -49,7 +49,9 @@ def expected_replacement(pod: Pod, template: PodTemplate | None) -> Pod:
         return pod
     requests = _requests(pod.requests, pod.request_parts, template.request_parts)
     admitted = pod.as_created and not template.edited
-    constraints = _constraints(pod.constraints, template.constraints, requests, admitted=admitted)
+    constraints = _constraints(
+        pod.constraints, template.constraints, requests, admitted=admitted, edited=template.edited
+    )
     labels = pod.labels if template.labels.items() <= pod.labels.items() else {**pod.labels, **template.labels}
     scheduler = replacement_scheduler(pod, template)
     claims = _union(pod.claims, template.claims) if template.edited else pod.claims
@@ -116,7 +118,9 @@ def _requests(held: Resources, running: RequestParts, template: RequestParts) ->
 
 
 @lru_cache(_CACHE_SIZE)
-def _constraints(running: Constraints, template: Constraints, requests: Resources, *, admitted: bool) -> Constraints:
+def _constraints(
+    running: Constraints, template: Constraints, requests: Resources, *, admitted: bool, edited: bool = False
+) -> Constraints:
     """Merge the scheduling constraints of a running pod and its template.
 
     `admitted` means that any differences come from admission. Otherwise, extra tolerations may have been added by hand,
@@ -135,7 +139,19 @@ def _constraints(running: Constraints, template: Constraints, requests: Resource
         spread=_union(running.spread, template.spread),
         host_ports=_union(running.host_ports, template.host_ports),
         node_features=_union(running.node_features, template.node_features),
+        preferences=template.preferences if edited else _preferences(running.preferences, template.preferences),
     )
+
+
+def _preferences(running: Preferences | None, template: Preferences | None) -> Preferences | None:
+    """Return a running pod's preferences, which include those from admission, as its replacement will have them.
+
+    A term that names a node and is not in the template was meant for this pod alone.
+    """
+    if running is None:
+        return template
+    shared = () if template is None else template.nodes
+    return replace(running, nodes=tuple(one for one in running.nodes if not one[1].fields or one in shared))
 
 
 def _is_standard(toleration: Toleration, requests: Resources) -> bool:

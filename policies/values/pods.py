@@ -136,7 +136,7 @@ class Toleration:
 
 @dataclass(frozen=True, slots=True)
 class PodTerm:
-    """A required pod affinity or anti-affinity term.
+    """A pod affinity or anti-affinity term.
 
     A `selector` of None matches no pod. If the term has neither namespaces nor a namespace selector, the decoder puts
     the pod's own namespace in `namespaces`. An empty `namespace_selector` matches all namespaces.
@@ -150,7 +150,7 @@ class PodTerm:
 
 @dataclass(frozen=True, slots=True)
 class SpreadConstraint:
-    """A `topologySpreadConstraints` entry with `whenUnsatisfiable: DoNotSchedule`; soft ones are not kept."""
+    """A `topologySpreadConstraints` entry. Hard ones are kept in `Constraints`, and soft ones in `Preferences`."""
 
     topology_key: str
     max_skew: int
@@ -175,12 +175,26 @@ class HostPort:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Preferences:
+    """A pod's soft scheduling constraints, which change the scores of nodes but rule none out.
+
+    `nodes` holds the preferred node affinity terms, and `pods` the preferred pod affinity and anti-affinity terms, each
+    with its weight. Anti-affinity has negative weights. `spread` holds the `ScheduleAnyway` constraints.
+    """
+
+    nodes: tuple[tuple[int, NodeSelectorTerm], ...] = ()
+    pods: tuple[tuple[int, PodTerm], ...] = ()
+    spread: tuple[SpreadConstraint, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Constraints:
-    """A pod's hard scheduling constraints. Pods from the same template share one instance.
+    """A pod's scheduling constraints. Pods from the same template share one instance.
 
     `node_terms` is None if there is no required node affinity, whereas an empty tuple matches no node. `node_features`
     are the features that a node must declare to run the pod. `added_node_terms` come from the scheduler's profile. They
-    apply in addition to `node_terms`, but do not restrict the nodes that a spread constraint counts.
+    apply in addition to `node_terms`, but do not restrict the nodes that a spread constraint counts. All of these
+    are hard constraints. The soft ones are in `preferences`, which is None if there are none.
     """
 
     node_selector: tuple[tuple[str, str], ...] = ()
@@ -192,6 +206,7 @@ class Constraints:
     host_ports: tuple[HostPort, ...] = ()
     node_features: tuple[str, ...] = ()
     added_node_terms: tuple[NodeSelectorTerm, ...] | None = None
+    preferences: Preferences | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

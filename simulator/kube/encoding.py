@@ -5,7 +5,17 @@ from typing import Final
 
 from policies.values import pods
 from policies.values.cluster import Cluster, Node
-from policies.values.pods import Constraints, Group, HostPort, Owner, Pod, PodTerm, SpreadConstraint, Toleration
+from policies.values.pods import (
+    Constraints,
+    Group,
+    HostPort,
+    Owner,
+    Pod,
+    PodTerm,
+    Preferences,
+    SpreadConstraint,
+    Toleration,
+)
 from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, StorageClass, Volume
@@ -125,7 +135,9 @@ def _pod_spec(pod: Pod) -> Raw:
         "volumes": [*_pod_volumes(pod)],
         **_placement(pod.constraints),
     }
-    if pod.soft_spread:  # the terms are unknown, but any constraint disables the scheduler's defaults
+    if pod.constraints.preferences is not None:
+        _add_preferences(spec, pod.constraints.preferences)
+    elif pod.soft_spread:  # an older snapshot lacks the terms, but any constraint disables the scheduler's defaults
         soft = {"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}
         spec["topologySpreadConstraints"].append(soft)
     if "UserNamespacesHostNetworkSupport" in pod.constraints.node_features:
@@ -186,6 +198,20 @@ def _placement(limits: Constraints) -> Raw:
     spec["tolerations"] = [_toleration(toleration) for toleration in limits.tolerations]
     spec["topologySpreadConstraints"] = [_spread(constraint) for constraint in limits.spread]
     return spec
+
+
+def _add_preferences(spec: Raw, preferences: Preferences) -> None:
+    def prefer(kind: str, term: Raw) -> None:
+        terms = spec["affinity"].setdefault(kind, {})
+        terms.setdefault("preferredDuringSchedulingIgnoredDuringExecution", []).append(term)
+
+    for weight, node_term in preferences.nodes:
+        prefer("nodeAffinity", {"weight": weight, "preference": _node_term(node_term)})
+    for weight, term in preferences.pods:
+        kind = "podAffinity" if weight > 0 else "podAntiAffinity"
+        prefer(kind, {"weight": abs(weight), "podAffinityTerm": _pod_term(term)})
+    soft = (_spread(one) | {"whenUnsatisfiable": "ScheduleAnyway"} for one in preferences.spread)
+    spec["topologySpreadConstraints"] += soft
 
 
 def _node_term(term: NodeSelectorTerm) -> Raw:

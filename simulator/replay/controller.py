@@ -168,12 +168,11 @@ class ReplayController:
     def _put(self, uid: str, pod: Pod, writer: Writer) -> None:
         raw = encode_pod(replace(pod, terminating=False), now=writer.clock.now())
         if pod.node is None and pod.uid in self._recorded_nodes:
-            # Soft constraints and tie-breaks are not recorded, so prefer the recorded node. Filters and the extender
-            # can still overrule it.
+            # Tie-breaks are not recorded, so prefer the recorded node. Filters and the extender can still overrule it.
             term = {"key": "metadata.name", "operator": "In", "values": [self._recorded_nodes[pod.uid]]}
-            preferred = [{"weight": 100, "preference": {"matchFields": [term]}}]
             affinity = raw["spec"]["affinity"].setdefault("nodeAffinity", {})
-            affinity["preferredDuringSchedulingIgnoredDuringExecution"] = preferred
+            preferred = affinity.setdefault("preferredDuringSchedulingIgnoredDuringExecution", [])
+            preferred.append({"weight": 100, "preference": {"matchFields": [term]}})
         self._origins[pod.uid] = uid
         self._counterparts[uid] = writer.put(raw, PODS)
         if pod.terminating:

@@ -1,4 +1,4 @@
-"""Decode pods, including their effective resource requests and hard scheduling constraints.
+"""Decode pods, including their effective resource requests and scheduling constraints.
 
 The descheduler decodes pods in full. The extender, which holds up to 150,000 pods, uses a lean form with fewer fields.
 
@@ -24,6 +24,7 @@ from policies.values.pods import (
     Phase,
     Pod,
     PodTerm,
+    Preferences,
     SpreadConstraint,
     Toleration,
     relevant_annotations,
@@ -61,6 +62,7 @@ _ONE_SLOT: Final = Resources({PODS: 1})
 _POD_LEVEL: Final = ("cpu", "memory", "hugepages-")  # the resources that pod-level requests may name
 _Raw = Mapping[str, Any]
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
+_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 _MIRROR: Final = "kubernetes.io/config.mirror"
 _CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
 _LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
@@ -190,9 +192,7 @@ _REQUESTS: Final = DecodeCache(_total_requests)
 
 
 def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) -> Constraints:
-    """Return the pod's required scheduling constraints.
-
-    Preferred terms are ignored because they never rule out a node. Identical pods share the result.
+    """Return the pod's scheduling constraints. Identical pods share the result.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: a part is malformed.
@@ -222,9 +222,10 @@ def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
         KeyError, TypeError, ValueError, AttributeError: a part is malformed.
     """
     anti, ports = (spec.get("affinity") or {}).get("podAntiAffinity"), _host_ports(spec)
-    if not ports and not (anti and anti.get(_REQUIRED)):
+    terms = anti and anti.get(_REQUIRED)
+    if not ports and not terms:
         return UNCONSTRAINED
-    return _CONSTRAINTS.of(None, None, [{"podAntiAffinity": anti}, namespace], [None, None], ports, [])
+    return _CONSTRAINTS.of(None, None, [{"podAntiAffinity": {_REQUIRED: terms}}, namespace], [None, None], ports, [])
 
 
 def _host_ports(spec: _Raw) -> list[_Raw]:
@@ -277,7 +278,28 @@ def _decode_constraints(
         ),
         host_ports=tuple(_host_port(one) for one in ports),
         node_features=tuple(features),
+        preferences=_preferences(affinity, namespace, spread_for[0] or (), spread_for[1] or {}),
     )
+
+
+def _preferences(
+    affinity: _Raw, namespace: str, spread: Iterable[_Raw], labels: Mapping[str, str]
+) -> Preferences | None:
+    def preferred(kind: str) -> Iterable[_Raw]:
+        return (affinity.get(kind) or {}).get(_PREFERRED) or ()
+
+    nodes = tuple(
+        (int(one["weight"]), term)
+        for one in preferred("nodeAffinity")
+        for term in node_terms({"nodeSelectorTerms": [one.get("preference") or {}]}) or ()
+    )
+    pods = tuple(
+        (sign * int(one["weight"]), _pod_term(one["podAffinityTerm"], namespace))
+        for kind, sign in (("podAffinity", 1), ("podAntiAffinity", -1))
+        for one in preferred(kind)
+    )
+    soft = tuple(_spread(one, labels) for one in spread if one.get("whenUnsatisfiable") != "DoNotSchedule")
+    return Preferences(nodes=nodes, pods=pods, spread=soft) if nodes or pods or soft else None
 
 
 def _toleration(raw: _Raw) -> Toleration:

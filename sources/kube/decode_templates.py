@@ -12,6 +12,7 @@ from sources.kube.decode_pods import has_soft_spread, pod_constraints
 _Raw = Mapping[str, Any]
 _EMPTY: Final[_Raw] = {}
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
+_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 _LABEL_KEYS: Final = (("matchLabelKeys", "In"), ("mismatchLabelKeys", "NotIn"))
 
 
@@ -87,8 +88,13 @@ def _as_in_pod(spec: _Raw, labels: Mapping[str, str]) -> _Raw:
         spec = {**spec, **lists}
     for name in ("podAffinity", "podAntiAffinity"):
         affinity = spec.get("affinity") or _EMPTY
-        if terms := (affinity.get(name) or _EMPTY).get(_REQUIRED):
-            spec = {**spec, "affinity": {**affinity, name: {_REQUIRED: [_narrowed(term, labels) for term in terms]}}}
+        if terms := affinity.get(name):
+            required = [_narrowed(term, labels) for term in terms.get(_REQUIRED) or ()]
+            preferred = [
+                {**one, "podAffinityTerm": _narrowed(one["podAffinityTerm"], labels)}
+                for one in terms.get(_PREFERRED) or ()
+            ]
+            spec = {**spec, "affinity": {**affinity, name: {_REQUIRED: required, _PREFERRED: preferred}}}
     return spec
 
 

@@ -235,10 +235,31 @@ def spread(**more: Any) -> dict[str, Any]:
     return {"topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule", "labelSelector": WEB} | more
 
 
-def test_hard_spread_is_kept_and_soft_spread_is_not() -> None:
-    found = constraints(topologySpreadConstraints=[spread(), spread(whenUnsatisfiable="ScheduleAnyway")])
+def test_hard_and_soft_spread_are_kept_apart() -> None:
+    found = constraints(topologySpreadConstraints=[spread(), spread(whenUnsatisfiable="ScheduleAnyway", maxSkew=2)])
 
     assert found.spread == (SpreadConstraint("zone", 1, IS_WEB),)
+    assert found.preferences.spread == (SpreadConstraint("zone", 2, IS_WEB),)
+
+
+def test_preferred_terms_keep_their_weights_and_anti_affinity_counts_against() -> None:
+    preferred, term = "preferredDuringSchedulingIgnoredDuringExecution", {"topologyKey": "zone", "labelSelector": WEB}
+    fast = {"matchExpressions": [{"key": "fast", "operator": "Exists"}]}
+    affinity = {
+        "nodeAffinity": {preferred: [{"weight": 7, "preference": fast}]},
+        "podAffinity": {preferred: [{"weight": 20, "podAffinityTerm": term}]},
+        "podAntiAffinity": {preferred: [{"weight": 100, "podAffinityTerm": term}]},
+    }
+
+    found = constraints(affinity=affinity)
+
+    assert [(weight, one.matches({"fast": ""}, "n1")) for weight, one in found.preferences.nodes] == [(7, True)]
+    assert [(weight, one.selector) for weight, one in found.preferences.pods] == [(20, IS_WEB), (-100, IS_WEB)]
+    assert (found.node_terms, found.affinity, found.anti_affinity) == (None, (), ())
+
+
+def test_pod_without_soft_constraints_has_no_preferences() -> None:
+    assert constraints(topologySpreadConstraints=[spread()]).preferences is None
 
 
 def test_spread_policies_and_domains() -> None:
