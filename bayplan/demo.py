@@ -19,7 +19,7 @@ from rich.table import Table
 from rich.text import Text
 
 from bayplan.common import Exit, NotInstalled, console, html_option, in_writable_folder, stop_on_signals
-from bayplan.policy import preset_text
+from policies.model.presets import preset_text
 from simulator.page import PageRecorder, write_page
 from simulator.story import scenario
 from simulator.story.assertions import ScenarioAssertion

@@ -1,9 +1,8 @@
 """`bayplan policy`: check a policy, print a shipped preset or the schema. Only `check --live` needs a cluster."""
 
 import json
-from importlib import resources
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import Any, Final, NoReturn
 
 import click
 from pydantic import ValidationError
@@ -11,38 +10,18 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from bayplan.common import BadPolicy, Exit, console, live_kubeconfig_option, output_option
+from policies.model.differences import changed_settings
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
-from policies.model.loading import LoadedPolicy, load, policy_to_dict
+from policies.model.loading import LoadedPolicy, dump, load_preset, policy_to_dict
 from policies.model.policy import Policy
-from policies.model.reference import json_schema
+from policies.model.presets import preset_names, preset_text
+from policies.model.reference import default_text, json_schema
 from policies.model.signals import Prometheus
 from sources.policy_file import read_policy
 
-_PRESETS_FOLDER = resources.files("policies") / "presets"
-
-
-def preset_names() -> tuple[str, ...]:
-    """Return the names of all presets."""
-    files = (entry.name for entry in _PRESETS_FOLDER.iterdir())
-    return tuple(sorted(name.removesuffix(".yaml") for name in files if name.endswith(".yaml")))
-
-
-def preset_text(name: str) -> str:
-    """Return a preset as it was written, comments included.
-
-    Raises:
-        KeyError: there is no such preset; the message lists the available ones.
-    """
-    if name not in preset_names():
-        raise KeyError(f"no preset {name!r}; expected one of {', '.join(preset_names())}")
-    return (_PRESETS_FOLDER / f"{name}.yaml").read_text(encoding="utf-8")
-
-
-def load_preset(name: str) -> LoadedPolicy:
-    """Return a preset as a policy."""
-    return load(preset_text(name), file=f"{name}.yaml")
+_LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
 
 
 @click.group()
@@ -53,6 +32,7 @@ def policy() -> None:
 @policy.command()
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path), required=False)
 @click.option("--preset", "preset_name", help="Check a built-in preset instead of a file.")
+@click.option("--effective", is_flag=True, help="Print the whole policy, with preset and defaults, as YAML.")
 @click.option(
     "--live",
     is_flag=True,
@@ -62,16 +42,17 @@ def policy() -> None:
 @click.option("--prometheus-url", metavar="URL", help="With --live, query this URL instead of signals.prometheus.url.")
 @live_kubeconfig_option
 @output_option
-def check(  # one for each option
+def check(  # noqa: PLR0913  # one for each option
     file: Path | None,
     preset_name: str | None,
     output: str,
     *,
+    effective: bool = False,
     live: bool = False,
     prometheus_url: str | None = None,
     kubeconfig: Path | None = None,
 ) -> None:
-    """Validate a policy and summarize its settings.
+    """Validate a policy, and show its main settings and how it differs from its preset.
 
     Prints each error and warning with its line and field path. Exits with status 0 if the policy is valid, even with
     warnings, and 3 if it is not. With --live, exits with 7 if no signal can be read, and 8 if some are unusable.
@@ -80,6 +61,8 @@ def check(  # one for each option
         raise click.UsageError("expected either FILE or --preset NAME")
     if prometheus_url is not None and not live:
         raise click.UsageError("--prometheus-url needs --live")
+    if effective and live:
+        raise click.UsageError("expected either --effective or --live")
     try:
         loaded = read_policy(file) if file is not None else _preset(str(preset_name))
     except PolicyErrors as errors:
@@ -92,7 +75,9 @@ def check(  # one for each option
         else with_prometheus(loaded.policy, url=checked_prometheus_url(prometheus_url))
     )
     fields = {"valid": True, "errors": []} | _as_json(loaded)
-    if output != "json":
+    if output != "json" and effective:
+        click.echo(dump(loaded.policy), nl=False)
+    elif output != "json":
         _print_tables(loaded, str(file or preset_name))
     if live:
         _check_live(probed, kubeconfig, fields=fields if output == "json" else None, direct=prometheus_url is not None)
@@ -141,7 +126,7 @@ def schema() -> None:
 def preset(name: str | None) -> None:
     """Print the preset NAME, or list all presets.
 
-    The output includes comments and is a good starting point for your own policy.
+    To use one, write `preset: NAME` in your policy, followed by what differs.
     """
     if name is None:
         click.echo("\n".join(preset_names()))
@@ -173,7 +158,15 @@ def _problem(problem: PolicyProblem) -> dict[str, Any]:
 
 def _as_json(loaded: LoadedPolicy) -> dict[str, Any]:
     warnings = [_problem(warning) for warning in loaded.warnings]
-    return {"hash": loaded.hash, "warnings": warnings, "policy": policy_to_dict(loaded.policy)}
+    fields = {"hash": loaded.hash, "warnings": warnings, "policy": policy_to_dict(loaded.policy)}
+    if loaded.preset is None:
+        return fields
+    differences = [{"path": path, "preset": old, "value": new} for path, (old, new) in _differences(loaded).items()]
+    return fields | {"preset": loaded.preset, "differences": differences}
+
+
+def _differences(loaded: LoadedPolicy) -> dict[str, tuple[object, object]]:
+    return changed_settings(load_preset(str(loaded.preset)).policy, loaded.policy)
 
 
 def _print_json(value: dict[str, Any]) -> None:
@@ -184,8 +177,26 @@ def _print_tables(loaded: LoadedPolicy, name: str) -> None:
     wide = console()
     wide.print(f"{name} is valid, hash {loaded.hash}", markup=False)
     wide.print(_overview(loaded.policy))
+    if loaded.preset is not None:
+        wide.print(_differences_table(loaded))
     if loaded.warnings:
         wide.print(_warnings(loaded.warnings))
+
+
+def _differences_table(loaded: LoadedPolicy) -> Table | str:
+    differences = _differences(loaded)
+    if not differences:
+        return f"It does not differ from the preset {loaded.preset}."
+    columns = (Column(name, overflow="fold") for name in ("setting", str(loaded.preset), "this policy"))
+    table = Table(*columns, title="Differences from the preset")
+    for path, values in differences.items():
+        table.add_row(Text(path), *(Text(_value_text(value)) for value in values))
+    return table
+
+
+def _value_text(value: object) -> str:
+    text = "not set" if value is None else default_text(value)
+    return text if len(text) <= _LONGEST_VALUE else f"{text[:_LONGEST_VALUE]}…"
 
 
 def _plans(policy_: Policy) -> str:

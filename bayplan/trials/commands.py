@@ -28,10 +28,10 @@ from bayplan.common import (
     set_up_logging,
     stop_on_signals,
 )
-from bayplan.policy import load_preset, preset_names
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict
-from policies.model.loading import dump
+from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
+from policies.model.presets import preset_names
 from simulator.page import PageRecorder, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes
 from simulator.scenarios.model import read_scenario, shipped_scenarios
@@ -44,14 +44,17 @@ from sources.snapshots.reading import SnapshotErrors
 
 
 class _PolicyPath(click.Path):
-    """A path to a policy file. If a preset's name is given instead, the error explains how to save it as a file."""
+    """A path to a policy file, or the name of a preset."""
 
     def convert(
         self, value: str | os.PathLike[str], param: click.Parameter | None, ctx: click.Context | None
     ) -> str | bytes | os.PathLike[str]:
-        if value in preset_names() and not os.path.lexists(value):
-            self.fail(f"{value} is a preset; save it with `bayplan policy preset {value} > {value}.yaml`", param, ctx)
-        return super().convert(value, param, ctx)
+        return Path(value) if _is_preset(value) else super().convert(value, param, ctx)
+
+
+def _is_preset(name: str | os.PathLike[str]) -> bool:
+    """Return whether an option names a preset. A file of the same name goes first."""
+    return os.fspath(name) in preset_names() and not Path(name).is_file()
 
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -73,7 +76,7 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 @click.command()
 @click.argument("scenario", required=False)
 @click.option(
-    "--policy", type=_POLICY, help=f"Policy file. Default: the preset {PRESET}, in enforce mode with plans enabled."
+    "--policy", type=_POLICY, help=f"Policy file or preset. Default: {PRESET}, in enforce mode with plans enabled."
 )
 @_compare_option
 @_enforce_option
@@ -121,7 +124,9 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 
 @click.command()
 @click.argument("file", type=_FILE)
-@click.option("--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="Policy file.")
+@click.option(
+    "--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="Policy file or preset."
+)
 @_compare_option
 @_enforce_option
 @_seed_option
@@ -171,7 +176,7 @@ def _scenario_path(name: str) -> Path:
 
 def _named_policy(path: Path, *, enforce: bool) -> tuple[str, Policy]:
     with exit_on_bad_policy():
-        policy = read_policy(path).policy
+        policy = (load_preset(str(path)) if _is_preset(path) else read_policy(path)).policy
     return str(path), _enforcing(policy) if enforce else policy
 
 

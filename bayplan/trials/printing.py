@@ -12,6 +12,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from descheduler.plans.printing import plan_as_dict
+from policies.model.differences import changed_settings
 from policies.model.fields import duration_text
 from policies.model.loading import content_hash
 from policies.model.reference import default_text
@@ -19,7 +20,6 @@ from policies.values.evictions import EvictionRecord
 from policies.values.plans import Plan, PlanPhase
 from simulator.kube.objects import timestamp
 from simulator.trials.comparison import (
-    changed_settings,
     eviction_text,
     format_elapsed,
     landing_node,

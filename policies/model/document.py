@@ -94,12 +94,18 @@ use_core_schema(_Loader)
 
 @dataclass(slots=True)
 class YamlDocument:
-    """A parsed YAML document, with the line number of each value and any syntax errors."""
+    """A parsed YAML document, with the line number of each value and any syntax errors.
+
+    `blank` has the keys that are followed by no value at all, not even `null`. `merged` says that the data also has
+    values that are not in the text.
+    """
 
     file: str
     data: Any = None
     lines: dict[Location, int] = field(default_factory=dict)
     problems: list[PolicyProblem] = field(default_factory=list)
+    blank: set[Location] = field(default_factory=set)
+    merged: bool = False
 
     def line(self, at: Location) -> int:
         """Return the line of a location, or of its nearest ancestor that appears in the text."""
@@ -107,9 +113,13 @@ class YamlDocument:
             at = at[:-1]
         return self.lines.get(at, 1)
 
-    def problem(self, at: Location, message: str) -> PolicyProblem:
-        """Build an error or warning with the file, line and YAML path of a location."""
-        return PolicyProblem(file=self.file, line=self.line(at), path=path_text(at), message=message)
+    def problem(self, at: Location, message: str, *, about: Sequence[Location] = ()) -> PolicyProblem:
+        """Build an error or warning with the file, line and YAML path of a location.
+
+        If the value is a preset's, the line is that of the first location in `about` that the text has.
+        """
+        written = next((place for place in (at, *about) if self.merged and place in self.lines), at)
+        return PolicyProblem(file=self.file, line=self.line(written), path=path_text(at), message=message)
 
 
 def value_at(data: Any, at: Location) -> Any:  # noqa: ANN401  # any YAML value
@@ -124,15 +134,31 @@ def value_at(data: Any, at: Location) -> Any:  # noqa: ANN401  # any YAML value
 
 def parse_yaml_document(text: str, *, file: str, kind: str = "Policy") -> YamlDocument:
     """Parse one YAML document whose root is a mapping; errors are collected in its `problems`."""
-    document = YamlDocument(file=file)
     try:
-        root = _Loader(text).get_single_node()
+        return _document(_Loader(text).get_single_node(), file=file, kind=kind)
     except yaml.YAMLError as error:
-        document.problems.append(_syntax(error, file, text))
-        return document
+        return YamlDocument(file=file, problems=[_syntax(error, file, text)])
+
+
+def parse_yaml_documents(text: str, *, file: str) -> list[YamlDocument]:
+    """Parse the documents of a policy file. There is at least one, and empty ones beside others are skipped."""
+    try:
+        roots = [root for root in yaml.compose_all(text, _Loader) if not _is_blank(root)]
+    except yaml.YAMLError as error:
+        return [YamlDocument(file=file, problems=[_syntax(error, file, text)])]
+    return [_document(root, file=file, kind="Policy") for root in roots] or [parse_yaml_document("", file=file)]
+
+
+def _is_blank(node: yaml.Node) -> bool:
+    return node.value == "" and node.tag.endswith(":null")
+
+
+def _document(root: yaml.Node | None, *, file: str, kind: str) -> YamlDocument:
+    document = YamlDocument(file=file)
     if root is None:
         document.problems.append(document.problem((), f"expected one {kind}, got an empty file"))
     elif not isinstance(root, yaml.MappingNode):
+        document.lines[()] = root.start_mark.line + 1
         got = "a list" if isinstance(root, yaml.SequenceNode) else f"the string {shown(root.value)}"
         document.problems.append(document.problem((), f"expected one {kind} (a mapping), got {got}"))
     else:
@@ -178,6 +204,8 @@ class _NodeConverter:
                 continue
             seen[key] = line
             self.document.lines[(*at, key)] = line
+            if _is_blank(value_node):
+                self.document.blank.add((*at, key))
             yield key, self.value(value_node, (*at, key))
 
     def _again(self, at: Location, *, line: int, first: int) -> None:

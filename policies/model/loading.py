@@ -9,6 +9,7 @@ import copy
 import difflib
 import hashlib
 import json
+import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from types import NoneType
@@ -23,12 +24,13 @@ from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
     YamlDocument,
-    parse_yaml_document,
     use_core_schema,
     value_at,
 )
 from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warnings, shown
+from policies.model.merging import PRESET, MergedPolicy
 from policies.model.policy import Policy
+from policies.model.presets import preset_text
 from policies.values.formatting import format_count
 
 _EXPECTED_TYPES: Final[Mapping[str, str]] = {
@@ -48,6 +50,8 @@ _BOUNDS: Final[Mapping[str, tuple[str, str]]] = {
     "less_than_equal": ("le", "at most"),
 }
 _TYPE_NAMES: Final[Mapping[type, str]] = {bool: "a boolean", int: "a number", float: "a number", str: "a string"}
+
+_NUMBER: Final = re.compile(r"-?[0-9]{0,18}\.[0-9]+|-?[0-9]{1,18}")
 
 _Root = TypeVar("_Root", bound=Section)
 
@@ -145,11 +149,17 @@ def _seen(value: object) -> str:
 
 
 def _unknown_key(at: Location, root: type[Section]) -> str:
-    section = section_at(at[:-1], root)
-    known = list(fields_by_yaml_key(section)) if section is not None else []
+    known = _keys_at(at[:-1], root)
     near = _nearest(str(at[-1]), known)
     hint = f"did you mean {near}? " if near else ""
     return f"unknown key; {hint}valid keys: {', '.join(known)}"
+
+
+def _keys_at(at: Location, root: type[Section] = Policy) -> list[str]:
+    """Return the keys that the section at a location may have, or none if there is no section."""
+    section = section_at(at, root)
+    keys = list(fields_by_yaml_key(section)) if section is not None else []
+    return [*keys, PRESET] if section is Policy else keys
 
 
 def _nearest(key: str, known: list[str]) -> str | None:
@@ -164,28 +174,64 @@ class LoadedPolicy:
     """A valid policy with its content hash and warnings.
 
     `broken` lists queries with syntax errors: the services run without them, `bayplan policy check` rejects them.
+    `policy` is the whole result, also if the file only has what differs from its `preset`.
     """
 
     policy: Policy
     hash: str
     warnings: tuple[PolicyProblem, ...] = ()
     broken: tuple[PolicyProblem, ...] = ()
+    preset: str | None = None
 
 
 def load(text: str, *, file: str) -> LoadedPolicy:
-    """Read a policy; `file` is the name that errors show.
+    """Read a policy, merged over its preset if it names one; `file` is the name that errors show.
 
     Raises:
         PolicyErrors: the text is not valid YAML or not a valid policy; lists all errors.
     """
-    document = parse_yaml_document(text, file=file)
+    merged = MergedPolicy(text, file=file, keys_at=_keys_at)
+    document = merged.document
+    _restore_types(merged)
     policy = validate_document(document, Policy)
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
-        warnings=_placed(all_warnings(policy), document),
+        warnings=(*merged.warnings, *_placed(all_warnings(policy), document)),
         broken=_placed(policy.broken(), document),
+        preset=merged.preset,
     )
+
+
+def load_preset(name: str) -> LoadedPolicy:
+    """Return a preset as a policy."""
+    return load(preset_text(name), file=f"{name}.yaml")
+
+
+def _restore_types(merged: MergedPolicy) -> None:
+    """Undo what Helm does to the values of a patch: `--set` makes a string of 0.2, and a values file `false` of `off`.
+
+    Only values that are invalid as they stand are converted, so the label value "0.2" remains a string.
+    """
+    if not merged.patched:
+        return
+    data = merged.document.data
+    try:
+        Policy.model_validate(data, context=FROM_TEXT, by_alias=True, by_name=False)
+    except ValidationError as invalid:
+        for error in invalid.errors():
+            at = tuple(error["loc"])
+            if error["type"] in {"conflict", "string_type"} or not _is_patched(at, merged):
+                continue
+            value = value_at(data, at)
+            if value is False:
+                value_at(data, at[:-1])[at[-1]] = "off"
+            elif isinstance(value, str) and _NUMBER.fullmatch(value):
+                value_at(data, at[:-1])[at[-1]] = float(value) if "." in value else int(value)
+
+
+def _is_patched(at: Location, merged: MergedPolicy) -> bool:
+    return any(at[:end] in merged.patched for end in range(len(at) + 1))
 
 
 def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
@@ -199,7 +245,7 @@ def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
 
 
 def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyProblem, ...]:
-    problems = (document.problem(remark.at, remark.message) for remark in remarks)
+    problems = (document.problem(remark.at, remark.message, about=remark.about) for remark in remarks)
     return tuple(sorted(problems, key=lambda problem: problem.line))
 
 
@@ -220,7 +266,8 @@ def _validated(document: YamlDocument, root: type[_Root]) -> tuple[_Root | None,
 
 def _problem(error: ErrorDetails, document: YamlDocument, root: type[Section]) -> PolicyProblem:
     at = _place(error)
-    return document.problem(at, describe_validation_error(error, written=value_at(document.data, at), root=root))
+    message = describe_validation_error(error, written=value_at(document.data, at), root=root)
+    return document.problem(at, message, about=_causes(error))
 
 
 def _is_secondary_error(error: ErrorDetails) -> bool:

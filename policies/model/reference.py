@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from policies.model.fields import duration_text
+from policies.model.merging import PRESET
 from policies.model.policy import Policy
+from policies.model.presets import preset_names
 from policies.model.queries import PLACEHOLDERS
 
 
@@ -17,6 +19,11 @@ def json_schema() -> dict[str, Any]:
     for part in (schema, *schema["$defs"].values()):
         part.pop("title")
         part["properties"] = {key: _tidy(field) for key, field in part["properties"].items()}
+    schema["properties"][PRESET] = {
+        "enum": list(preset_names()),
+        "type": "string",
+        "description": "The preset that this policy changes. Default none.",
+    }
     return {"$schema": "https://json-schema.org/draft/2020-12/schema", "title": "Bayplan policy"} | schema
 
 
@@ -48,8 +55,21 @@ _HEAD: Final = """\
 
 <!-- Generated from policies/model by `python -m bayplan.reference`; change the descriptions there, not here. -->
 
-The policy holds all settings of both services. `bayplan policy check FILE` validates one, `bayplan policy preset NAME`
-prints a starting point, and `bayplan policy schema` prints the JSON schema for editors.
+The policy holds all settings of both services. Name a preset, and write only what differs:
+
+```yaml
+preset: recommended
+signals:
+  prometheus: {{url: http://prometheus.observability:9090}}
+  resources: {{io: null}}
+eviction: {{mode: enforce}}
+```
+
+Mappings merge, lists replace, and `null` drops an entry or restores a default. Further documents of `kind: PolicyPatch`
+merge in the same way; the chart passes its values so. A released preset gains corrections only, never new powers.
+
+`bayplan policy check FILE` validates a policy and shows the differences; `--effective` prints the whole result.
+`bayplan policy preset NAME` prints a preset, and `bayplan policy schema` the JSON schema.
 
 * **duration**: a number with `ms`, `s`, `m`, `h` or `d`, or several (`1h30m`), up to `36500d`. Only 0 needs no unit.
 * **share**: `80%`, or a number from 0.0 to 1.0.

@@ -13,11 +13,10 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import cache
-from importlib import resources
 from typing import Any, Final
 
 from policies.eviction.rails.pod import VETO_KEYS
-from policies.model.loading import load
+from policies.model.loading import load_preset
 from policies.model.scratch import MountMatch
 from policies.node_scope import KIND_MARKS
 from policies.values.cluster import REMOVAL_TAINTS, SCALE
@@ -130,8 +129,7 @@ def _scratch_space() -> tuple[MountMatch, ...]:
 
     They are left unmasked so that a policy still matches them.
     """
-    text = (resources.files("policies") / "presets" / "recommended.yaml").read_text(encoding="utf-8")
-    return load(text, file="recommended").policy.eviction.discard_empty_dirs.matching
+    return load_preset("recommended").policy.eviction.discard_empty_dirs.matching
 
 
 @cache

@@ -13,7 +13,7 @@ from bayplan.policy import load_preset, preset_names, preset_text
 from policies.model.reference import json_schema
 from sources.policy_file import read_policy
 
-KEYS = "apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan"
+KEYS = "apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan, preset"
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 
 
@@ -34,6 +34,18 @@ def as_json(result: Result) -> dict[str, Any]:
     answer = json.loads(result.stdout)
     assert isinstance(answer, dict)
     return answer
+
+
+def test_short_policy_is_shown_by_its_differences_and_whole_on_request(file: Path) -> None:
+    file.write_text("preset: recommended\neviction: {mode: enforce, paused: false}\n")
+    short = read_policy(file).hash
+
+    table, answer = run("check", str(file)).stdout, as_json(run("check", str(file), "-o", "json"))
+    file.write_text(run("check", str(file), "--effective").stdout)
+
+    assert "eviction.mode │ observe     │ enforce" in table
+    assert answer["differences"] == [{"path": "eviction.mode", "preset": "observe", "value": "enforce"}]
+    assert (read_policy(file).hash, read_policy(file).preset) == (short, None)
 
 
 def test_valid_policy_is_summed_up_with_its_warnings(file: Path) -> None:

@@ -79,6 +79,15 @@ def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
     assert "A snapshot contains no metrics" in text
 
 
+def test_a_preset_is_tried_by_its_name_or_from_a_short_policy():
+    Path("short.yaml").write_text("preset: cautious\neviction: {minPodAge: 1s}\n")
+    snapshot = str(Path(__file__).parents[1] / "released/inputs/snapshot-d7e32ce.json")
+
+    report = json.loads(bayplan("replay --policy cautious --compare short.yaml -o json", snapshot).stdout)
+
+    assert list(report["changedSettings"]) == ["eviction.minPodAge"]
+
+
 def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
     assert "fragmentation" in json.loads(bayplan("simulate -o json").stdout)
     Path("mine.yaml").write_text(bayplan("simulate fragmentation --print").stdout.replace("5m", "105s"))
@@ -99,7 +108,7 @@ def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
         ("simulate new.yaml", Exit.BAD_POLICY, "kind: expected 'Scenario', got 'Policy' (a string)"),
         ("replay new.yaml --policy new.yaml", Exit.BAD_SNAPSHOT, "neither a recording (no header line)"),
         ("record r.jsonl --watch 25h", Exit.USAGE, "must not exceed 1d"),
-        ("simulate hot-node --policy cautious", Exit.USAGE, "bayplan policy preset cautious > cautious.yaml"),
+        ("simulate hot-node --policy cautios", Exit.USAGE, "does not exist"),
         ("simulate --policy new.yaml", Exit.OK, "nothing was run"),
         ("simulate hot-node --compare new.yaml --html new.yaml", Exit.USAGE, "would be overwritten"),
         ("replay new.yaml --policy new.yaml --html new.yaml", Exit.USAGE, "would be overwritten"),

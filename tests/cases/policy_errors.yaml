@@ -42,7 +42,7 @@
 
 - name: two documents
   policy: "kind: Policy\n---\nkind: Policy\n"
-  errors: ["p.yaml:2: invalid YAML: expected a single document in the stream, but found another document"]
+  errors: ["p.yaml:3: expected one policy, got a second document; only `kind: PolicyPatch` may follow"]
 
 - name: an alias hides which value counts
   policy: "a: &x {}\nb: *x\n"
@@ -91,7 +91,7 @@
   body: |
     zzz: 1
   errors:
-  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan"
+  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan, preset"
 
 - name: another kind of value than a section, a list, a mapping
   body: |

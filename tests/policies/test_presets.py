@@ -11,6 +11,7 @@ import yaml
 from pydantic.alias_generators import to_snake
 
 from bayplan.policy import load_preset, preset_names, preset_text
+from policies.model.loading import content_hash
 from policies.model.policy import Policy, adaptive_queries, rate_window, with_rate_windows
 from policies.model.signals import Prometheus, Signals
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query, recent_labels_query, selectors
@@ -36,6 +37,14 @@ WARNINGS = {
     ],
     "recommended": [],
 }
+# The hashes of the released presets without their queries. Users who name a preset get each change with an upgrade.
+RELEASED = {
+    "cadvisor-resctrl-perf": "92e20ee178c9",
+    "cautious": "a46a03964576",
+    "kubelet-psi": "44c37f87cef9",
+    "metrics-server": "f293258a876e",
+    "paper": "fa639ab2b927",
+}
 
 
 def policy(name: str) -> Policy:
@@ -49,6 +58,20 @@ def test_presets_are_the_documented_ones() -> None:
 @pytest.mark.parametrize("name", WARNINGS)
 def test_preset_loads_with_no_other_warnings_than_its_nature_demands(name: str) -> None:
     assert [warning.path for warning in load_preset(name).warnings] == WARNINGS[name]
+
+
+@pytest.mark.parametrize("name", RELEASED)
+def test_released_preset_changes_in_its_queries_only(name: str) -> None:
+    preset = policy(name)
+    resources = {
+        key: one.model_copy(update=dict.fromkeys(one.queries(), "q")) for key, one in preset.signals.resources.items()
+    }
+    slos = tuple(one.model_copy(update={"indicator": "q", "age": "q"}) for one in preset.slos)
+    signals = preset.signals.model_copy(update={"resources": resources})
+
+    found = content_hash(preset.model_copy(update={"signals": signals, "slos": slos}))
+
+    assert found == RELEASED[name], "a new power needs a new preset; change this hash only for a correction"
 
 
 @pytest.mark.parametrize("name", WARNINGS)

@@ -7,12 +7,12 @@ from typing import Any, Final
 
 import yaml
 
-from bayplan.policy import preset_text
 from bench import population
 from bench.population import ClusterSize
 from launching.cluster_objects import OWN
 from policies.model.document import parse_yaml_document
 from policies.model.loading import load
+from policies.model.presets import preset_text
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, PlanSlot, Quota
 from policies.values.resources import Resources

@@ -10,11 +10,11 @@ import yaml
 from flask import Flask
 from playwright.sync_api import Page
 
-from bayplan.policy import preset_text
 from extender.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from launching.browser import chromium
+from policies.model.presets import preset_text
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.loads import DemandModel, Profile
 from simulator.prometheus import running

@@ -11,7 +11,6 @@ from typing import Any, Final
 import requests
 import yaml
 
-from bayplan.policy import preset_text
 from controlplane import build, objects
 from controlplane.api import Api
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
@@ -26,6 +25,7 @@ from demo.observations import DemoObservation
 from launching import cluster_objects
 from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
 from launching.services import Kind, Launch, ServiceProcess
+from policies.model.presets import preset_text
 from policies.values.enrolment import ENROLL
 from simulator.kube.objects import merged
 from simulator.prometheus import RunningPod

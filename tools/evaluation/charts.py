@@ -14,10 +14,10 @@ from typing import Final
 import click
 import yaml
 
-from bayplan.policy import load_preset
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.surge import why_no_surge
+from policies.model.loading import load_preset
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
 from policies.values.pods import DEFAULT_SCHEDULER, Pod

@@ -47,7 +47,7 @@ def test_schema_knows_every_key_and_refuses_others() -> None:
 
     for kind in ALL:
         part = schema if kind is Policy else schema["$defs"][kind.__name__]
-        assert set(part["properties"]) == set(fields_by_yaml_key(kind))
+        assert set(part["properties"]) - {"preset"} == set(fields_by_yaml_key(kind))
         assert part["additionalProperties"] is False
 
 

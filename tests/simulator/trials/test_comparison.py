@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from policies.model.differences import changed_settings
 from policies.values.evictions import RecordState
-from simulator.trials.comparison import changed_settings, pod_differences
+from simulator.trials.comparison import pod_differences
 from simulator.trials.outcome import RefusalSpan, TrialOutcome
 from tests.descheduler.builders import make_record
 from tests.recordings import SLO, policy

@@ -13,7 +13,7 @@ from typing import Final
 
 import yaml
 
-from bayplan.policy import preset_text
+from policies.model.presets import preset_text
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.kube.writes import PODS

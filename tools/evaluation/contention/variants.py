@@ -7,8 +7,8 @@ from typing import Final
 
 import yaml
 
-from bayplan.policy import preset_text
 from evaluation.contention.low_node_utilization import LowNodeUtilization
+from policies.model.presets import preset_text
 from simulator.kube.objects import Raw, merged
 
 WINDOWS: Final = (0, 30, 60)

@@ -9,9 +9,9 @@ from typing import Final
 
 import yaml
 
-from bayplan.policy import preset_text
 from evaluation.experiments import Experiment, ExperimentRun, Figures
 from evaluation.placement.ceiling import recoverable_share
+from policies.model.presets import preset_text
 from simulator.kube.objects import Raw, merged
 from simulator.traces.files import generate_trace
 from simulator.traces.generator import SEEDS, Shape

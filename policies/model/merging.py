@@ -1,0 +1,109 @@
+"""Merge a policy file into one document: its preset, then its own settings, then any patches that follow it.
+
+Mappings merge, lists and other values replace, and `null` drops a key, as in a JSON merge patch (RFC 7386). The result
+has the lines of the user's file only, so that no error points into a preset.
+"""
+
+from collections.abc import Callable, Collection
+from typing import Any, Final
+
+from policies.model.document import (
+    PolicyErrors,
+    PolicyProblem,
+    YamlDocument,
+    parse_yaml_document,
+    parse_yaml_documents,
+)
+from policies.model.fields import Location, shown
+from policies.model.presets import preset_names, preset_text
+
+PRESET: Final = "preset"
+PATCH_KIND: Final = "PolicyPatch"
+
+
+class MergedPolicy:
+    """The unvalidated settings of a policy file.
+
+    Attributes:
+        document: the merged settings, with the lines at which the user wrote them.
+        preset: the name of the preset that they are based on, if any.
+        patched: the values that came from a patch, by location.
+        warnings: one for each `null` that found no entry to drop.
+    """
+
+    def __init__(self, text: str, *, file: str, keys_at: Callable[[Location], Collection[str]]) -> None:
+        """Merge the documents of a text. `keys_at` returns the keys of a section, and none for other mappings.
+
+        Raises:
+            PolicyErrors: the text is not valid YAML, names an unknown preset, or holds more than one policy.
+        """
+        first, *patches = parse_yaml_documents(text, file=file)
+        if any(one.data is None for one in (first, *patches)):
+            raise PolicyErrors([problem for one in (first, *patches) for problem in one.problems])
+        self._keys_at = keys_at
+        self.warnings: list[PolicyProblem] = []
+        self.patched: dict[Location, object] = {}
+        self.document = first
+        self.preset = _take_preset(first)
+        if self.preset is not None:
+            base = parse_yaml_document(preset_text(self.preset), file=self.preset).data
+            self.document = YamlDocument(file=file, data=base, lines={(): first.line((PRESET,))}, merged=True)
+            self._apply(first)
+            self.patched.clear()
+        for patch in patches:
+            _take_kind(patch)
+            self._apply(patch)
+
+    def _apply(self, patch: YamlDocument) -> None:
+        self.document.problems += patch.problems
+        self._merge(self.document.data, patch.data, patch, ())
+        self.document.lines |= {at: line for at, line in patch.lines.items() if at}
+
+    def _merge(self, base: dict[str, Any], changes: dict[str, Any], patch: YamlDocument, above: Location) -> None:
+        for key, value in changes.items():
+            at = (*above, key)
+            if at in patch.blank:
+                # A section whose lines are all commented out must not drop the preset's section.
+                message = "expected a value, got nothing: remove this line, or write null to drop the setting"
+                self.document.problems.append(patch.problem(at, message))
+            elif value is None:
+                self._drop(base, patch, at)
+            elif isinstance(value, dict):
+                if not isinstance(base.get(key), dict):
+                    base[key] = {}
+                self._merge(base[key], value, patch, at)
+            else:
+                base[key] = self.patched[at] = value
+                if isinstance(value, list):
+                    lines = self.document.lines
+                    self.document.lines = {place: lines[place] for place in lines if place[: len(at)] != at}
+
+    def _drop(self, base: dict[str, Any], patch: YamlDocument, at: Location) -> None:
+        key, known = str(at[-1]), self._keys_at(at[:-1])
+        if known and key not in known and key not in base:
+            base[key] = None  # validation reports it as unknown
+        elif known or key in base:
+            base.pop(key, None)
+        else:
+            self.warnings.append(patch.problem(at, f"nothing to drop; the entries are: {', '.join(base) or 'none'}"))
+
+
+def _take_preset(document: YamlDocument) -> str | None:
+    """Remove the key `preset` from a document, and return its value."""
+    if PRESET not in document.data:
+        return None
+    name = document.data.pop(PRESET)
+    if name not in preset_names():
+        message = f"expected one of {', '.join(preset_names())}, got {shown(name)}"
+        raise PolicyErrors([*document.problems, document.problem((PRESET,), message)])
+    return str(name)
+
+
+def _take_kind(patch: YamlDocument) -> None:
+    """Remove the kind from a patch. Without it, two policies in one file would be merged by accident."""
+    if patch.data.pop("kind", None) != PATCH_KIND:
+        message = f"expected one policy, got a second document; only `kind: {PATCH_KIND}` may follow"
+        raise PolicyErrors([PolicyProblem(file=patch.file, line=patch.line(()), path="", message=message)])
+    if PRESET in patch.data:
+        raise PolicyErrors([patch.problem((PRESET,), "a patch cannot change the preset")])
+    del patch.lines["kind",]

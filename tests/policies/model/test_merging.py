@@ -1,0 +1,105 @@
+"""Short policies and patches: what is merged, and which line an error names."""
+
+import pytest
+
+from policies.model.differences import changed_settings
+from policies.model.document import PolicyErrors
+from policies.model.loading import dump, load, load_preset
+from policies.model.presets import preset_names, preset_text
+
+SHORT = "preset: cautious\n"
+PATCH = "---\nkind: PolicyPatch\n"
+
+
+def loaded(text):
+    return load(text, file="p.yaml")
+
+
+def errors(text):
+    with pytest.raises(PolicyErrors) as raised:
+        loaded(text)
+    return [str(one) for one in raised.value.problems]
+
+
+@pytest.mark.parametrize("name", preset_names())
+def test_a_preset_by_name_is_the_same_policy_as_its_copy(name):
+    assert loaded(f"preset: {name}").hash == loaded(preset_text(name)).hash
+
+
+def test_mappings_merge_and_lists_replace():
+    policy = loaded(SHORT + "scope: {namespaces: {exclude: [ops]}}\nsignals: {resources: {io: {full: 0.5}}}").policy
+
+    assert changed_settings(load_preset("cautious").policy, policy).keys() == {
+        "scope.namespaces.exclude",
+        "signals.resources.io.full",
+    }
+    assert policy.scope.namespaces.exclude == ("ops",)
+
+
+def test_null_drops_an_entry_or_restores_a_default():
+    policy = loaded("preset: recommended\nscope: {enrolment: null}\nsignals: {resources: {io: null}}").policy
+
+    assert (policy.scope.enrolment, list(policy.signals.resources)) == (False, ["cpu", "memory"])
+
+
+def test_dropping_an_entry_that_is_not_there_warns():
+    (warning,) = loaded(SHORT + "signals: {resources: {oi: null}}").warnings
+
+    assert str(warning) == "p.yaml:2: signals.resources.oi: nothing to drop; the entries are: cpu, memory, io"
+
+
+def test_a_dump_is_whole_and_names_no_preset():
+    short = loaded(SHORT + "eviction: {mode: enforce}")
+
+    again = loaded(dump(short.policy))
+
+    assert (again.hash, again.preset, short.preset) == (short.hash, None, "cautious")
+
+
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        ("# mine\npreset: cautios", "p.yaml:2: preset: expected one of cadvisor-resctrl-perf, cautious,"),
+        ("preset: [cautious]", "p.yaml:1: preset: expected one of"),
+        (SHORT + "\neviction:\n  mode: on", "p.yaml:4: eviction.mode: expected 'observe' or 'enforce', got 'on'"),
+        (SHORT + "eviction:\n  mod: null", "p.yaml:3: eviction.mod: unknown key; did you mean mode?"),
+        (SHORT + "eviction:\n  # mode: enforce", "p.yaml:2: eviction: expected a value, got nothing"),
+        (SHORT + "buoyancy:\n  maxHold: 1m\n  descheduleBelow: 0.09", "p.yaml:4: buoyancy.filterBelow: "),
+        (SHORT + "signals:\n  resources:\n    gpu: {full: 2, age: a}", "p.yaml:4: signals.resources.gpu"),
+        (SHORT + "buoyancy: {filterBelow: '0.2'}", "p.yaml:2: buoyancy.filterBelow: expected a number"),
+        (SHORT + PATCH + "plan: {price: many}", "p.yaml:4: plan.price: "),
+        (SHORT + PATCH + "preset: paper", "p.yaml:4: preset: a patch cannot change the preset"),
+        (SHORT + PATCH + "scope: {podSelector: {matchLabels: {a: false}}}", "p.yaml:4: scope.podSelector.matchLabels"),
+        (SHORT + PATCH + "buoyancy: {filterBelow: '1.5'}", "p.yaml:4: buoyancy.filterBelow: expected at most 1"),
+        (SHORT + "---\n- a", "p.yaml:3: expected one Policy (a mapping), got a list"),
+    ],
+)
+def test_an_error_names_the_line_that_the_user_wrote(text, error):
+    assert errors(text)[0].startswith(error)
+
+
+def test_a_mistyped_preset_key_is_recognised():
+    assert any("did you mean preset?" in error for error in errors("presets: cautious"))
+
+
+def test_a_patch_changes_a_whole_policy_and_keeps_its_strings():
+    whole = preset_text("cautious").replace("podSelector: {}", "podSelector: {matchLabels: {bayplan: on}}")
+
+    policy = loaded(whole + PATCH + "eviction: {paused: true}").policy
+
+    assert (policy.eviction.paused, policy.scope.pod_selector.match_labels) == (True, {"bayplan": "on"})
+
+
+def test_a_patch_may_hold_what_helm_makes_of_fractions_and_of_off():
+    patch = """
+buoyancy: {filterBelow: "0.2", includeSlack: false}
+eviction: {onlyIfNodeBelow: false, paused: false}
+scope: {podSelector: {matchLabels: {version: "0.2"}}}
+slos: [{name: web, selector: {}, indicator: q, atMost: "0.25"}]
+"""
+
+    policy = loaded(SHORT + PATCH + patch).policy
+
+    assert (policy.buoyancy.filter_below, policy.slos[0].at_most) == (0.2, 0.25)
+    assert (policy.buoyancy.include_slack, policy.eviction.only_if_node_below) == ("off", "off")
+    assert (policy.eviction.paused, policy.scope.pod_selector.match_labels) == (False, {"version": "0.2"})
