@@ -28,6 +28,7 @@ from gunicorn.arbiter import Arbiter
 from gunicorn.glogging import Logger
 from gunicorn.workers.gthread import TConn, ThreadWorker
 
+from sources.connections import verify_like_go
 from sources.text_files import reject_bom
 
 _LOG = logging.getLogger("extender.serving")
@@ -342,4 +343,5 @@ def _settings(listening: ListenerConfig) -> dict[str, Any]:
         settings |= {"certfile": str(listening.certificate), "keyfile": str(listening.key)}
     if listening.client_ca is not None:
         settings |= {"ca_certs": str(listening.client_ca), "cert_reqs": ssl.CERT_REQUIRED}
+        settings["ssl_context"] = lambda _config, default: verify_like_go(default())
     return settings

@@ -9,12 +9,13 @@ import io
 import socket
 import time
 from http.client import HTTPResponse
-from typing import Any, Final
+from typing import Any
 
 import urllib3
-from urllib3.connection import HTTPConnection, HTTPSConnection
-from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
+from urllib3.connection import HTTPConnection
 from urllib3.exceptions import HTTPError
+
+from sources.connections import extend_connections
 
 
 class NotConnectedError(HTTPError):
@@ -77,22 +78,6 @@ class _BoundedConnection(HTTPConnection):
         self.sock.settimeout(left)
 
 
-class _BoundedTlsConnection(_BoundedConnection, HTTPSConnection):
-    """An HTTPS connection whose timeout also covers the TLS handshake."""
-
-
-class _BoundedPool(HTTPConnectionPool):
-    ConnectionCls = _BoundedConnection
-
-
-class _BoundedTlsPool(HTTPSConnectionPool):
-    ConnectionCls = _BoundedTlsConnection
-
-
-_POOLS: Final = {"http": _BoundedPool, "https": _BoundedTlsPool}
-
-
 def enforce_deadlines(manager: urllib3.PoolManager) -> urllib3.PoolManager:
     """Make all pools of a urllib3 `PoolManager` enforce deadlines, and return the manager."""
-    manager.pool_classes_by_scheme = _POOLS
-    return manager
+    return extend_connections(manager, _BoundedConnection, schemes=("http", "https"))

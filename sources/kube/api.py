@@ -198,7 +198,10 @@ class KubeApi(Protocol):
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Make one request, without retries. `timeout` bounds its total duration in seconds.
+        """Make one request. `timeout` bounds its total duration in seconds.
+
+        A write is never repeated. A read may be, after the wait that the server asks for in Retry-After. For the later
+        pages of a list, those waits are added to `timeout`.
 
         Raises:
             ApiError: the request failed.

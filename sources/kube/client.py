@@ -1,12 +1,13 @@
 """The HTTP implementation of `KubeApi`.
 
-It uses the kubernetes client's configuration and connection pool, but parses responses with orjson: the client's typed
-models cost 1.2 ms per pod. Library exceptions are translated to `ApiError`.
+It uses the kubernetes client's configuration, but parses responses with orjson: the client's typed models cost 1.2 ms
+per pod. Library exceptions are translated to `ApiError`.
 """
 
 import contextlib
 import logging
 import re
+import socket
 import threading
 import time
 import zlib
@@ -14,6 +15,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
+from functools import partial
 from http.client import HTTPException
 from pathlib import Path
 from typing import Any, Final, TypeVar
@@ -22,7 +24,6 @@ from urllib.parse import urlencode
 import orjson
 import urllib3
 from kubernetes.client import Configuration
-from kubernetes.client.rest import RESTClientObject
 from urllib3.exceptions import (
     ConnectTimeoutError,
     DecodeError,
@@ -30,17 +31,20 @@ from urllib3.exceptions import (
     LocationValueError,
     NewConnectionError,
     ProtocolError,
+    ProxyError,
 )
 from urllib3.exceptions import TimeoutError as LibraryTimeoutError
 
 from sources import deadlines
 from sources.deadlines import NotConnectedError
-from sources.kube import credentials
+from sources.kube import credentials, transport
 from sources.kube.api import (
     ApiResponse,
     Interrupted,
+    ServerError,
     StatusError,
     TimedOut,
+    TooManyRequests,
     Unauthorized,
     Undecodable,
     Unreachable,
@@ -52,7 +56,7 @@ from sources.runtime import COLLECTOR
 _LOG = logging.getLogger(__name__)
 
 _OK: Final = range(200, 300)
-_NEVER_SENT: Final = (NotConnectedError, NewConnectionError, ConnectTimeoutError, LocationValueError)
+_NEVER_SENT: Final = (NotConnectedError, NewConnectionError, ConnectTimeoutError, LocationValueError, ProxyError)
 _VENDOR_OBJECT: Final = re.compile(r"^\w+\(host='[^']*', port=\d+\): ")  # urllib3 names its connection; the URL says it
 _NO_TLS: Final = "WRONG_VERSION_NUMBER"  # OpenSSL's error for a response that is not TLS
 _LONG_LIST: Final = re.compile(rb'\{"kind":"(?:Pod|Node|Deployment|ReplicaSet)List"')
@@ -60,7 +64,8 @@ _CHUNK: Final = 2**16
 _GZIP: Final = 16 + zlib.MAX_WBITS
 _LARGEST_BUFFER: Final = 2**26  # caps the initial buffer, as the stated size is untrusted
 
-_CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again
+_MOST_RETRIES: Final = 10  # of a read that is answered with Retry-After, as in client-go
+_LONGEST_WAIT: Final = 60.0  # the API server asks for 32 s at most
 _CONNECT_WITHIN: Final = 10.0  # for a watch, which has no deadline as a whole
 _MIN_TIMEOUT: Final = 0.001  # urllib3 refuses a timeout of 0
 R = TypeVar("R")
@@ -261,7 +266,7 @@ def _delay(text: str | None) -> float | None:
     return float(text) if text and text.isascii() and text.isdigit() else None
 
 
-def connect(kubeconfig: Path | None = None, *, trim: bool = False) -> "KubeClient":
+def connect(kubeconfig: Path | None = None, *, trim: bool = False, context: str | None = None) -> "KubeClient":
     """Create a client from a kubeconfig file or the pod's ServiceAccount, without sending a request.
 
     With `trim`, lists of pods, nodes and controllers keep only the fields that the decoders read.
@@ -269,23 +274,26 @@ def connect(kubeconfig: Path | None = None, *, trim: bool = False) -> "KubeClien
     Raises:
         Misconfigured: no usable credentials were found.
     """
-    return KubeClient(kubeconfig, trim=trim)
+    return KubeClient(kubeconfig, trim=trim, context=context)
 
 
 class _ApiSession:
     """The client's configuration and connection pools, which are replaced when the credentials are reloaded."""
 
-    def __init__(self, configuration: Configuration) -> None:
-        configuration.connection_pool_maxsize = _CONNECTIONS
-        configuration.keep_alive = True  # TCP keep-alive finds a dead watch before its idle timeout does
+    def __init__(self, configuration: credentials.KubeConfiguration) -> None:
         self.configuration = configuration
         self.host: str = configuration.host.rstrip("/")
         self.token: str | None = None  # the Authorization header sent last
-        self.calls: urllib3.PoolManager = deadlines.enforce_deadlines(RESTClientObject(configuration).pool_manager)
-        self.watches: urllib3.PoolManager = RESTClientObject(configuration).pool_manager
+        self.calls = deadlines.enforce_deadlines(transport.open_pools(configuration, proxy=configuration.proxy_url))
+        self.watches = transport.open_pools(configuration, proxy=configuration.proxy_url)
 
-    def call(self, method: str, path: str, query: Mapping[str, str] | None) -> PreparedApiRequest:
-        headers = {"Accept": "application/json", "User-Agent": "bayplan"}
+    def call(
+        self, method: str, path: str, query: Mapping[str, str] | None, body: bytes | None = None, content_type: str = ""
+    ) -> PreparedApiRequest:
+        headers = urllib3.HTTPHeaderDict({"Accept": "application/json", "User-Agent": "bayplan"})
+        headers.extend(self.configuration.impersonation)  # one line for each group
+        if body is not None:
+            headers["Content-Type"] = content_type
         if query and "limit" in query:
             # The server streams a list in small chunks, which cost more to receive than the whole does to inflate.
             headers["Accept-Encoding"] = "gzip"
@@ -293,19 +301,19 @@ class _ApiSession:
         if self.token is not None:
             headers["Authorization"] = self.token
         url = self.host + path + (f"?{urlencode(query)}" if query else "")
-        return PreparedApiRequest(method=method, url=url, headers=headers)
+        return PreparedApiRequest(method=method, url=url, headers=headers, body=body)
 
 
 class KubeClient:
     """A thread-safe HTTP client that implements `KubeApi`."""
 
-    def __init__(self, kubeconfig: Path | None, *, trim: bool = False) -> None:
-        self._kubeconfig = kubeconfig
+    def __init__(self, kubeconfig: Path | None, *, trim: bool = False, context: str | None = None) -> None:
+        self._load = partial(credentials.load, kubeconfig, context=context)
         self._trim = trim
-        self._link = _ApiSession(credentials.load(kubeconfig))
+        self._link = _ApiSession(self._load())
         self._lock = threading.Lock()
         self._streams: set[urllib3.BaseHTTPResponse] = set()
-        self._closed = False
+        self._closed = threading.Event()
 
     def request(
         self,
@@ -322,22 +330,40 @@ class KubeClient:
         payload = None if body is None else orjson.dumps(body)
 
         def once(link: _ApiSession) -> ApiResponse:
-            bare = link.call(method, path, query)
-            headers = bare.headers if payload is None else {**bare.headers, "Content-Type": content_type}
-            call = PreparedApiRequest(method=method, url=bare.url, headers=headers, body=payload)
+            call = link.call(method, path, query, payload, content_type)
             left = max(_MIN_TIMEOUT, until - time.monotonic())
             return exchange(link.calls, call, urllib3.Timeout(total=left), trim=self._trim)
 
+        for _ in range(_MOST_RETRIES if method == "GET" else 0):
+            try:
+                return self._with_fresh_credentials(once, repeatable=True)
+            except (TooManyRequests, ServerError) as refusal:
+                wait = refusal.retry_after
+                if wait is None or wait > _LONGEST_WAIT:
+                    raise
+                if query and "continue" in query:  # giving up would mean asking for all earlier pages again
+                    until += wait
+                if time.monotonic() + wait >= until or self._closed.wait(wait):
+                    raise
         return self._with_fresh_credentials(once, repeatable=method == "GET")
 
     @property
     def configuration(self) -> Configuration:
-        """The API server's address and TLS settings, for opening WebSocket connections."""
+        """The API server's address and TLS settings."""
         return self._link.configuration
 
     def prepare(self, path: str) -> PreparedApiRequest:
         """Return a GET request with the current credentials."""
         return self._link.call("GET", path, None)
+
+    def open_socket(self, call: PreparedApiRequest, *, timeout: float) -> socket.socket:
+        """Return a connection of its own for a request that switches protocols. The caller sends it, and closes it.
+
+        Raises:
+            Unreachable, Unanswered: there is no connection.
+        """
+        with _translate_errors(call):
+            return transport.open_socket(self._link.watches, call.url, timeout=timeout)
 
     def get_bytes(self, path: str, *, timeout: float) -> tuple[int, bytes]:
         """GET a path, and return the status and the undecoded body whatever the status is.
@@ -363,7 +389,7 @@ class KubeClient:
         response, call = self._with_fresh_credentials(once, repeatable=True)
         self._streams.add(response)
         try:
-            if self._closed:
+            if self._closed.is_set():
                 raise Interrupted(f"GET {call.url}: the client is closed")
             yield from json_lines(response, call)
         finally:
@@ -371,8 +397,8 @@ class KubeClient:
             response.close()
 
     def close(self) -> None:
-        """Close all open watches to unblock their threads. Ordinary requests still work afterwards."""
-        self._closed = True
+        """End all watches and waits, to unblock their threads. Ordinary requests still work afterwards."""
+        self._closed.set()
         for response in tuple(self._streams):
             with contextlib.suppress(RuntimeError, ValueError, OSError):  # it has just closed by itself
                 response.shutdown()
@@ -396,5 +422,5 @@ class KubeClient:
     def _renewed(self, link: _ApiSession) -> _ApiSession:
         with self._lock:
             if self._link is link:
-                self._link = _ApiSession(credentials.load(self._kubeconfig))
+                self._link = _ApiSession(self._load())
             return self._link

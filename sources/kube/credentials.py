@@ -11,7 +11,8 @@ import logging
 import os
 import shutil
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
+from urllib.parse import quote
 
 import yaml
 from kubernetes.client import Configuration
@@ -20,6 +21,7 @@ from kubernetes.config.kube_config import ConfigNode, KubeConfigLoader, KubeConf
 
 from policies.model.fields import without_login
 from sources.kube.api import Misconfigured
+from sources.kube.transport import proxy_from_environment
 from sources.text_files import read_token, read_utf8, reject_bom
 
 _LISTS: Final = ("clusters", "contexts", "users")
@@ -30,6 +32,16 @@ logging.getLogger("kubernetes").setLevel(logging.WARNING)
 _NO_FILE: Final = (
     "no kubeconfig (--kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG), and not running in a pod with a ServiceAccount"
 )
+
+
+class KubeConfiguration(Configuration):
+    """The kubernetes client's configuration, plus the two settings that it does not read as kubectl does.
+
+    `impersonation` holds the headers for a kubeconfig's `as`, `as-uid`, `as-groups` and `as-user-extra`.
+    """
+
+    proxy_url: str | None = None
+    impersonation: tuple[tuple[str, str], ...] = ()
 
 
 def kubeconfig_files(given: Path) -> tuple[Path, ...]:
@@ -43,8 +55,8 @@ def kubeconfig_files(given: Path) -> tuple[Path, ...]:
     return tuple(file for file in listed if file.exists()) or (given,)
 
 
-def apply_kubeconfig(given: Path, configuration: Configuration) -> None:
-    """Copy the current context's address and credentials into `configuration`.
+def apply_kubeconfig(given: Path, configuration: Configuration, *, context: str | None = None) -> None:
+    """Copy a context's address and credentials into `configuration`. The default is the current context.
 
     This may run a credential plugin.
 
@@ -54,10 +66,18 @@ def apply_kubeconfig(given: Path, configuration: Configuration) -> None:
     merged = _KubectlMerger(os.pathsep.join(map(str, kubeconfig_files(given))))
     if merged.config is None:
         raise ConfigException("there is no such file")
-    loader = KubeConfigLoader(config_dict=merged.config, config_base_path=None, config_persister=merged.save_changes)
+    known = [one["name"] for one in merged.config.value["contexts"]]
+    if context is not None and context not in known:
+        raise ConfigException(f"there is no context {context}; expected one of: {', '.join(known) or 'none'}")
+    loader = KubeConfigLoader(
+        config_dict=merged.config, active_context=context, config_base_path=None, config_persister=merged.save_changes
+    )
+    cluster: Any = loader._cluster  # noqa: SLF001  # the loader has no public accessor for the selected cluster
+    configuration.proxy_url = cluster.safe_get("proxy-url")
     plugin = None
     if loader._user is not None:  # noqa: SLF001  # the loader has no public accessor for the selected user
         user = loader._user = _with_token(loader._user)  # noqa: SLF001
+        configuration.impersonation = _impersonation(user)
         plugin = user["exec"] if "exec" in user and "token" not in user else None
         if plugin is not None:
             _must_be_installed(plugin, folder=Path(user.path).parent)
@@ -100,6 +120,24 @@ def _with_token(user: ConfigNode) -> ConfigNode:
     return ConfigNode(user.name, {**user.value, "token": token}, user.path)
 
 
+def _impersonation(user: ConfigNode) -> tuple[tuple[str, str], ...]:
+    """Return the headers that make the API server act as the user whom a kubeconfig entry names in `as`."""
+    groups, extra = user.safe_get("as-groups") or [], user.safe_get("as-user-extra") or {}
+    if not all(isinstance(one, list) for one in (groups, *extra.values())):
+        raise ConfigException("expected lists in as-groups and as-user-extra")
+    headers = [
+        ("Impersonate-User", user.safe_get("as")),
+        ("Impersonate-Uid", user.safe_get("as-uid")),
+        *(("Impersonate-Group", group) for group in groups),
+        *((f"Impersonate-Extra-{quote(key, safe='')}", value) for key, values in extra.items() for value in values),
+    ]
+    # Python sends headers as Latin-1, and the server reads them as UTF-8.
+    found = tuple((name, str(value).encode().decode("latin-1")) for name, value in headers if value not in {None, ""})
+    if found and not user.safe_get("as"):
+        raise ConfigException("as-uid, as-groups and as-user-extra need a user name in `as`")
+    return found
+
+
 def _must_be_installed(plugin: ConfigNode, *, folder: Path) -> None:
     """Raise if a credential plugin is missing, quoting the kubeconfig's install hint if it has one."""
     command = str(plugin["command"])
@@ -111,23 +149,24 @@ def _must_be_installed(plugin: ConfigNode, *, folder: Path) -> None:
         raise ConfigException(f"the credential plugin {command} is not installed{': ' if hint else ''}{hint}")
 
 
-def load(kubeconfig: Path | None) -> Configuration:
+def load(kubeconfig: Path | None, *, context: str | None = None) -> KubeConfiguration:
     """Load the host, certificates and token from a kubeconfig, or from the pod's ServiceAccount if none is given.
 
     Raises:
         Misconfigured: no usable credentials were found; the message lists the places searched.
     """
-    configuration = Configuration()
+    configuration = KubeConfiguration()
     try:
         if kubeconfig is None:
             load_incluster_config(client_configuration=configuration)
         else:
-            apply_kubeconfig(kubeconfig, configuration)
+            apply_kubeconfig(kubeconfig, configuration, context=context)
     except (ConfigException, yaml.YAMLError, OSError, ValueError, TypeError, KeyError, AttributeError) as problem:
         place = _NO_FILE if kubeconfig is None else f"kubeconfig {kubeconfig}"
         raise Misconfigured(f"{place}: {problem}") from problem
     # Credentials in the URL are never used, and would appear in every error message.
     configuration.host = without_login(configuration.host, instead="")
+    configuration.proxy_url = configuration.proxy_url or proxy_from_environment(configuration.host)
     return configuration
 
 

@@ -4,9 +4,6 @@
 served only on loopback, or is behind a firewall, is reached by `pods/portforward` through the kubelet.
 """
 
-# mypy: disallow-untyped-calls=False
-# The kubernetes client's WebSocket helper is untyped.
-
 import re
 import threading
 from collections.abc import Iterator, Mapping, Sequence
@@ -147,7 +144,7 @@ def _proxied(client: KubeClient, replica: ExtenderPod, target: str, timeout: flo
 def _forwarded(client: KubeClient, replica: ExtenderPod, target: str, timeout: float) -> AdminPage:
     call = client.prepare(f"{_pod_path(replica)}/portforward?ports={replica.port}")
     result: SimpleQueue[AdminPage | ApiError] = SimpleQueue()
-    # In a thread, because the client's WebSocket handshake takes no timeout.
+    # In a thread, because a socket's timeout bounds only the wait for the next byte.
     threading.Thread(target=lambda: result.put(_tunnel(client, call, target, timeout)), daemon=True).start()
     try:
         found = result.get(timeout=timeout)
@@ -160,13 +157,16 @@ def _forwarded(client: KubeClient, replica: ExtenderPod, target: str, timeout: f
 
 def _tunnel(client: KubeClient, call: PreparedApiRequest, target: str, timeout: float) -> AdminPage | ApiError:
     """Send one HTTP request through a forwarded port, and return its response or the error."""
-    from kubernetes.stream.ws_client import create_websocket, get_websocket_url  # noqa: PLC0415  # seldom needed
-    from websocket import WebSocketBadStatusException, WebSocketException  # noqa: PLC0415
+    from websocket import WebSocketBadStatusException, WebSocketException, create_connection  # noqa: PLC0415  # seldom
 
-    headers = {name.lower(): value for name, value in call.headers.items()}
-    headers["sec-websocket-protocol"] = "v4.channel.k8s.io"
     try:
-        link = create_websocket(client.configuration, get_websocket_url(call.url), headers)
+        link: Any = create_connection(
+            call.url.replace("http", "ws", 1),
+            socket=client.open_socket(call, timeout=timeout),
+            header=[f"{name}: {value}".encode("latin-1").decode() for name, value in call.headers.items()],
+            subprotocols=["v4.channel.k8s.io"],
+            redirect_limit=0,
+        )
         try:
             link.settimeout(timeout)
             link.send_binary(bytes([_DATA]) + f"GET {target} HTTP/1.0\r\nHost: localhost\r\n\r\n".encode())
@@ -175,7 +175,7 @@ def _tunnel(client: KubeClient, call: PreparedApiRequest, target: str, timeout: 
             link.shutdown()
     except WebSocketBadStatusException as error:
         return status_error(error.status_code, AdminPage(error.status_code, error.resp_body or b"").json())
-    except (WebSocketException, OSError) as error:
+    except (ApiError, WebSocketException, OSError) as error:
         return Unreachable(str(error))
 
 

@@ -16,7 +16,17 @@ from typing import Any, Final, Generic, Protocol, TypeVar
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.pods import Pod
-from sources.kube.api import ApiError, Gone, KubeApi, ServerTime, TimedApi, TimedOut, Undecodable, status_error
+from sources.kube.api import (
+    ApiError,
+    Gone,
+    KubeApi,
+    ServerTime,
+    StatusError,
+    TimedApi,
+    TimedOut,
+    Undecodable,
+    status_error,
+)
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
 from sources.kube.listing import DESCHEDULER_KINDS, WatchedKind, path_of, raw_pages
 from sources.kube.refreshing import RefreshTarget, refresh
@@ -80,6 +90,7 @@ class Reflector(Generic[T]):
         self._version: str | None = None
         self._path = kind.path
         self._alive_at = -math.inf
+        self._retry_after = 0.0
 
     def values(self) -> dict[str, T]:
         """Return all cached objects by key."""
@@ -107,10 +118,11 @@ class Reflector(Generic[T]):
             lived = self._clock.monotonic() - began >= _MIN_WATCH_DURATION
             failures = 0 if lived and not self.problem else failures + 1
             if failures:
-                stop.wait(self._pause(failures))
+                stop.wait(max(self._pause(failures), self._retry_after))
 
     def step(self, stop: threading.Event) -> None:
         """List if necessary, then watch until the server ends the watch. Errors are stored in `problem`."""
+        self._retry_after = 0.0
         try:
             self._once(stop)
             self.problem = ""
@@ -137,6 +149,8 @@ class Reflector(Generic[T]):
         if text != self.problem:
             _LOG.warning("%s: %s", self.kind.name, text)
         self.problem = text
+        if isinstance(problem, StatusError):
+            self._retry_after = min(problem.retry_after or 0.0, _SILENT_FOR)
 
     def _pause(self, failures: int) -> float:
         longest = min(_LONGEST_PAUSE, _FIRST_PAUSE * 2.0 ** min(failures - 1, 10))

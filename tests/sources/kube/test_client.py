@@ -123,9 +123,9 @@ def test_retry_after_header_comes_before_the_body(kube: KubeClient, server: Http
     server.script(PODS, busy, dated)
 
     with pytest.raises(TooManyRequests) as caught:
-        kube.request("GET", PODS)
+        kube.request("POST", PODS)
     with pytest.raises(ServerError) as from_proxy:
-        kube.request("GET", PODS)
+        kube.request("POST", PODS)
 
     assert caught.value.retry_after == 3.0
     assert from_proxy.value.retry_after is None
