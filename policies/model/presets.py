@@ -1,19 +1,16 @@
 """The built-in presets: whole policies that ship with the package, and that a short policy names in `preset`."""
 
-from functools import cache
 from importlib import resources
 
 _FOLDER = resources.files("policies") / "presets"
 
 
-@cache
 def preset_names() -> tuple[str, ...]:
     """Return the names of all presets."""
     files = (entry.name for entry in _FOLDER.iterdir())
     return tuple(sorted(name.removesuffix(".yaml") for name in files if name.endswith(".yaml")))
 
 
-@cache
 def preset_text(name: str) -> str:
     """Return a preset as it was written, comments included.
 
