@@ -10,6 +10,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
+import numpy as np
+
+from policies.values.signals import Floats
+
 CPU: Final = "cpu"
 CACHE: Final = "llc"
 BANDWIDTH: Final = "memory-bandwidth"
@@ -102,6 +106,11 @@ class DemandModel:
         demands = [self.of(pod, app, moment) for pod, app in pods]
         node = contention(demands, machine)
         return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]
+
+
+def cpu_pressure(demand: Floats) -> Floats:
+    """Return `NodeDemand.pressure` for many nodes, given their CPU demand as a share of capacity."""
+    return np.minimum(1.0, np.maximum(0.0, _WAITING_SLOPE * (demand - _WAITING_FROM)))
 
 
 def demand_oscillation(pod: str, moment: float, *, share: float = _SWAY) -> float:

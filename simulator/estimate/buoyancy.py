@@ -1,0 +1,82 @@
+"""The extender and the rule `buoyancy` in the fast model, for CPU alone."""
+
+import math
+from typing import Final
+
+import numpy as np
+
+from policies.model.policy import Policy
+from policies.placement.filter import most_refusals
+from policies.scoring.moves import BatchMoveScores, move_effects
+from policies.scoring.node_scores import node_scores
+from policies.scoring.resource_scores import Flags, below, gated
+from policies.values.signals import Floats
+from simulator.estimate.cluster import ModelCluster, Strategy
+from simulator.estimate.rails import ModelRails
+from simulator.loads import CPU, cpu_pressure
+
+EXTENDER_POINTS: Final = 40  # what kube-scheduler makes of one point, with the weight in deploy/base
+
+
+class ExtenderStrategy(Strategy):
+    """Bayplan's extender alone: it refuses the nodes with the least headroom, and prefers those with the most."""
+
+    def __init__(self, policy: Policy) -> None:
+        self.policy = policy
+        signal = policy.signals.resources.get(CPU)
+        self._gate = signal.gate if signal is not None and signal.pressure is not None else None
+
+    def cpu_scores(self, load: Floats) -> Floats:
+        """Return the CPU scores of nodes with these used shares. Pressure is that of the simulator."""
+        return load if self._gate is None else gated(load, cpu_pressure(load), self._gate)
+
+    def filter(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # as the base class
+        """Refuse the nodes below `buoyancy.filterBelow`, worst first, but never the last one."""
+        buoyancy, headroom = self.policy.buoyancy, 1.0 - self.cpu_scores(cluster.load)
+        low, count = np.flatnonzero(feasible & below(headroom, buoyancy.filter_below)), int(feasible.sum())
+        most = min(most_refusals(count, share=buoyancy.max_refused_nodes), count - 1)
+        feasible[low[np.argsort(headroom[low], kind="stable")[:most]]] = False
+        return feasible
+
+    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
+        """Add the extender's points for headroom."""
+        return cluster.least_allocated(pod) + EXTENDER_POINTS * node_scores(1.0 - self.cpu_scores(cluster.load))
+
+    def oversubscribed(self, cluster: ModelCluster) -> Flags:
+        """Return the nodes that have been below `buoyancy.descheduleBelow` for `descheduleAfter`."""
+        buoyancy = self.policy.buoyancy
+        slots = max(1, math.ceil(buoyancy.deschedule_after / cluster.history.step))
+        recent = cluster.node_load[max(0, cluster.now - slots) : cluster.now]
+        lasting: Flags = below(1.0 - self.cpu_scores(recent), buoyancy.deschedule_below).all(axis=0)
+        return lasting
+
+
+class BuoyancyStrategy(ExtenderStrategy):
+    """The extender, and the rule `buoyancy`: the largest pod that has a destination leaves each oversubscribed node."""
+
+    _rails: ModelRails | None = None
+
+    def act(self, cluster: ModelCluster) -> None:
+        """Evict at most one pod from each oversubscribed node, the fullest first."""
+        self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
+        nodes = np.flatnonzero(self.oversubscribed(cluster))
+        for node in nodes[np.argsort(-cluster.load[nodes], kind="stable")].tolist():
+            pods = self._rails.evictable(cluster.pods_on(node))
+            for pod in pods[np.argsort(-cluster.use[pods], kind="stable")].tolist():
+                if cluster.use[pod] > 0 and (destination := self._destination(cluster, pod)) is not None:
+                    cluster.evict(pod, checked=destination, steer=self.policy.steering.avoid_source > 0)
+                    break
+
+    def _destination(self, cluster: ModelCluster, pod: int) -> int | None:
+        """Return the node that would have the most headroom with the pod, or None if no node would have enough."""
+        source, scores = cluster.node[pod], self.cpu_scores(cluster.load)
+        moves = BatchMoveScores(
+            source={CPU: scores[source]},
+            pod={CPU: cluster.use[pod] / cluster.cores[source]},
+            contested=CPU,
+            destinations={CPU: scores},
+            ratios={CPU: cluster.cores[source] / cluster.cores},
+        )
+        effects = move_effects(moves, keep=self.policy.buoyancy.filter_below)
+        suitable = effects.fits & effects.gains & cluster.fits(pod)
+        return int(np.where(suitable, effects.headroom, -np.inf).argmax()) if suitable.any() else None

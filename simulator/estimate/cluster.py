@@ -1,0 +1,213 @@
+"""The state of the fast model while it runs: where the pods are, what was measured, and how kube-scheduler chooses.
+
+A strategy acts at the start of a slot and sees only what was measured in earlier slots.
+"""
+
+from dataclasses import dataclass
+from typing import Final
+
+import numpy as np
+
+from policies.scoring.resource_scores import TOLERANCE, Flags
+from policies.values.signals import Floats
+from simulator.estimate.history import ClusterHistory, Indices, fill_gaps
+
+NOWHERE: Final = -1
+_BEST: Final = 100  # the highest score of a kube-scheduler plugin
+_SPREAD_WEIGHT: Final = 2
+_HOST_SKEW: Final = 3  # of kube-scheduler's default spread constraint
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Move:
+    """One eviction. `checked` is the node that the rule had in mind, and `partner` the other pod of a swap."""
+
+    slot: int
+    pod: int
+    source: int
+    destination: int
+    checked: int = NOWHERE
+    partner: int | None = None
+
+
+class Strategy:
+    """A way of placing and moving pods. This base class is the stock kube-scheduler, which moves nothing."""
+
+    def act(self, cluster: "ModelCluster") -> None:
+        """Read the newest measurements and move pods, once per slot."""
+
+    def pod_moved(self, cluster: "ModelCluster", pod: int, destination: int) -> None:
+        """Take note that a pod is about to leave `cluster.node[pod]`."""
+
+    def filter(self, cluster: "ModelCluster", pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # for subclasses
+        """Return the feasible nodes that may take a new pod; at least one must remain."""
+        return feasible
+
+    def score(self, cluster: "ModelCluster", pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # for subclasses
+        """Return each node's points for a new pod, in kube-scheduler's units and without those for spreading."""
+        return cluster.least_allocated(pod)
+
+
+class ModelCluster:
+    """The cluster during one run.
+
+    `use` holds each pod's cores in the last slot, and `load` each node's used share, including the moves since.
+    `workload_use` (cores per replica) and `node_load` have a row for each slot before `now`. Use never exceeds a node's
+    capacity, so a full node hides how much its pods lack. `demand` and `node_demand` hold the truth, which no real rule
+    knows.
+    """
+
+    def __init__(self, history: ClusterHistory, strategy: Strategy, *, seed: int = 0) -> None:
+        self.history, self.strategy, self.random = history, strategy, np.random.default_rng(seed)
+        self.now, self.cores = history.start, history.cores
+        slots, nodes = len(history.demand), len(self.cores)
+        # A pod that was never measured is assumed to use its request, and stays where it is.
+        self.demand = fill_gaps(history.demand, history.requests[:, 0])
+        self.movable = history.movable & np.isfinite(history.demand).any(axis=0)
+        self._background = np.zeros((slots, nodes)) if history.background is None else fill_gaps(history.background, 0)
+        self.node = history.node.copy()
+        self.replicas = np.bincount(history.workload)
+        self.created = np.full(len(self.node), -np.inf)  # by pod, the slot in which it was last replaced
+        self.times_moved = np.zeros(len(self.node), np.intp)  # since the pod's last rollout
+        self.free = history.allocatable.astype(np.float64)
+        np.subtract.at(self.free, self.node, history.requests)
+        self.siblings = np.zeros((history.workloads, nodes), np.int32)
+        np.add.at(self.siblings, (history.workload, self.node), 1)
+        self.moves: list[Move] = []
+        self.places = np.zeros((slots, len(self.node)), np.int32)
+        self.node_demand, self.node_load = np.zeros((2, slots, nodes))
+        self.workload_use = np.zeros((slots, history.workloads))
+        self.workload_use[: self.now] = [self._per_replica(use) for use in self.demand[: self.now]]
+        self.use = self.demand[self.now - 1]
+        self.load = np.minimum(self._demand_by_node(self.now - 1), 1.0)
+        self.node_load[: self.now] = self.load  # where the pods were earlier is not known
+
+    def run(self) -> None:
+        """Play all remaining slots."""
+        for self.now in range(self.now, len(self.demand)):  # noqa: B020  # the attribute is the clock
+            self.strategy.act(self)
+            for workload in self.history.rollouts.get(self.now, ()):
+                self._roll_out(workload)
+            self._measure()
+
+    def pods_on(self, node: int) -> Indices:
+        """Return the pods of a node."""
+        return np.flatnonzero(self.node == node)
+
+    def fits(self, pods: int | Indices) -> Flags:
+        """Return by node whether kube-scheduler's filters admit a pod. For several pods, return one row each."""
+        history = self.history
+        room: Flags = (history.requests[pods][..., None, :] <= self.free + TOLERANCE).all(axis=-1)
+        return room if history.allowed is None else room & history.allowed[history.workload[pods]]
+
+    def apart(self, pods: Indices) -> Flags:
+        """Return for each pod (rows) the nodes that have no pod of its workload."""
+        empty: Flags = self.siblings[self.history.workload[pods]] == 0
+        return empty
+
+    def can_swap(self, pods: Indices, partners: Indices) -> Flags:
+        """Return for each pod (rows) and partner (columns) whether each would fit in the other's place."""
+        history, here, there = self.history, self.node[pods], self.node[partners]
+        more = history.requests[pods, None] - history.requests[partners]
+        room: Flags = ((more <= self.free[there] + TOLERANCE) & (-more <= self.free[here, None] + TOLERANCE)).all(
+            axis=2
+        )
+        if history.allowed is not None:
+            room &= history.allowed[history.workload[pods, None], there]
+            room &= history.allowed[history.workload[partners], here[:, None]]
+        return room
+
+    def sum_by_node(self, rows: Floats) -> Floats:
+        """Return the sum of the pods' rows on each node."""
+        width = rows.shape[1]
+        cells = (self.node[:, None] * width + np.arange(width)).ravel()
+        return np.bincount(cells, rows.ravel(), len(self.cores) * width).reshape(-1, width)
+
+    def least_allocated(self, pod: int) -> Floats:
+        """Return kube-scheduler's default score: the percentage of each node's CPU that would remain unrequested."""
+        return np.floor(_BEST * (self.free[:, 0] - self.history.requests[pod, 0]) / self.cores)
+
+    def schedule(self, pod: int, *, avoid: int = NOWHERE) -> int:
+        """Return kube-scheduler's node for a new copy of a pod, or NOWHERE. `avoid` is taken only as a last resort."""
+        feasible = self.fits(pod)
+        if not feasible.any():
+            return NOWHERE
+        feasible = self.strategy.filter(self, pod, feasible)
+        if avoid != NOWHERE and feasible.sum() > feasible[avoid]:
+            feasible[avoid] = False
+        points = self.strategy.score(self, pod, feasible) + spread_points(self._siblings_of(pod), feasible)
+        return int(np.where(feasible, points + self.random.random(len(points)), -np.inf).argmax())
+
+    def evict(self, pod: int, *, checked: int = NOWHERE, pin: bool = False, steer: bool = True) -> None:
+        """Replace a pod: on the node `checked` if `pin` is set, else where kube-scheduler puts it.
+
+        With `steer`, the replacement avoids the old node. The old pod holds its requests until the new one is placed.
+        """
+        source = int(self.node[pod])
+        self._siblings_of(pod)[source] -= 1
+        destination = checked if pin else self.schedule(pod, avoid=source if steer else NOWHERE)
+        self._siblings_of(pod)[source] += 1
+        self._replace(pod, destination)
+        self.moves.append(Move(slot=self.now, pod=pod, source=source, destination=int(self.node[pod]), checked=checked))
+
+    def swap(self, first: int, second: int) -> None:
+        """Replace two pods, each on the other's node."""
+        here, there = int(self.node[first]), int(self.node[second])
+        for pod, partner, source, destination in ((first, second, here, there), (second, first, there, here)):
+            self._replace(pod, destination)
+            self.moves.append(
+                Move(
+                    slot=self.now, pod=pod, source=source, destination=destination, checked=destination, partner=partner
+                )
+            )
+
+    def _siblings_of(self, pod: int) -> Indices:
+        row: Indices = self.siblings[self.history.workload[pod]]
+        return row
+
+    def _replace(self, pod: int, destination: int) -> None:
+        """Start a pod anew. If no node has room, it takes its predecessor's place."""
+        self.created[pod] = self.now
+        self.times_moved[pod] += 1
+        if destination == NOWHERE:
+            return
+        self.strategy.pod_moved(self, pod, destination)
+        for node, sign in ((self.node[pod], -1), (destination, 1)):
+            self.free[node] -= sign * self.history.requests[pod]
+            self.load[node] += sign * self.use[pod] / self.cores[node]
+            self._siblings_of(pod)[node] += sign
+        self.node[pod] = destination
+
+    def _roll_out(self, workload: int) -> None:
+        """Replace a workload's pods one by one. As in a Deployment, a new pod is spread only from other new pods."""
+        self.siblings[workload] = 0
+        pods = np.flatnonzero(self.history.workload == workload).tolist()
+        for pod in pods:
+            destination = self.schedule(pod)
+            self.siblings[workload, self.node[pod]] += 1
+            self._replace(pod, destination)
+        self.times_moved[pods] = 0
+
+    def _demand_by_node(self, slot: int) -> Floats:
+        cores = np.bincount(self.node, self.demand[slot], len(self.cores)) + self._background[slot]
+        shares: Floats = cores / self.cores
+        return shares
+
+    def _per_replica(self, use: Floats) -> Floats:
+        return np.bincount(self.history.workload, use) / np.maximum(self.replicas, 1)
+
+    def _measure(self) -> None:
+        now = self.now
+        self.places[now], self.node_demand[now] = self.node, self._demand_by_node(now)
+        self.use = self.demand[now] / np.maximum(self.node_demand[now], 1.0)[self.node]
+        self.workload_use[now] = self._per_replica(self.use)
+        self.node_load[now] = np.minimum(self.node_demand[now], 1.0)
+        self.load = self.node_load[now].copy()
+
+
+def spread_points(siblings: Indices, feasible: Flags) -> Floats:
+    """Return the points of kube-scheduler's default spread over hosts, given the workload's pods on each node."""
+    near = np.round(siblings * np.log(feasible.sum() + 2) + _HOST_SKEW - 1)
+    least, most = near[feasible].min(), near[feasible].max()
+    points: Floats = _SPREAD_WEIGHT * (_BEST * (most + least - near) // most)
+    return points

@@ -1,0 +1,103 @@
+"""The extender and the rule that lowers expected overload, in the fast model and for CPU alone."""
+
+from typing import Final
+
+import numpy as np
+
+from policies.model.policy import Policy
+from policies.scoring import overload
+from policies.scoring.expected_use import deviations, expected_use, history_times
+from policies.scoring.overload import NodeLoads, RiskModel
+from policies.scoring.resource_scores import Flags
+from policies.values.signals import Floats
+from simulator.estimate.buoyancy import EXTENDER_POINTS, ExtenderStrategy
+from simulator.estimate.cluster import ModelCluster
+from simulator.estimate.history import Indices
+from simulator.estimate.rails import ModelRails
+
+_PARTNER_NODES: Final = 5  # the nodes with the least expected overload, whose pods are tried in swaps
+
+
+class OverloadStrategy(ExtenderStrategy):
+    """Ranks nodes by the overload that a new pod adds, and moves or swaps the pods that lower it most."""
+
+    def __init__(self, policy: Policy, model: RiskModel | None = None, *, swaps: bool = True) -> None:
+        super().__init__(policy)
+        self.model, self._swaps = model or RiskModel(), swaps
+        self._rails: ModelRails | None = None
+        self._expected: tuple[Floats, Floats] | None = None  # of pods and of nodes, computed when first needed
+
+    def act(self, cluster: ModelCluster) -> None:
+        """Give each hot node one move or swap if any pays, the node with the most expected overload first."""
+        rails = self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
+        self._expected = None
+        hot = np.flatnonzero(self.sources(cluster))
+        if not len(hot) or overload.is_cluster_overloaded(nodes := self._nodes(cluster)):
+            return
+        for source in hot[np.argsort(-nodes.overload[hot], kind="stable")].tolist():
+            recent = len(rails.moves_within(overload.PRICE_WINDOW))
+            price = overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
+            pods = self._worth_moving(cluster, source, price=price)
+            if not self._move(cluster, source, rails.evictable(pods), price=price) and self._swaps:
+                self._swap(cluster, source, rails.evictable(pods, together=2), rails=rails, price=price)
+
+    def sources(self, cluster: ModelCluster) -> Flags:
+        """Return the nodes that may give pods: those that are hot now."""
+        return self.oversubscribed(cluster)
+
+    def forecast(self, cluster: ModelCluster) -> tuple[Floats, Floats]:
+        """Return the expected use of every pod and of every node, in cores."""
+        history, step = cluster.history, cluster.history.step
+        # A slot's mean is known at its end.
+        slots = np.round(history_times(cluster.now * step) / step).astype(np.intp) - 1
+        past = np.where(slots[:, None] >= 0, cluster.workload_use[np.clip(slots, 0, cluster.now - 1)], np.nan)
+        deviation = deviations(cluster.workload_use[cluster.now - 1], past.T)[history.workload]
+        nodes = expected_use(cluster.load * cluster.cores, cluster.sum_by_node(deviation))
+        return expected_use(cluster.use, deviation), nodes
+
+    def pod_moved(self, cluster: ModelCluster, pod: int, destination: int) -> None:
+        """Move the pod's expected use along with it."""
+        if self._expected is not None:
+            pods, nodes = self._expected
+            nodes[cluster.node[pod]] -= pods[pod]
+            nodes[destination] += pods[pod]
+
+    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:
+        """Add the extender's points for the rank of the overload that the pod adds."""
+        added = overload.added_overload(self._nodes(cluster), self._use(cluster)[0][pod])
+        points = cluster.least_allocated(pod)
+        points[feasible] += EXTENDER_POINTS * overload.placement_scores(added[feasible])
+        return points
+
+    def _use(self, cluster: ModelCluster) -> tuple[Floats, Floats]:
+        self._expected = self._expected or self.forecast(cluster)
+        return self._expected
+
+    def _nodes(self, cluster: ModelCluster) -> NodeLoads:
+        return NodeLoads(use=self._use(cluster)[1], capacity=cluster.cores, model=self.model)
+
+    def _worth_moving(self, cluster: ModelCluster, source: int, *, price: float) -> Indices:
+        """Return the pods whose leaving alone would relieve their node by more than the price."""
+        pods = cluster.pods_on(source)
+        return pods[overload.relief(self._nodes(cluster), source, self._use(cluster)[0][pods]) > price]
+
+    def _move(self, cluster: ModelCluster, source: int, pods: Indices, *, price: float) -> bool:
+        if not len(pods):
+            return False
+        gains = overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
+        choice = overload.best_choice(gains, prices=price, allowed=cluster.fits(pods) & cluster.apart(pods))
+        if choice is not None:
+            cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
+        return choice is not None
+
+    def _swap(self, cluster: ModelCluster, source: int, pods: Indices, *, rails: ModelRails, price: float) -> None:
+        if not len(pods):
+            return
+        nodes, use = self._nodes(cluster), self._use(cluster)[0]
+        coolest = np.argsort(nodes.overload, kind="stable")[:_PARTNER_NODES]
+        partners = rails.evictable(np.flatnonzero(np.isin(cluster.node, coolest)), together=2)
+        there = cluster.node[partners]
+        gains = overload.swap_gains(nodes, source, use[pods], partner_use=use[partners], partner_nodes=there)
+        allowed = cluster.can_swap(pods, partners) & cluster.apart(pods)[:, there] & cluster.apart(partners)[:, source]
+        if (choice := overload.best_choice(gains, prices=2 * price, allowed=allowed)) is not None:
+            cluster.swap(int(pods[choice.pod]), int(partners[choice.target]))
