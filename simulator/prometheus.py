@@ -6,6 +6,7 @@ Every SLO query returns per-pod latency.
 """
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
@@ -17,6 +18,7 @@ from typing import Any, Final, Protocol
 import numpy as np
 
 from policies.model.policy import Policy
+from policies.scoring.expected_use import HISTORY_SPAN, HISTORY_STEP
 from policies.values.pods import Pod
 from policies.values.signals import Floats
 from simulator.kube.objects import Raw
@@ -26,13 +28,13 @@ from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.runtime import Clock
 from sources.signals.prometheus_reader import PrometheusReader
-from sources.signals.queries import QueryFailure, RunQuery, age_as_timestamp, all_queries, is_age
+from sources.signals.queries import QueryFailure, RunQuery, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import InventoryProvider
 from sources.signals.slack import Key, Place, SlackPoller, placement_messages
 from sources.signals.slack_worker import SlackAggregator
 
 LATENCY: Final = "latency"
-_RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here
+_RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here, except for `history`
 
 Row = dict[str, float]
 _BAD_REQUEST: Final = 400
@@ -95,6 +97,8 @@ class Scraper:
 
     `noise` is the relative standard deviation of samples. `silent` maps a node to the Unix time until which its samples
     are dropped. Once `replayed` is set, scraping stops and queries are answered from that source.
+
+    `archive` holds the samples for `history` queries that are older than `scrapes`: one scrape per `HISTORY_STEP`.
     """
 
     server: ApiServer
@@ -106,6 +110,7 @@ class Scraper:
     seed: int = 1
     silent: dict[str, float] = field(default_factory=dict)
     scrapes: list[SimulatedScrape] = field(default_factory=list)
+    archive: list[SimulatedScrape] = field(default_factory=list)
     replayed: ReplaySource | None = None
     _random: np.random.Generator = field(init=False)
 
@@ -121,7 +126,8 @@ class Scraper:
 
     def table(self, metric: str, *, after: float) -> tuple[Floats, list[str], Floats]:
         """Return the scrape times, the measured objects, and one row of samples per scrape (NaN where missing)."""
-        scrapes = [one for one in self.seen() if one.at > after]
+        kept = [*self.archive, *self.seen()] if is_history(metric) else self.seen()
+        scrapes = [one for one in kept if one.at > after]
         columns: dict[str, int] = {}
         blocks = []
         # Consecutive scrapes mostly have the same objects, whose columns are then looked up once.
@@ -143,9 +149,16 @@ class Scraper:
             return
         now = self.server.clock.now()
         while self.scrapes and self.scrapes[0].at < now - _RETENTION:
-            self.scrapes.pop(0)
+            self._archive(self.scrapes.pop(0))
         self.scrapes.append(self.measure(now))
         self.server.clock.call_after(self.interval, self._scrape)
+
+    def _archive(self, scrape: SimulatedScrape) -> None:
+        """Keep a scrape's history samples if it is the last one up to a moment of the history."""
+        if -scrape.at % HISTORY_STEP < self.interval:
+            values = {metric: row for metric, row in scrape.values.items() if is_history(metric)}
+            self.archive = [one for one in self.archive if one.at >= scrape.at - HISTORY_SPAN]
+            self.archive.append(SimulatedScrape(at=scrape.at, values=values, places={}))
 
     def measure(self, now: float) -> SimulatedScrape:
         """Sample every node and pod at `now`."""
@@ -188,7 +201,7 @@ class Scraper:
         services = [(pod, one.latency) for pod, one in zip(pods, demands, strict=True) if one.latency is not None]
         return {
             f"{CPU}.pod": cores,
-            f"{CPU}.workload": _by_workload(pods, cores),
+            **_by_workload(CPU, pods, cores),
             f"{CACHE}.pod": self._noisy(names, [NodeDemand(cache=share).misses for share in shares]),
             f"{BANDWIDTH}.pod": self._noisy(names, [one.bandwidth for one in demands]),
             LATENCY: self._noisy([pod.name for pod, _ in services], [latency for _, latency in services]),
@@ -219,13 +232,14 @@ def contentions(pods: list[RunningPod], demands: list[Profile], machine: Machine
     return {node: contention(here, machine) for node, here in by_node.items()}
 
 
-def _by_workload(pods: list[RunningPod], cores: Row) -> Row:
-    """Return CPU usage summed by workload, keyed `namespace/app`."""
-    found: Row = {}
-    for pod in pods:
-        name = f"{pod.name.partition('/')[0]}/{pod.app}"
-        found[name] = found.get(name, 0.0) + cores[pod.name]
-    return found
+def _by_workload(resource: str, pods: list[RunningPod], use: Row) -> dict[str, Row]:
+    """Return a resource's `workload` and `history` samples: the pods' sum and mean, keyed `namespace/app`."""
+    names = [f"{pod.name.partition('/')[0]}/{pod.app}" for pod in pods]
+    sums, replicas = dict.fromkeys(names, 0.0), Counter(names)
+    for name, pod in zip(names, pods, strict=True):
+        sums[name] += use[pod.name]
+    means = {name: total / replicas[name] for name, total in sums.items()}
+    return {f"{resource}.workload": sums, f"{resource}.history": means}
 
 
 @dataclass(slots=True)
@@ -314,7 +328,8 @@ class _QuerySpec:
             return _QuerySpec(metric=LATENCY, window=0.0, age=is_age(name), labels=_labelled(*pod))
         resource, _, field = name.rpartition(".")
         by_field = {"age": ((signals.node_label[0],), "node"), "pod_age": (pod, "pod"), "pod": (pod, "pod")}
-        by_field["workload"] = ((signals.namespace_label[0], signals.workload_label[0]), "workload")
+        workload = signals.namespace_label[0], signals.workload_label[0]
+        by_field |= {"workload": (workload, "workload"), "history": (workload, "history")}
         labels, measured = by_field.get(field, ((signals.node_label[0],), field))
         window = signals.resources[resource].rate_window
         return _QuerySpec(metric=f"{resource}.{measured}", window=window, age=is_age(name), labels=_labelled(*labels))

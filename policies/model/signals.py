@@ -28,7 +28,7 @@ from policies.model.queries import expand
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
 _METRICS_SERVER: Final = ("cpu", "memory")
 DEFAULT_RATE_WINDOW: Final = 60.0  # seconds; the policy or a long scrape interval may override it
-_QUERIES: Final = ("node", "pressure", "pod", "workload", "age", "pod_age")
+_QUERIES: Final = ("node", "pressure", "pod", "workload", "history", "age", "pod_age")
 
 
 class BasicAuth(Section):
@@ -163,6 +163,11 @@ class ResourceSignal(Section):
         "load of pods not yet sampled. Additive resources only. Default none: pods are assumed to use what they "
         "request.",
     )
+    history: Query | None = Field(
+        default=None,
+        description="Like `workload`, but the mean per replica. It is sampled over the last day to predict usage. "
+        "Default none: the present usage is expected to last.",
+    )
     age: Query | None = Field(
         default=None,
         description="Seconds since the newest raw sample of `node` and `pressure`, one series per node. Default none: "
@@ -208,6 +213,8 @@ class ResourceSignal(Section):
         """Warn about fields that have no effect."""
         if self.workload is not None and not self.additive:
             yield Remark(at=("workload",), message="has no effect: the resource is not additive")
+        if self.history is not None and (self.workload is None or not self.additive):
+            yield Remark(at=("history",), message="has no effect: it needs an additive resource with a workload query")
         if self.pressure is None and "gate" in self.model_fields_set and self.gate != _field_default("gate"):
             yield Remark(at=("gate",), message="has no effect: there is no pressure query")
 

@@ -10,16 +10,23 @@ import numpy as np
 
 from policies.values.signals import Floats
 
-HISTORY_STEP: Final = 300.0  # seconds between two moments of the history
-HISTORY_POINTS: Final = 12
+HISTORY_STEP: Final = 300.0  # every moment of the history is a multiple of this many seconds
+_RECENT_POINTS: Final = 6
+_DAY_STEP: Final = 7200.0
+_DAY_POINTS: Final = 12
+HISTORY_POINTS: Final = _DAY_POINTS + _RECENT_POINTS
+HISTORY_SPAN: Final = _DAY_POINTS * _DAY_STEP + _RECENT_POINTS * HISTORY_STEP  # no moment is older
 
 
 def history_times(now: float) -> Floats:
     """Return the moments that the history holds at `now`, in Unix seconds and oldest first.
 
-    They are multiples of the step, so a moment that has been read once never has to be read again.
+    They sample the last day sparsely and the latest part of it densely. Both lie on one fixed grid, so a process that
+    keeps what it has read needs only one new moment per `HISTORY_STEP`.
     """
-    return (now // HISTORY_STEP - np.arange(HISTORY_POINTS - 1, -1, -1)) * HISTORY_STEP
+    recent = (now // HISTORY_STEP - np.arange(_RECENT_POINTS - 1, -1, -1)) * HISTORY_STEP
+    day = ((recent[0] - HISTORY_STEP) // _DAY_STEP - np.arange(_DAY_POINTS - 1, -1, -1)) * _DAY_STEP
+    return np.concatenate([day, recent])
 
 
 def deviations(present: Floats, history: Floats) -> Floats:

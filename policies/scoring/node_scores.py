@@ -373,7 +373,8 @@ def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHist
 def with_last_known(latest: SignalHistory, last: SignalHistory, *, stale_after: float) -> SignalHistory:
     """Fill in the resources whose queries failed with their last values, as long as those are fresh."""
     before = aged(last, at=float(latest.times[-1]), stale_after=stale_after).resources
-    unasked = {name.partition(".")[0] for name in latest.failures} | (before.keys() - latest.resources.keys())
+    failures = {name for name in latest.failures if not name.endswith(".history")}  # the reader keeps what it has
+    unasked = {name.partition(".")[0] for name in failures} | (before.keys() - latest.resources.keys())
     kept = {name: _kept(name, latest, before[name]) for name in unasked & before.keys()}
     windows = latest.rate_windows or last.rate_windows
     return replace(latest, resources={**latest.resources, **kept}, rate_windows=windows) if kept else latest
@@ -385,8 +386,10 @@ def _kept(name: str, latest: SignalHistory, before: ResourceReadings) -> Resourc
     If only the workload query failed, only the workload values come from the previous readings.
     """
     now = latest.resources.get(name)
-    failed = {query for query in latest.failures if query.partition(".")[0] == name}
-    return before if now is None or failed != {f"{name}.workload"} else replace(now, workload=before.workload)
+    failed = {query for query in latest.failures if query.partition(".")[0] == name} - {f"{name}.history"}
+    if now is None or failed != {f"{name}.workload"}:
+        return before
+    return replace(now, workload=before.workload, history=before.history)
 
 
 def next_expiry(history: SignalHistory, *, stale_after: float) -> float:

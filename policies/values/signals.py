@@ -3,7 +3,7 @@
 Section 5 of docs/design/buoyancy.md defines the four freshness states.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum, StrEnum
 from typing import TypeAlias
@@ -71,17 +71,39 @@ class Grid:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class UseHistory:
+    """The past use per replica of one resource, in cores or base units.
+
+    `values` has a row for each workload (`namespace/name`) in `row`, and a column for each of `times` (Unix seconds,
+    oldest first). It is NaN where nothing was measured or the moment could not be read.
+    """
+
+    times: Floats = field(default_factory=lambda: np.empty(0))
+    row: Mapping[str, int] = field(default_factory=dict)
+    values: Floats = field(default_factory=lambda: np.empty((0, 0)))
+
+    def of(self, workloads: Sequence[str]) -> Floats:
+        """Return the rows of some workloads, with NaN for those that have no history."""
+        rows = np.array([self.row.get(name, -1) for name in workloads], np.intp)
+        values = np.full((len(rows), len(self.times)), np.nan)
+        values[rows >= 0] = self.values[rows[rows >= 0]]
+        return values
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class ResourceReadings:
     """The query results for one resource.
 
     `node` and `pressure` cover every evaluation time. `pod` and `workload` hold the usage per pod and per controller at
-    the latest time only, so they have one column. A field is None if the policy does not define its query.
+    the latest time only, so they have one column. `history` is the workloads' past usage. A field is None if the
+    policy does not define its query.
     """
 
     node: Grid
     pressure: Grid | None = None
     pod: Grid | None = None
     workload: Grid | None = None
+    history: UseHistory | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

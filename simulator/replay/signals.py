@@ -10,6 +10,7 @@ from http import HTTPStatus
 from statistics import median
 
 import numpy as np
+from numpy.typing import NDArray
 
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
@@ -67,6 +68,7 @@ class ReplayedSignals:
         self._policy = policy
         self._times, self._pods, self._column = times, pods, -1
         self._series = {name: _CorrectedSeries(one) for name, one in series.items()}
+        self._moments = {name: one.times for name, one in series.items() if one.times is not None}
         resolvers = NameResolvers(policy, Inventory())
         self._measured = {name: resolvers.of(name).what for name in series}
         self._shifts: dict[str, deque[dict[str, float]]] = {
@@ -139,7 +141,7 @@ class ReplayedSignals:
         """Return a query's series, using the newest recorded step at each of the given times."""
         if name not in self._series:
             raise QueryRefused(HTTPStatus.BAD_REQUEST, "this query was not recorded")
-        columns = np.minimum(np.searchsorted(self._times, times + 1e-3) - 1, self._column)
+        columns = self._columns(name, times)
         objects, values = self._series[name].table(columns.tolist())
         values[:, columns < 0] = np.nan
         if is_age(name):  # the readers ask for timestamps
@@ -153,6 +155,13 @@ class ReplayedSignals:
         rows = np.flatnonzero(np.isfinite(values).any(axis=1))
         named = (dict(zip(labels, objects[row].split("/", 1), strict=False)) for row in rows.tolist())
         return series_of(named, times, values[rows].T)
+
+    def _columns(self, name: str, times: Floats) -> NDArray[np.intp]:
+        """Return the recorded column that answers a query at each time, or -1 if there is none."""
+        moments = self._moments.get(name)
+        if moments is None:
+            return np.minimum(np.searchsorted(self._times, times + 1e-3) - 1, self._column)
+        return np.where(np.isin(times, moments), np.searchsorted(moments, times), -1)
 
     def pod_nodes(self) -> dict[str, str]:
         """Return the last known node of every pod, including deleted pods."""

@@ -68,6 +68,17 @@ class SamplesLine(RecordingLine):
     failed: list[str] = []
 
 
+class HistoryLine(RecordingLine):
+    """A line of a recording that holds the results of `history` queries at one moment, by query digest and workload.
+
+    These reach back a day but are read only every few minutes, so they are not part of the `Samples` lines.
+    """
+
+    kind: Literal["History"] = "History"
+    at: UnixTime
+    values: dict[str, dict[str, float]] = {}
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClusterChange:
     """The objects that were added or updated, and those that were removed, as partial snapshots."""

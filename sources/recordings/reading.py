@@ -20,6 +20,7 @@ from sources.recordings.format import (
     MAX_DURATION,
     MAX_TIME,
     ClusterChange,
+    HistoryLine,
     RecordingHeader,
     RecordingLine,
     SamplesLine,
@@ -39,11 +40,15 @@ _Line = TypeVar("_Line", bound=RecordingLine)
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class RecordedSeries:
-    """The results of one query: a row per object and a column per step, NaN where there is no sample."""
+    """The results of one query: a row per object and a column per step, NaN where there is no sample.
+
+    `times` is set for a `history` query, whose columns are moments of its own instead of the recording's steps.
+    """
 
     row: Mapping[str, int]
     values: Floats
     failed_steps: int = 0
+    times: Floats | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -136,6 +141,7 @@ class _RecordingParser:
         self._rows: dict[str, dict[str, int]] = {}
         self._blocks: dict[str, list[tuple[float, list[int], Floats]]] = {}
         self._failed: Counter[str] = Counter()
+        self._moments: dict[str, dict[float, Mapping[str, float]]] = {}
 
     def parse(self, content: Iterable[bytes]) -> Recording:
         lines = ((f"{self._file}:{number}", line) for number, line in enumerate(content, 1) if line.strip())
@@ -182,6 +188,10 @@ class _RecordingParser:
                 self._changes.append(ClusterChange(**parts))
             case "Samples":
                 self._add_samples(_validated(SamplesLine, raw, place), place)
+            case "History":
+                line = _validated(HistoryLine, raw, place)
+                for digest, values in line.values.items():
+                    self._moments.setdefault(digest, {})[line.at] = values
             case other:
                 _refuse(
                     place, f"expected one Snapshot line, then Change or Samples lines, got {shown(other)}", path="kind"
@@ -211,12 +221,23 @@ class _RecordingParser:
         return times
 
     def _series(self, digest: str, times: Floats, step: float) -> RecordedSeries:
+        if digest in self._moments:
+            return self._history(self._moments.pop(digest))
         row = self._rows.get(digest, {})
         values = np.full((len(row), len(times)), np.nan)
         for start, rows, block in self._blocks.pop(digest, ()):
             column = round((start - times[0]) / step)
             values[rows, column : column + block.shape[1]] = block
         return RecordedSeries(row=row, values=values, failed_steps=self._failed[digest])
+
+    def _history(self, moments: Mapping[float, Mapping[str, float]]) -> RecordedSeries:
+        times = sorted(moments)
+        row = {name: at for at, name in enumerate(dict.fromkeys(name for one in moments.values() for name in one))}
+        _check_limits(self._file, samples=len(row) * len(times))
+        values = np.full((len(row), len(times)), np.nan)
+        for column, time in enumerate(times):
+            values[[row[name] for name in moments[time]], column] = [*moments[time].values()]
+        return RecordedSeries(row=row, values=values, times=np.array(times))
 
 
 def _json_object(line: bytes, place: str) -> dict[str, Any]:

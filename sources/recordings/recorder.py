@@ -16,6 +16,7 @@ import orjson
 
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.policy import Policy, with_rate_windows
+from policies.scoring.expected_use import HISTORY_STEP, history_times
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.signals import Floats
 from sources.kube.api import ApiError, KubeApi, NotFound
@@ -23,6 +24,7 @@ from sources.kube.listing import list_kind, records_of
 from sources.kube.workloads import ScaleReader
 from sources.prometheus.responses import QueryError, SourceTimedOut, SourceUnreachable, Span
 from sources.recordings.format import (
+    HistoryLine,
     RecordingHeader,
     SamplesLine,
     change_between,
@@ -34,7 +36,7 @@ from sources.runtime import Clock
 from sources.signals.grids import align_to_step, tabulate
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.prometheus_reader import NameResolvers, QuerySource
-from sources.signals.queries import ScrapeIntervals, age_as_timestamp, all_queries, is_age
+from sources.signals.queries import ScrapeIntervals, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
@@ -146,6 +148,7 @@ class ClusterRecorder:
         self._series: dict[str, set[str]] = {digest: set() for digest in self._queries}
         self._warned: set[str] = set()
         self._columns = 0
+        self._stepped = {digest: one for digest, one in self._queries.items() if not is_history(one[0])}
         self.state = Snapshot(cluster=Cluster(now=0.0))
         self.start = self.end = self._read_at = 0.0
 
@@ -179,6 +182,7 @@ class ClusterRecorder:
             self.start = max(header.start, float(chunk[0]))
             if self.stop.is_set():
                 return
+        self._add_history(np.union1d(history_times(self.start), _moments(self.start, self.end)))
 
     def watch(self, clusters: Callable[[], Cluster], *, seconds: float) -> None:
         """Append changes and samples at every step, for `seconds` or until `stop` is set.
@@ -197,6 +201,7 @@ class ClusterRecorder:
             for chunk in _chunks(self.end + self._step * np.arange(1, steps + 1, dtype=np.float64)):
                 self._columns += len(chunk)
                 self._write(self._samples(chunk))
+                self._add_history(_moments(self.end, float(chunk[-1])))
                 self.end = float(chunk[-1])
 
     def _until_next_step(self) -> float:
@@ -249,7 +254,7 @@ class ClusterRecorder:
         values: dict[str, object] = {}
         failed: dict[str, str] = {}
         down: dict[SignalSampler, str] = {}
-        for digest, (name, sampler) in self._queries.items():
+        for digest, (name, sampler) in self._stepped.items():
             if sampler in down:
                 failed[digest] = down[sampler]
                 continue
@@ -269,8 +274,29 @@ class ClusterRecorder:
             raise NoSignalsError(next(iter(failed.values())))
         for digest, cause in failed.items():
             self._warn_once(f"query {self._queries[digest][0]} failed", cause)
-        _check_limits(samples=self._columns * sum(map(len, self._series.values())))
+        _check_limits(samples=self._columns * sum(len(self._series[digest]) for digest in self._stepped))
         return SamplesLine(start=float(times[0]), count=len(times), failed=[*failed]).model_dump() | {"values": values}
+
+    def _add_history(self, moments: Floats) -> None:
+        """Record the `history` queries, newest moment first. A query that fails is not asked for older moments."""
+        asked = {digest: one for digest, one in self._queries.items() if digest not in self._stepped}
+        inventory = Inventory(nodes=self.state.cluster.nodes)
+        for at in moments[::-1].tolist():
+            values: dict[str, dict[str, float]] = {}
+            for digest, (name, sampler) in [*asked.items()]:
+                try:
+                    rows = sampler.sample(name, inventory, np.array([at]))
+                except QueryError as error:
+                    self._warn_once(f"query {name} failed", str(error))
+                    del asked[digest]
+                    continue
+                known = {one: float(f"{row[0]:.6g}") for one, row in rows.items() if np.isfinite(row[0])}
+                values[digest] = {self.name_in_file(one): value for one, value in known.items()}
+                self._series[digest].update(known)
+            if values:
+                self._write(HistoryLine(at=at, values=values).model_dump())
+            if self.stop.is_set():
+                return
 
     def _write(self, *lines: object) -> None:
         content = b"".join(orjson.dumps(line, option=orjson.OPT_SERIALIZE_NUMPY) + b"\n" for line in lines)
@@ -292,6 +318,11 @@ def _chunks(times: Floats) -> Iterator[Floats]:
     """Split `times` into chunks of one range query each. Only the oldest chunk may be shorter."""
     for end in reversed(range(len(times), 0, -_STEPS_PER_QUERY)):
         yield times[max(0, end - _STEPS_PER_QUERY) : end]
+
+
+def _moments(after: float, until: float) -> Floats:
+    """Return the moments that become part of the workloads' history between two times."""
+    return HISTORY_STEP * np.arange(after // HISTORY_STEP + 1, until // HISTORY_STEP + 1, dtype=np.float64)
 
 
 def _check_limits(**amounts: int) -> None:

@@ -15,7 +15,7 @@ import numpy as np
 
 from policies.model.policy import Policy
 from policies.values.resources import CPU, parse_quantity
-from policies.values.signals import Floats, Freshness, Grid, ResourceReadings, SignalHistory, Traces
+from policies.values.signals import Floats, Freshness, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
@@ -108,6 +108,10 @@ class MetricsServerReader:
     def workloads(self, resource: str, at: float) -> Grid:  # noqa: ARG002  # part of the interface
         """Return nothing: metrics-server has no workload data, so a pod is assumed to use what it requests."""
         return Grid.empty()
+
+    def use_history(self, resource: str, at: float) -> UseHistory:  # noqa: ARG002  # part of the interface
+        """Return nothing: metrics-server keeps no history."""
+        return UseHistory()
 
     def failures(self) -> dict[str, str]:
         """Return the current error of each list request."""

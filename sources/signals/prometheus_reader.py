@@ -3,6 +3,7 @@
 A failed query affects only its own signal and raises no exception.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, Protocol
@@ -10,7 +11,7 @@ from typing import Final, Protocol
 import numpy as np
 
 from policies.model.policy import Policy, with_rate_windows
-from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces
+from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import COLLECTOR, Clock, SystemClock
 from sources.signals import queries
@@ -27,6 +28,7 @@ from sources.signals.grids import (
     grid_of,
     tabulate,
 )
+from sources.signals.history import HistoryCache
 from sources.signals.queries import (
     CLUSTER_LABELS,
     QueryFailure,
@@ -44,6 +46,7 @@ from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog
 NODE_FIELDS: Final = ("node", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
 _MAX_CLOCK_SKEW: Final = 10.0
+_POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
 _SUMMED: Final = ("node", "pressure", "pod")
 _TRACES: Final = ".traces.pod"
 _OF_PODS: Final = ("pod", "pod_age", "workload")
@@ -101,12 +104,23 @@ class PrometheusReader:
         self._sampling = ScrapeIntervals(policy, source, self._clock)
         self._windows: Mapping[str, float] = {}
         self._node_names = NodeNameResolver({}, ())
+        self._caches: defaultdict[str, HistoryCache] = defaultdict(HistoryCache)
 
     def latest(self, at: float) -> SignalHistory:
-        """Return the latest node and workload signals, as one column."""
+        """Return the latest node and workload signals, as one column, with the workloads' history."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
-        return self._history(self._reported(self._instant(texts, at)), workloads=True)
+        latest = self._history(self._reported(self._instant(texts, at)), workloads=True)
+        resources, failures = dict(latest.resources), dict(latest.failures)
+        for name, readings in latest.resources.items():
+            query = f"{name}.history"
+            if readings.workload and readings.workload.objects and self._policy.signals.resources[name].history:
+                past = self._read_use_history(name, at, patience=_POLL_PATIENCE)
+                # With the rows of the present, the workloads' names are sent to the extender only once.
+                past = replace(past, row=readings.workload.row, values=past.of(readings.workload.objects))
+                resources[name] = replace(readings, history=past)
+                failures |= {one: words for one, words in self._troubles.now().items() if one == query}
+        return replace(latest, resources=resources, failures=failures)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return node and SLO signals over a span that ends within the last step.
@@ -193,6 +207,27 @@ class PrometheusReader:
         texts = queries.resource_queries(self._policy, ("workload",), resource=resource)
         return self._grid(self._reported(self._instant(texts, at)), f"{resource}.workload")
 
+    def use_history(self, resource: str, at: float) -> UseHistory:
+        """Return the workloads' past usage per replica. Only moments that have not been read before are queried."""
+        self._adapt_windows(at)
+        return self._read_use_history(resource, at, patience=self._policy.signals.prometheus.timeout)
+
+    def _read_use_history(self, resource: str, at: float, *, patience: float) -> UseHistory:
+        """Query unread moments, newest first, and start no further query after `patience` seconds."""
+        texts, cache = queries.resource_queries(self._policy, ("history",), resource=resource), self._caches[resource]
+        cache.advance(at)
+        name, until = f"{resource}.history", self._clock.monotonic() + patience
+        while texts and len(times := cache.next_query(at, nodes=len(self._inventory().nodes))):
+            ask = self._at(float(times[0])) if len(times) == 1 else self._over(times, step=float(times[1] - times[0]))
+            table = self._reported(self._round(texts, times, ask)).tables.get(name)
+            if table is None:
+                cache.fail(times, at=at)
+                break
+            cache.add(times, table.objects, table.values)
+            if self._clock.monotonic() >= until:
+                break
+        return cache.history
+
     def failures(self) -> dict[str, str]:
         """Return the current error of each query."""
         return dict(self._troubles.now())
@@ -229,8 +264,8 @@ class PrometheusReader:
     def _at(self, at: float) -> RunQuery:
         return lambda query: self._source.instant(query, at)
 
-    def _over(self, times: Floats) -> RunQuery:
-        span = Span(start=float(times[0]), end=float(times[-1]), step=self._policy.signals.step)
+    def _over(self, times: Floats, *, step: float | None = None) -> RunQuery:
+        span = Span(start=float(times[0]), end=float(times[-1]), step=step or self._policy.signals.step)
         return lambda query: self._source.range(query, span)
 
     def _round(self, texts: dict[str, str], times: Floats, ask: RunQuery) -> QueryRound:
@@ -317,8 +352,9 @@ class NameResolvers:
         if name.startswith("slo/"):
             return self._workloads if name.removesuffix(".age") in self._by_workload else self._pods
         field = name.rpartition(".")[2]
-        by_field: dict[str, NameResolver] = {"pod": self._pods, "pod_age": self._pods, "workload": self._workloads}
-        return by_field.get(field, self._nodes)
+        if field in {"workload", "history"}:
+            return self._workloads
+        return self._pods if field in {"pod", "pod_age"} else self._nodes
 
 
 def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | None:
@@ -335,10 +371,10 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
 def _expected(name: str, inventory: Inventory) -> bool:
     """Return whether a query should return series.
 
-    An SLO query may return none if the service is idle, and so may a query for pods that have left their nodes. If the
-    inventory does not list pods, they are assumed to exist whenever nodes do.
+    An SLO query may return none if the service is idle, and so may a query for pods that have left their nodes, or for
+    moments before Prometheus started. If the inventory does not list pods, they are assumed to exist whenever nodes do.
     """
-    if name.startswith("slo/") or name.endswith(_TRACES):
+    if name.startswith("slo/") or name.endswith(_TRACES) or queries.is_history(name):
         return False
     of_pods = name.rpartition(".")[2] in _OF_PODS and inventory.pods is not None
     return bool(inventory.nodes) and (not of_pods or bool(inventory.pods))

@@ -107,6 +107,11 @@ def is_age(name: str) -> bool:
     return name.rpartition(".")[2] in _AGES
 
 
+def is_history(name: str) -> bool:
+    """Return whether the named query is a resource's `history`, which is read only at `history_times`."""
+    return name.endswith(".history") and not name.startswith("slo/")
+
+
 def age_as_timestamp(name: str, query: str) -> str:
     """Rewrite a query for the age of samples to return their timestamps. Other queries are returned unchanged.
 
@@ -119,7 +124,7 @@ def age_as_timestamp(name: str, query: str) -> str:
 
 def all_queries(policy: Policy) -> dict[str, str]:
     """Return every query of the policy by name."""
-    fields = ("node", "pressure", "pod", "workload", "age", "pod_age")
+    fields = ("node", "pressure", "pod", "workload", "history", "age", "pod_age")
     return resource_queries(policy, fields) | slo_queries(policy)
 
 

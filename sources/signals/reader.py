@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Protocol, TypeAlias
 
 from policies.values.cluster import Node
-from policies.values.signals import Grid, SignalHistory, Traces, Undecided
+from policies.values.signals import Grid, SignalHistory, Traces, Undecided, UseHistory
 
 LOG = logging.getLogger("sources.signals.troubles")
 
@@ -16,7 +16,7 @@ class SignalReader(Protocol):
     """Reads the policy's signals. Source errors are reported by `failures`, never raised."""
 
     def latest(self, at: float) -> SignalHistory:
-        """Return the node, pressure and workload signals at time `at`, without any per-pod series."""
+        """Return the node, pressure and workload signals at `at` with the workloads' history, but no per-pod series."""
         ...
 
     def history(self, at: float, *, span: float) -> SignalHistory:
@@ -44,6 +44,10 @@ class SignalReader(Protocol):
 
     def workloads(self, resource: str, at: float) -> Grid:
         """Return each workload's usage of one resource at `at` (one column)."""
+        ...
+
+    def use_history(self, resource: str, at: float) -> UseHistory:
+        """Return each workload's usage per replica at the moments `history_times(at)`, as far as it is known."""
         ...
 
     def failures(self) -> Mapping[str, str]:

@@ -6,7 +6,8 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
-from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory, Traces
+from policies.scoring.expected_use import history_times
+from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 
 At = Callable[[float], float | None]
 """A value over time; None where there is no series."""
@@ -25,6 +26,7 @@ class ScriptedSignals:
     pods_use: Mapping[str, float | At] = field(default_factory=dict)
     slos: Mapping[str, Mapping[str, float | At]] = field(default_factory=dict)
     workloads_use: Mapping[str, float | At] = field(default_factory=dict)
+    replica_use: Mapping[str, float | At] = field(default_factory=dict)
     left: Mapping[str, float | At] | None = field(default_factory=dict)
     left_from: Mapping[str, frozenset[str]] = field(default_factory=dict)
     mixed: str | None = None
@@ -74,6 +76,12 @@ class ScriptedSignals:
         """Return what each workload uses; of one that is not in the script nothing is known."""
         self.asked.append(f"workloads {resource}")
         return self._grid(self.workloads_use, np.array([at]))
+
+    def use_history(self, resource: str, at: float) -> UseHistory:
+        """Return what one replica of each workload used in the past."""
+        self.asked.append(f"use_history {resource}")
+        grid = self._grid(self.replica_use, history_times(at))
+        return UseHistory(times=history_times(at), row=grid.row, values=grid.values)
 
     def close(self) -> None:
         """Note that the reader was closed."""
