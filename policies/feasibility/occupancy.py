@@ -408,6 +408,10 @@ class Occupancy:
         yield from self.view.pods_on.get(node, ())
         yield from self._planned.get(node, ())
 
+    def planned_pods(self) -> Iterator[Pod]:
+        """Yield the expected replacements for which `place` has reserved room."""
+        return (pod for pods in self._planned.values() for pod in pods)
+
     def row_of(self, pod: Pod) -> int:
         """Return the row of a bound pod's node."""
         return self.rows.row[pod.node or ""]
@@ -430,6 +434,11 @@ class Occupancy:
             if name in self.rows.row:
                 attached.add_lingering(self.rows.row[name], volume)
         return attached
+
+    def allocatable(self, resource: str) -> Amounts:
+        """Return each node's allocatable amount of a resource. The result must not be changed."""
+        amounts = (node.allocatable[resource] for node in self.rows.nodes)
+        return self.view.memo(("allocatable", resource), lambda: np.fromiter(amounts, np.int64))
 
     def free(self, resource: str) -> Amounts:
         """Return each node's unrequested amount of a resource, which is negative if the node is overcommitted."""

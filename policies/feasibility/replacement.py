@@ -14,7 +14,16 @@ from policies.enrolment import scheduler_by_enrolment
 from policies.model.scheduler_profiles import SchedulerProfile
 from policies.model.scope import Scheduler
 from policies.values.cluster import BUILT_IN, Cluster
-from policies.values.pods import DEFAULT_SCHEDULER, Constraints, Owner, Pod, Preferences, Toleration, live_pods
+from policies.values.pods import (
+    DEFAULT_SCHEDULER,
+    Constraints,
+    Owner,
+    Pod,
+    Preferences,
+    SpreadConstraint,
+    Toleration,
+    live_pods,
+)
 from policies.values.resources import (
     PODS,
     ContainerRequests,
@@ -36,6 +45,8 @@ NO_SCHEDULER_RULES: Final = Scheduler.model_construct()
 _TOLERATED_BY_ADMISSION: Final = frozenset(
     {"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.kubernetes.io/memory-pressure"}
 )
+# The topology keys and `maxSkew` of kube-scheduler's built-in default spread constraints.
+_BUILT_IN_SPREAD: Final = (("kubernetes.io/hostname", 3), ("topology.kubernetes.io/zone", 5))
 _CACHE_SIZE: Final = 4096  # templates; pods of one template follow each other, so a miss costs little
 
 
@@ -213,6 +224,17 @@ class Replacements:
         defaults = profile.hard_constraints and not (pod.constraints.spread or pod.soft_spread)
         selector = self._default_selector(pod) if defaults else None
         return replace(pod, constraints=_under_profile(pod.constraints, profile, selector))
+
+    def default_spread(self, pod: Pod, scheduler: str) -> tuple[tuple[SpreadConstraint, ...], bool]:
+        """Return the soft spread constraints that a scheduler adds to a pod, and whether they are its built-in ones."""
+        selector = None if pod.constraints.spread or pod.soft_spread else self._default_selector(pod)
+        if selector is None:
+            return (), True
+        profile = self._profiles.get(scheduler)
+        if profile is None or not profile.default_constraints:
+            return tuple(SpreadConstraint(key, skew, selector) for key, skew in _BUILT_IN_SPREAD), True
+        soft = (one for one in profile.default_constraints if one not in profile.hard_constraints)
+        return tuple(one.compiled(selector) for one in soft), False
 
     def size_is_certain(self, pod: Pod) -> bool:
         """Return whether the predicted requests of a pod's replacement are exact rather than an upper bound."""

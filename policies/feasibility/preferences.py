@@ -1,0 +1,201 @@
+"""How well each node meets a pod's soft constraints, as arrays with one element for each node.
+
+A pod never counts against itself, so the value of its present node compares directly with those of the others. The pod
+affinity and spread values also cover the terms of other pods that select it. A move that improves one of these values
+therefore improves it for the cluster as a whole, and moves cannot go in circles.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Final, Generic, TypeAlias, TypeVar
+
+import numpy as np
+
+from policies.feasibility.node_filters import node_affinity_mask, tolerated
+from policies.feasibility.occupancy import Counts, Mask, Occupancy, term_matches_pod
+from policies.feasibility.pod_filters import eligible_nodes
+from policies.values.cluster import Node, Taint
+from policies.values.pods import Constraints, Pod, PodTerm, Preferences, SpreadConstraint
+from policies.values.resources import Label, LabelSelector, NodeSelectorTerm
+
+PREFER_NO_SCHEDULE: Final = "PreferNoSchedule"
+NO_PREFERENCES: Final = Preferences()
+_HARD_AFFINITY_WEIGHT: Final = 1  # the default of InterPodAffinity's hardPodAffinityWeight
+
+Term = TypeVar("Term")
+PodFilter: TypeAlias = Callable[[Pod], bool]
+
+
+def preferences_of(pod: Pod) -> Preferences:
+    """Return a pod's soft constraints, which may be empty."""
+    return pod.constraints.preferences or NO_PREFERENCES
+
+
+def is_settled(pod: Pod, occupancy: Occupancy) -> bool:
+    """Return whether a pod will still be on its node once the moves that are chosen or under way have ended."""
+    return pod.detached is None and occupancy.stays(pod)
+
+
+def avoids(constraints: Constraints, taint: Taint) -> bool:
+    """Return whether a taint has the effect PreferNoSchedule and is not tolerated."""
+    if taint.effect != PREFER_NO_SCHEDULE:
+        return False
+    fitting = (one for one in constraints.tolerations if one.effect in {"", PREFER_NO_SCHEDULE})
+    return not tolerated((replace(taint, effect="NoSchedule"),), tuple(replace(one, effect="") for one in fitting))
+
+
+def avoided_taints(pod: Pod, occupancy: Occupancy) -> Counts:
+    """Count the PreferNoSchedule taints of each node that the pod does not tolerate."""
+    counts = _zeros(occupancy)
+    for taint, rows in occupancy.rows.tainted.items():
+        if avoids(pod.constraints, taint):
+            counts += rows
+    return counts
+
+
+def node_affinity_weights(pod: Pod, occupancy: Occupancy) -> Counts:
+    """Sum the weights of the preferred node affinity terms that each node matches."""
+    weights = _zeros(occupancy)
+    for weight, term in preferences_of(pod).nodes:
+        weights += weight * occupancy.mask(("preferred", term), partial(occupancy.rows.where, partial(_meets, term)))
+    return weights
+
+
+def _meets(term: NodeSelectorTerm, node: Node) -> bool:
+    return term.matches(node.labels, node.name)
+
+
+def pod_affinity_weights(pod: Pod, occupancy: Occupancy, *, counts: PodFilter, original: Pod | None = None) -> Counts:
+    """Sum the weights of preferred pod affinity and anti-affinity on each node, as InterPodAffinity does.
+
+    That covers the pod's own terms, and the terms of other pods that select it. `counts` says which other pods count.
+    `original` is the pod that it replaces, if that pod still counts too.
+    """
+    cluster, weights = occupancy.cluster, _zeros(occupancy)
+    originals = () if original is None else (replace(original, uid=""),)  # so that it is not taken for the pod itself
+
+    def count_others(pods: Iterable[Pod], term: PodTerm) -> Counts:
+        return count_by_domain(
+            (one for one in pods if one.uid != pod.uid and counts(one)), term.topology_key, occupancy
+        )
+
+    for weight, term in preferences_of(pod).pods:
+        matched = (one for one in originals if term_matches_pod(term, one, cluster, unknown=False))
+        weights += weight * count_others((*occupancy.crowd.matching(term), *matched), term)
+    index = occupancy.view.memo("affinity terms", lambda: TermIndex.of(_bound_pods(occupancy), _affinity_terms))
+    for (weight, term), carriers in index.selecting(pod, also=(*occupancy.planned_pods(), *originals)):
+        if term_matches_pod(term, pod, cluster, unknown=False):
+            weights += weight * count_others(carriers, term)
+    return weights
+
+
+def count_by_domain(pods: Iterable[Pod], key: str, occupancy: Occupancy, *, on: Mask | None = None) -> Counts:
+    """Count the given pods in each node's topology domain; 0 for a node without the key.
+
+    If `on` is given, only the pods on those nodes count.
+    """
+    codes = occupancy.rows.codes(key)
+    rows = np.fromiter(map(occupancy.row_of, pods), np.intp)
+    counts = np.bincount(codes[rows if on is None else rows[on[rows]]] + 1, minlength=len(codes) + 1)
+    counts[0] = 0
+    return counts[codes + 1]
+
+
+def spread_term(constraint: SpreadConstraint, namespace: str) -> PodTerm:
+    """Return a term that matches the pods that a spread constraint counts."""
+    return PodTerm(constraint.topology_key, constraint.counting, frozenset({namespace}))
+
+
+def spread_nodes(
+    pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy, *, together: tuple[SpreadConstraint, ...]
+) -> Mask:
+    """Return the nodes that count for a soft spread constraint. They have the keys of all constraints in `together`."""
+    return eligible_nodes(replace(pod, constraints=replace(pod.constraints, spread=together)), constraint, occupancy)
+
+
+def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
+    """Return how much the pod would add on each node to the excess skew of the soft spread constraints that count it.
+
+    A constraint's excess is the amount by which two domains differ beyond `maxSkew`, summed over all pairs of domains.
+    A node that does not count for a constraint is worse than any that does, as it is to kube-scheduler.
+    """
+    excess = _zeros(occupancy)
+    index = occupancy.view.memo("spread terms", lambda: TermIndex.of(_bound_pods(occupancy), _spread_terms))
+    for (namespace, constraint), (carrier, *_) in index.selecting(pod):
+        term = spread_term(constraint, namespace)
+        if not term_matches_pod(term, pod, occupancy.cluster, unknown=False):
+            continue
+        eligible = spread_nodes(carrier, constraint, occupancy, together=preferences_of(carrier).spread)
+        others = (one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and is_settled(one, occupancy))
+        counts = count_by_domain(others, term.topology_key, occupancy, on=eligible)
+        _, first = np.unique(occupancy.rows.codes(term.topology_key)[eligible], return_index=True)
+        sizes = np.sort(counts[eligible][first])
+        emptier = np.searchsorted(sizes, counts - constraint.max_skew, side="right")
+        fuller = len(sizes) - np.searchsorted(sizes, counts + constraint.max_skew, side="right")
+        excess += np.where(eligible, emptier - fuller, len(sizes))
+    return excess
+
+
+def allowed_nodes(pod: Pod, occupancy: Occupancy) -> Mask:
+    """Return the usable nodes that a pod's node affinity and tolerations allow, whether or not they have room."""
+    own, rows = pod.constraints, occupancy.rows
+
+    def allowed() -> Mask:
+        mask = ~rows.named(occupancy.view.unusable) & node_affinity_mask(own, occupancy)
+        mask &= node_affinity_mask(Constraints(node_terms=own.added_node_terms), occupancy)
+        for taint, tainted in rows.tainted.items():
+            if not tolerated((taint,), own.tolerations):
+                mask &= ~tainted
+        return mask
+
+    key = "allowed", own.node_selector, own.node_terms, own.added_node_terms, own.tolerations
+    return occupancy.mask(key, allowed)
+
+
+def _zeros(occupancy: Occupancy) -> Counts:
+    return np.zeros(len(occupancy.rows.nodes), np.int64)
+
+
+def _bound_pods(occupancy: Occupancy) -> Iterator[Pod]:
+    pods_on = occupancy.view.pods_on
+    return (pod for node in occupancy.rows.row for pod in pods_on.get(node, ()))
+
+
+def _affinity_terms(pod: Pod) -> Iterator[tuple[tuple[int, PodTerm], LabelSelector | None]]:
+    required = ((_HARD_AFFINITY_WEIGHT, term) for term in pod.constraints.affinity)
+    return ((one, one[1].selector) for one in (*required, *preferences_of(pod).pods))
+
+
+def _spread_terms(pod: Pod) -> Iterator[tuple[tuple[str, SpreadConstraint], LabelSelector | None]]:
+    return (((pod.namespace, one), one.counting) for one in preferences_of(pod).spread)
+
+
+@dataclass(slots=True)
+class TermIndex(Generic[Term]):
+    """The terms that pods carry, indexed by a label that each term's selector requires."""
+
+    terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
+    by_label: dict[Label | None, dict[Term, list[Pod]]] = field(default_factory=dict)
+
+    @staticmethod
+    def of(
+        pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[tuple[Term, LabelSelector | None]]]
+    ) -> "TermIndex[Term]":
+        """Index the terms of these pods, reading those of each template once."""
+        templates: dict[tuple[int, str], list[Pod]] = {}
+        for pod in pods:
+            if pod.constraints.preferences is not None or pod.constraints.affinity:
+                templates.setdefault((id(pod.constraints), pod.namespace), []).append(pod)
+        index = TermIndex(terms_of)
+        for members in templates.values():
+            for term, selector in terms_of(members[0]):
+                for label in () if selector is None else selector.needed() or (None,):
+                    index.by_label.setdefault(label, {}).setdefault(term, []).extend(members)
+        return index
+
+    def selecting(self, pod: Pod, *, also: Iterable[Pod] = ()) -> Iterator[tuple[Term, list[Pod]]]:
+        """Yield the terms that may select a pod, with the pods that carry them. `also` are pods outside the index."""
+        for label in (None, *pod.labels.items()):
+            yield from self.by_label.get(label, {}).items()
+        yield from ((term, [other]) for other in also for term, _ in self.terms_of(other))
