@@ -27,14 +27,16 @@ from descheduler.observing import CycleState, Landed, measure_landed, propose, w
 from descheduler.plans.measurements import LoadMeasurements, collect_measurements
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.reporting import Reporter
+from descheduler.reserving import ReservationWaiter
 from descheduler.status import EvictionRight, status_of
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.replacement_health import LandingTimes
+from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
-from policies.values.evictions import Outcome, Proposal, Refusal, Scope, Victim
+from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.pods import Pod
 from policies.values.status import State, Status
 from sources.kube import api
@@ -287,6 +289,11 @@ class Cycle:
             candidate = next(victim.candidate for victim in victims if victim.candidate.pod.uid == pod.uid)
             return deps.controls.check(candidate, state.policy)
 
+        def draft(victim: Victim) -> EvictionRecord:
+            record = evicting.draft_record(victim, policy_hash=loaded.hash)
+            return reserve_destination(record, victim.candidate.pod, state.context(own_namespace=deps.own_namespace))
+
+        waiter = ReservationWaiter(api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause)
         barred = last_check_for(leads=deps.leads, stopping=deps.stopping, outdated=outdated)
         door = ApiEvictor(deps.api, barred=barred, halted=halted)
         options = EvictionOptions(
@@ -294,7 +301,8 @@ class Cycle:
             evictor=RecordingEvictor(deps.api) if state.observing else door,
             retry_for=min(state.policy.eviction.retry_for, patience),
             good_for=state.policy.signals.stale_after,
-            draft=lambda victim: evicting.draft_record(victim, policy_hash=loaded.hash),
+            draft=draft,
+            announce=waiter.wait,
             mover=self.moves.mover,
         )
         eviction_deps = EvictionDependencies(

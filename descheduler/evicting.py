@@ -88,6 +88,7 @@ class EvictionOptions:
     `draft` builds a victim's record except for its name and state. `good_for` is how many seconds the decision stays
     valid. A victim that has not been tried by then is refused. `waited_for` names the rails whose refusals are
     temporary and are retried. `mover` starts surges, and `plan` names the plan that they belong to, if any.
+    `announce` waits until the extender knows a new record, and returns whether that took time.
     """
 
     observing: bool
@@ -98,6 +99,7 @@ class EvictionOptions:
     waited_for: Collection[str] = frozenset({PDB})
     mover: Mover | None = None
     plan: str = ""
+    announce: Callable[[EvictionRecord], bool] = lambda _: False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -227,7 +229,8 @@ class _PendingEviction:
         if isinstance(written, Refusal):
             return written
         self._record = written
-        return checked
+        # A surge is checked again before its eviction anyway.
+        return self._check(done) if self._options.announce(written) and not self._surges() else checked
 
     def _surges(self) -> bool:
         return self._victim.candidate.surge and not self._options.observing

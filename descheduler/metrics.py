@@ -18,6 +18,7 @@ from descheduler.observing import CycleState
 from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import limit_usage
 from policies.eviction.moves import surge_of
+from policies.eviction.reservations import landed_on
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
 from policies.values.signals import Freshness, Grid, SignalHistory
@@ -50,6 +51,7 @@ class Metrics:
         self.outcomes = counter(
             "outcomes", "Accepted evictions, by what happened to the replacement pod.", "rule", "outcome"
         )
+        self.landings = counter("landings", "Replacements, by whether their node was checked for them.", "rule", "on")
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
         self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
         self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
@@ -144,6 +146,8 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
             metrics.workload_evicted(record.workload)
     for record, seen in result.landed:
         metrics.outcomes.labels(record.rule, seen.landing).inc()
+        if (on := landed_on(record, seen)) is not None:
+            metrics.landings.labels(record.rule, on).inc()
     for step in result.troubles:
         metrics.errors.labels(step).inc()
     metrics.candidates.set(result.candidates)

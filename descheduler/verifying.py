@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 
 from descheduler import ledger
 from policies.eviction.replacement_health import CLOCKS_APART, LandingTimes, never_ready, recovered_at
+from policies.eviction.reservations import RESERVED_FOR
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, Verification
@@ -170,12 +171,14 @@ class _ReplacementFinder:
         return workload.wanted is not None and living >= workload.wanted
 
 
-def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, float, str]:
+def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, bool, float, str]:
     """Rank possible replacements, best first.
 
-    A pod with the evicted pod's name (as in a StatefulSet) comes first, then the oldest pod created since the eviction.
+    A pod with the evicted pod's name (as in a StatefulSet) comes first, then a pod on the reserved destination, then
+    the oldest pod created since the eviction.
     """
-    return pod.name != record.pod, pod.created_at < record.at, pod.created_at, pod.name
+    elsewhere = RESERVED_FOR in record.evidence and pod.node != record.destination
+    return pod.name != record.pod, elsewhere, pod.created_at < record.at, pod.created_at, pod.name
 
 
 def _owner(record: EvictionRecord) -> WorkloadRef | None:

@@ -19,7 +19,9 @@ from extender.node_scores import NodeScoreCache
 from extender.packed_calls import filter_packed, score_packed
 from extender.packed_names import IndexedNames, NodeTable, Scores
 from extender.plans import PlanTracker
-from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
+from extender.reservations import ReservationTracker
+from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache
+from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
 from policies.placement.placeholders import expected_preemption
 from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
@@ -38,8 +40,9 @@ _LOG = logging.getLogger("extender.judging")
 
 # Condition times are truncated to whole seconds, and a hold must not end early: a preemption cannot be undone.
 _TIMESTAMP_RESOLUTION: Final = 1.0
-# Seconds; kube-scheduler does not retry a pod whose preemption found no victim until something changes.
-_RETRY_AFTER_PREEMPTION: Final = 5.0
+# Seconds; if a preemption finds no victim or another extender refuses a pod's only node, kube-scheduler does not retry
+# the pod until something changes.
+_RETRY_AFTER: Final = 5.0
 
 
 class NodeScoreSource(Protocol):
@@ -87,6 +90,7 @@ class HandlerState:
     nudged: threading.Event = field(default_factory=threading.Event)
     refused_at: Callable[[str], float | None] = lambda _uid: None
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
+    reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
 
 
 class ExtenderHandler:
@@ -102,12 +106,16 @@ class ExtenderHandler:
             packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, self._state.nodes.table)
             decision, part = packed or (decide_filter(pod, names, view), None)
             self._state.plans.answered(view.plan, pod, part or decision, now=self._state.clock.monotonic())
+            if view.reserved.own is not None and decision.passed:
+                self._state.reservations.claim(view.reserved.own, pod)
         if decision.emptied:
             self._hold(pod, view, asleep=True)
             self._recheck(decision)
-        elif not decision.passed and Reason.PLACEHOLDERS in decision.refused:
+        elif Reason.DESTINATION in decision.refused or (
+            not decision.passed and Reason.PLACEHOLDERS in decision.refused
+        ):
             now = self._state.clock.monotonic()
-            again = now + _RETRY_AFTER_PREEMPTION
+            again = now + _RETRY_AFTER
             self._state.holding.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
         elif decision.exempt is None:
             self._state.holding.awaken(_key(pod))
@@ -157,7 +165,9 @@ class ExtenderHandler:
         """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""
         state, section = self._state, self._state.compiled_policies.current.policy.plan
         plan_view = state.plans.plan_view(pod, most_held=section.max_held, now=state.clock.monotonic())
-        return self._view(pod, plan=plan_view, kept_room=state.kept_room(pod) if section.keep_room else ())
+        kept_room = state.kept_room(pod) if section.keep_room else ()
+        reserved = state.reservations.view(pod, now=state.clock.now())
+        return self._view(pod, plan=plan_view, kept_room=kept_room, reserved=reserved)
 
     @property
     def lock(self) -> AbstractContextManager[Any]:
@@ -166,8 +176,15 @@ class ExtenderHandler:
 
     turn = lock  # the released name
 
-    def _view(self, pod: Pod, *, plan: PodPlanView | None = None, kept_room: Sequence[str] = ()) -> PlacementView:
-        """Build the state needed to decide on a pod. `plan` and `kept_room` may be omitted for scoring."""
+    def _view(
+        self,
+        pod: Pod,
+        *,
+        plan: PodPlanView | None = None,
+        kept_room: Sequence[str] = (),
+        reserved: ReservedNodes = NOTHING_RESERVED,
+    ) -> PlacementView:
+        """Build the state needed to decide on a pod. The keyword arguments may be omitted for scoring."""
         state, compiled = self._state, self._state.compiled_policies.current
         hold, records = state.holding.of(_key(pod)), state.ledger.of(owners(pod))
         return PlacementView(
@@ -181,6 +198,7 @@ class ExtenderHandler:
             kept_room=kept_room,
             preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
             confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
+            reserved=reserved,
         )
 
     def _plan_first(self, pod: Pod) -> bool:

@@ -1,7 +1,7 @@
 """The replica's own Lease: a heartbeat renewed every 2 s, not a leader election.
 
-Its annotations name the schedulers that the replica serves, the plan that it enforces and the last plan that it
-dropped. The annotations are written as soon as they change.
+Its annotations name the schedulers that the replica serves, the reservations that it knows, the plan that it enforces
+and the last plan that it dropped. The annotations are written as soon as they change.
 """
 
 import logging
@@ -14,7 +14,7 @@ from typing import Any, Final, Protocol
 from extender.plans import PlanTracker
 from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound, ServerError, Unanswered
 from sources.kube.decode_fields import rfc3339
-from sources.kube.leases import REPLICA_PREFIX, SCHEDULERS, leases_path
+from sources.kube.leases import REPLICA_PREFIX, RESERVATIONS, SCHEDULERS, leases_path
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.replica_lease")
@@ -28,18 +28,24 @@ _LOOK_EVERY: Final = 0.02
 
 @dataclass(frozen=True, slots=True)
 class PlanAcknowledgement:
-    """Supplies the Lease's annotations. They name no scheduler and no active plan until the caches are synced."""
+    """Supplies the Lease's annotations. They name no scheduler and no active plan until the caches are synced.
+
+    `reservations` returns the names of the records whose reservations are known, or None if the policy makes none.
+    """
 
     plans: PlanTracker
     synced: Callable[[], bool]
     clock: Clock
     schedulers: Callable[[], Iterable[str]] = tuple
+    reservations: Callable[[], Iterable[str] | None] = lambda: None
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations to write."""
         synced = self.synced()
         served = ",".join(self.schedulers()) if synced else ""
-        return {**self.plans.lease_annotations(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
+        words = {**self.plans.lease_annotations(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
+        reservations = self.reservations()
+        return words if reservations is None else words | {RESERVATIONS: ",".join(reservations)}
 
     def told(self, words: Mapping[str, str | None], lease: Mapping[str, str], /, *, at: float) -> None:
         """Record the annotations that were sent (`words`) and those that the Lease now has (`lease`)."""

@@ -8,6 +8,7 @@ from extender.holds import BuoyancyHolds
 from extender.metrics import RequestMetrics
 from extender.node_scores import NodeScoreCache
 from extender.plans import PlanTracker
+from extender.reservations import ReservationTracker
 from extender.room import RoomTracker
 from extender.state import (
     CompiledPolicy,
@@ -46,9 +47,11 @@ class ReplicaState:
     holding: BuoyancyHolds = field(default_factory=BuoyancyHolds)
     metrics: RequestMetrics = field(default_factory=RequestMetrics)
     room: RoomTracker = field(init=False)
+    reservations: ReservationTracker = field(init=False)
 
     def __post_init__(self) -> None:
-        """Create the `plan.keepRoom` tracker, which reads this replica's caches."""
+        """Create the trackers of kept room and of reservations, which read this replica's caches."""
+        object.__setattr__(self, "reservations", ReservationTracker(self.cache))
         object.__setattr__(
             self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
         )
@@ -106,6 +109,8 @@ class WatchDispatcher:
         settled = before if after is None else after if after.node is not None else None
         if settled is not None:
             self.memory.holding.forget(settled.uid)
+            if before is None or before.node is None:
+                self.memory.reservations.pod_settled(settled)
 
     def _node(self, before: Node | None, after: Node | None) -> None:
         if after is not None:
@@ -120,6 +125,8 @@ class WatchDispatcher:
     def _record(self, before: EvictionRecord | None, after: EvictionRecord | None) -> None:
         if after is not None:
             self.memory.ledger.put(after)
+            self.memory.reservations.put(after, now=self.clock.now())
         elif before is not None:
             self.memory.ledger.remove(before.name)
+            self.memory.reservations.remove(before.name)
         self.memory.nudged.set()  # a steering may have been withdrawn

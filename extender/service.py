@@ -315,6 +315,7 @@ class ExtenderService:
                 nudged=memory.nudged,
                 refused_at=memory.cache.refused_at,
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
+                reservations=memory.reservations,
             )
         )
 
@@ -324,7 +325,12 @@ class ExtenderService:
             synced=lambda: self._watch.synced,
             clock=self._clock,
             schedulers=lambda: self.memory.compiled_policies.current.policy.scope.scheduler_names,
+            reservations=self._known_reservations,
         )
+
+    def _known_reservations(self) -> list[str] | None:
+        names = self.memory.reservations.known(now=self._clock.now())
+        return names if self.memory.compiled_policies.current.policy.steering.reserve_destination else None
 
     def _make_readiness(self) -> Readiness:
         return Readiness(

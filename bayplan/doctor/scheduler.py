@@ -225,8 +225,9 @@ def nodes_searched(percentage: int, nodes: int) -> int:
 
 
 def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
-    """Report a `percentageOfNodesToScore` so low that a plan's target node may never reach the extender."""
-    if not installation.policy.plan.active or installation.policy.plan.nominate:
+    """Report a `percentageOfNodesToScore` so low that a plan's or a move's target node may not reach the extender."""
+    plans = installation.policy.plan.active and not installation.policy.plan.nominate
+    if not plans and not installation.policy.steering.reserve_destination:
         return
     nodes = len(installation.cluster(NODES).nodes)
     for configuration in configurations(installation):
@@ -236,11 +237,17 @@ def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
             searched = nodes_searched(percentage, nodes)
             if searched < nodes and name in installation.policy.scope.scheduler_names:
                 change = "set `percentageOfNodesToScore: 100`" + ("" if own is None else f" in the profile {name}")
-                yield error(
-                    f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes} "
-                    "nodes, so it may miss a plan's target nodes, causing the plan to time out",
-                    f"{configuration.fix(change)}\n{_NOMINATE}",
-                )
+                seen = f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes}"
+                if plans:
+                    yield error(
+                        f"{seen} nodes, so it may miss a plan's target nodes, causing the plan to time out",
+                        f"{configuration.fix(change)}\n{_NOMINATE}",
+                    )
+                else:
+                    yield warning(
+                        f"{seen} nodes, so a replacement may miss the node that was checked for it",
+                        configuration.fix(change),
+                    )
 
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:

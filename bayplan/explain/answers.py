@@ -11,6 +11,7 @@ from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.replacement import replacement_differences
 from policies.eviction.rails.history import helped, is_unhelpful
+from policies.eviction.reservations import landed_on
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
 from policies.eviction.what_if import EvictionCase, EvictionVerdict, judge_eviction, nearest_changes
@@ -270,6 +271,7 @@ def _records(records: Iterable[EvictionRecord]) -> list[Json]:
             "landing": one.verification.landing if one.counts else None,
             "replacement": one.verification.replacement,
             "replacementNode": one.verification.node,
+            "landedOn": landed_on(one, one.verification),
             "before": dict(one.verification.before),
             "after": dict(one.verification.after),
             "helped": _helped(one),

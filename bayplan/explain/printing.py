@@ -243,6 +243,9 @@ def _records(records: Sequence[_Json], most: int | None) -> Iterator[str]:
             "Eviction API": one["answer"],
             "landing": one["landing"],
             "replacement": one["replacement"] and f"{one['replacement']} on {one['replacementNode'] or 'no node'}",
+            "as expected": {"destination": "yes", "alternative": "no, on another possible node", "other": "no"}.get(
+                one["landedOn"]
+            ),
             "effect": ", ".join(changes),
             "helped": {True: "yes", False: "no"}.get(one["helped"]),
         }

@@ -383,13 +383,18 @@ class Eviction(Section):
 
 
 class Steering(Section):
-    """Settings that keep a replacement pod off the node that its predecessor was evicted from."""
+    """Settings that guide the replacement of an evicted pod to a better node."""
 
     avoid_source: Seconds = Field(
         default=600.0,
         description="How long the extender keeps a workload's pods off the node they were evicted from, if another "
         "is available; 0s disables it. Default 10m: long enough for the replacement to be bound, while the node is "
         "probably still loaded.",
+    )
+    reserve_destination: Flag = Field(
+        default=False,
+        description="Whether the extender sends a replacement to the node that was checked for it, and keeps other "
+        "pods off that node meanwhile. No pod waits for this. Default false: kube-scheduler chooses.",
     )
     require_extender: Flag = Field(
         default=True,

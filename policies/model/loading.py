@@ -66,6 +66,7 @@ _LATER_SETTINGS: Final = (
     ("plan", "repairs"),
     ("scope", "enrolment"),
     ("steering", "require_extender"),
+    ("steering", "reserve_destination"),
 )
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final, TypeAlias
 
+from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.model.buoyancy import Buoyancy
 from policies.placement.placeholders import ExpectedPreemption
 from policies.plans.pod_view import PodPlanView
@@ -36,6 +37,8 @@ class Reason(StrEnum):
     PLACEHOLDERS = "placeholders"
     SURGE = "surge"
     LEFT_OUT = "left-out"
+    DESTINATION = "destination"
+    AWAITING = "awaiting"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -52,6 +55,8 @@ TEXTS: Final = {
     Reason.PLACEHOLDERS: "node(s) were refused by Bayplan so that this pod preempts a placeholder",
     Reason.SURGE: "node(s) were not among those that Bayplan checked for this replacement's topology spread",
     Reason.LEFT_OUT: "node(s) were not measured by Bayplan, which recently evicted a pod of this workload",
+    Reason.DESTINATION: "node(s) were not the destination that Bayplan checked for this replacement",
+    Reason.AWAITING: "node(s) were reserved by Bayplan for the replacement of another pod",
 }
 # The reasons that end with the plan.
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})
@@ -74,7 +79,8 @@ class PlacementView:
 
     `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
     `preemption` is set if the pod is a replacement that is expected to preempt placeholder pods. `confined_to` are the
-    nodes where the replacement of a surge keeps its topology spread once the old pod is gone.
+    nodes where the replacement of a surge keeps its topology spread once the old pod is gone. `reserved` holds the
+    destinations that wait for the replacements of single moves.
     """
 
     scope: PodScope
@@ -89,6 +95,7 @@ class PlacementView:
     kept_room: Sequence[str] = ()
     preemption: ExpectedPreemption | None = None
     confined_to: frozenset[str] = frozenset()
+    reserved: ReservedNodes = NOTHING_RESERVED
 
     @property
     def planned(self) -> bool:
@@ -240,6 +247,32 @@ def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
     return Reason.KEPT_ROOM, shut
 
 
+def check_checked_node(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Send a single move's replacement to its destination or, failing that, to the next node that was checked for it.
+
+    Nothing is refused if none of these nodes is left and uncongested, so the pod never waits for its reservation.
+    """
+    if view.reserved.own is None or field.safe:
+        return Reason.DESTINATION, []
+    usable = (name for name in view.reserved.choices() if name in field.left and name not in view.ratings.below)
+    chosen = next(usable, None)
+    return Reason.DESTINATION, [] if chosen is None else [name for name in field.left if name != chosen]
+
+
+def check_awaiting(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes that wait for another pod's replacement, if an uncongested node remains.
+
+    The whole node is closed, because the move was checked for its load as well as its requests. A pod that has already
+    been unschedulable may go there.
+    """
+    awaiting, below = view.reserved.others, view.ratings.below
+    if not awaiting or pod.unschedulable_since is not None:
+        return Reason.AWAITING, []
+    if all(name in awaiting or name in below for name in field.left):
+        return Reason.AWAITING, []
+    return Reason.AWAITING, [name for name in sorted(awaiting) if name in field.left]
+
+
 # Order matters: a pod that the active plan places gets only the first check. `special_nodes` must cover every check.
 CHECKS: Final[tuple[Check, ...]] = (
     check_destination,
@@ -252,6 +285,8 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_left_out,
     check_congestion,
     check_kept_room,
+    check_checked_node,
+    check_awaiting,
 )
 _PLANNED_POD_CHECKS: Final = CHECKS[:1]
 _SPARE_POD_CHECKS: Final = (check_reservations, check_plan_anti_affinity)
@@ -283,12 +318,12 @@ class FilterDecision:
 def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     """Return the nodes whose verdict for a pod depends on more than congestion; None if that may be any node."""
     plan = view.plan
-    if view.preemption is not None or view.confined_to or (view.steered and view.ratings.left_out):
+    if view.preemption or view.confined_to or view.reserved.own or (view.steered and view.ratings.left_out):
         return None
     if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
         return None
     planned = () if plan is None else (*plan.force.promised, *plan.force.nodes)
-    return [*view.steered, *view.kept_room, *planned, *filter(None, [pod.nominated_node])]
+    return [*view.steered, *view.kept_room, *view.reserved.others, *planned, *filter(None, [pod.nominated_node])]
 
 
 def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.reservations import NOTHING_RESERVED, reserved_nodes
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize
@@ -52,6 +53,8 @@ def _changed_views(
         first = min(view.steered, key=view.steered.__getitem__)
         others = {name: at for name, at in view.steered.items() if name != first}
         yield f"steering.avoidSource expires for {first}", replace(view, steered=others)
+    if view.reserved.own or view.reserved.others:
+        yield "the reserved destinations are filled or lapse", replace(view, reserved=NOTHING_RESERVED)
     if decision.emptied:
         yield "buoyancy.maxHold expires", replace(view, hold_over=True)
     low, threshold = dict(view.ratings.below), view.buoyancy.filter_below
@@ -90,6 +93,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         kept_room=kept_room(context).closed_to(pod) if pod is not None and policy.plan.keep_room else (),
         preemption=None if pod is None else expected_preemption(pod, records, now=context.now),
         confined_to=confining_nodes(records, now=context.now),
+        reserved=NOTHING_RESERVED if pod is None else reserved_nodes(pod, context.records, now=context.now),
     )
 
 

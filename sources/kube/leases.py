@@ -15,6 +15,7 @@ PAUSE: Final = "bayplan-pause"
 PAUSE_REASON: Final = "bayplan.dev/pause-reason"
 REPLICA_PREFIX: Final = "bayplan-extender-"
 SCHEDULERS: Final = "bayplan.dev/schedulers"
+RESERVATIONS: Final = "bayplan.dev/reservations"
 _READ_SECONDS: Final = 2.0
 
 
@@ -65,6 +66,22 @@ def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], 
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         return Controls(unreadable=f"expected a list of Leases, got a malformed response ({error!r})")
+
+
+def replicas_without_reservation(api: KubeApi, namespace: str, record: str, *, now: float) -> list[str]:
+    """Return the Lease names of the live replicas that have not acknowledged a record's reservation yet.
+
+    Replicas of older releases acknowledge none, and are left out. The list is empty if the Leases cannot be read;
+    `read_controls` reports that.
+    """
+    try:
+        response = api.request("GET", leases_path(namespace), timeout=_READ_SECONDS)
+        now = now if response.date is None else response.date
+        live = (raw["metadata"] for raw in response.body["items"] or () if _is_live(raw, now))
+        known = {one["name"]: (one.get("annotations") or {}).get(RESERVATIONS) for one in live}
+        return [name for name, records in known.items() if records is not None and record not in records.split(",")]
+    except (ApiError, KeyError, TypeError, ValueError, AttributeError):
+        return []
 
 
 def _is_live(raw: Mapping[str, Any], now: float) -> bool:

@@ -228,7 +228,7 @@ SCENARIOS: Final = (
     Scenario(setting="steering.avoidSource", values=("10m", "0s"), prepare=taken_from("n2")),
 )
 # What the extender does with these is tested in tests/policies/placement/test_filter.py and tests/extender.
-OF_THE_EXTENDER: Final = {"buoyancy.maxRefusedNodes", "buoyancy.maxHold"}
+OF_THE_EXTENDER: Final = {"buoyancy.maxRefusedNodes", "buoyancy.maxHold", "steering.reserveDestination"}
 # It needs further rights: test_scalable_owners.py runs a cluster without and with it.
 WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners"}
 

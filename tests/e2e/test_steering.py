@@ -3,9 +3,11 @@
 from controlplane.objects import Object
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN, RECORDS
+from policies.eviction.reservations import RESERVED_FOR
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
 from sources.kube.custom_resources import encode_record
+from sources.kube.leases import leases_path
 from tests.e2e.placing import Placing
 from tests.e2e.scenes import node_of
 from tests.e2e.services import Extender
@@ -32,7 +34,7 @@ def test_replacement_keeps_off_the_source_while_another_node_is_left(placing: Pl
     assert node_of(last) == source
 
 
-def _record(placing: Placing, extender: Extender, victim: Object) -> None:
+def _record(placing: Placing, extender: Extender, victim: Object, **fields) -> None:
     """Write down the eviction of a pod of `web`, as the descheduler does before it evicts; wait until it is known."""
     uid = victim["metadata"]["uid"]
     record = EvictionRecord(
@@ -45,6 +47,7 @@ def _record(placing: Placing, extender: Extender, victim: Object) -> None:
         reason="a test's own",
         at=0.0,
         workload=WorkloadRef("Deployment", placing.scene.namespace, "web"),
+        **fields,
     )
     placing.scene.api.create(RECORDS, encode_record(record, OWN))
     wait_until(lambda: extender.metric("bayplan_eviction_records", state="Intent") == 1, "the record to be known")
@@ -55,3 +58,19 @@ def _replaced(placing: Placing, gone: Object) -> list[Object]:
     name = gone["metadata"]["name"]
     wait_until(lambda: name not in {pod["metadata"]["name"] for pod in placing.scene.pods("web")}, f"{name} to go")
     return placing.scene.wait_ready("web", 1)
+
+
+def test_replacement_lands_on_its_reserved_destination(placing: Placing) -> None:
+    source, idle, reserved = placing.scene.nodes(3)
+    for node, cpu in ((source, 0.0), (idle, 0.4), (reserved, 0.8)):
+        placing.measure(node, cpu=cpu)
+    extender = placing.start(placing.policy() | {"steering": {"reserveDestination": True}}, measured=3)
+    (victim,) = placing.scene.deployment("web", 1, placing.shape())
+    uid = victim["metadata"]["uid"]
+    controller = WorkloadRef("ReplicaSet", placing.scene.namespace, victim["metadata"]["ownerReferences"][0]["name"])
+
+    _record(placing, extender, victim, controller=controller, destination=reserved, evidence={RESERVED_FOR: 600})
+    wait_until(lambda: uid in str(placing.scene.api.items(leases_path(OWN))), "the reservation to be acknowledged")
+    assert placing.scene.evict(victim["metadata"]["name"], uid=uid) == 201
+
+    assert [node_of(pod) for pod in _replaced(placing, victim)] == [reserved]

@@ -115,6 +115,7 @@ def test_every_resource_has_ages_for_nodes_and_pods(name: str) -> None:
 def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -> None:
     added = {
         "scope": {"enrolment"},
+        "steering": {"reserve_destination"},
         "eviction": {"surge", "stateful_sets_for_load", "move_cost", "discard_empty_dirs"},
     }
 

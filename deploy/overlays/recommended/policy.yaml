@@ -152,6 +152,7 @@ eviction:  # what every eviction must respect
       ownerKinds: [Deployment]  # databases rewrite their configuration as they run
 steering:  # where a replacement goes
   avoidSource: 10m  # keep it off the node that its predecessor was evicted from
+  reserveDestination: true  # and send it to the node that was checked
 plan:  # moving several pods together
   trigger: off  # no automatic plans; try `bayplan plan solve` first
   mode: observe  # only show plans; review them, then set enforce

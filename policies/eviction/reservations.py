@@ -1,0 +1,115 @@
+"""The reservation of a single move's destination: which pod it waits for, and for how long.
+
+A reservation is part of the move's eviction record. Its duration is stored in `evidence`, whose keys are free, so an
+older CRD does not prune it and an older extender ignores it.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import Final
+
+from policies.enrolment import next_scheduler
+from policies.eviction.context import EvictionContext
+from policies.eviction.placeholders import PREEMPTS
+from policies.eviction.replacement_health import CLOCKS_APART
+from policies.scope import STEERING_STATES
+from policies.values.evictions import EvictionRecord, Verification
+from policies.values.pods import Pod
+
+RESERVED_FOR: Final = "destination.reservedSeconds"
+_BINDS_WITHIN: Final = 60.0  # seconds; twice the default `eviction.retryFor`, for which an eviction may be delayed
+
+
+def reserve_destination(draft: EvictionRecord, pod: Pod, context: EvictionContext) -> EvictionRecord:
+    """Return the draft record of a pod's move with its destination reserved, if the policy asks for that.
+
+    Nothing is reserved if no live extender would see the replacement, or if it has to preempt placeholders, in which
+    case kube-scheduler chooses the node.
+    """
+    policy, served = context.policy, context.controls.schedulers or ()
+    if not policy.steering.reserve_destination or context.observing or draft.destination is None:
+        return draft
+    if pod.owner is None or PREEMPTS in draft.evidence or next_scheduler(pod, context.cluster) not in served:
+        return draft
+    # Only a ReplicaSet is known to create the replacement before the old pod has ended.
+    ending = 0.0 if pod.owner.kind == "ReplicaSet" else min(pod.grace_seconds, policy.eviction.landing_timeout)
+    return replace(draft, evidence={**draft.evidence, RESERVED_FOR: ending + _BINDS_WITHIN})
+
+
+@dataclass(frozen=True, slots=True)
+class Reservation:
+    """A destination that is kept for the replacement of an evicted pod. It lapses at `until`, in Unix seconds."""
+
+    record: EvictionRecord
+    node: str
+    until: float
+
+    @staticmethod
+    def of(record: EvictionRecord) -> "Reservation | None":
+        """Return a record's reservation, or None if it has none or no longer waits for a replacement."""
+        awaited = record.state in STEERING_STATES and record.verification.node is None
+        if not awaited or record.destination is None or RESERVED_FOR not in record.evidence:
+            return None
+        return Reservation(record, record.destination, record.at + record.evidence[RESERVED_FOR])
+
+    def accepts(self, pod: Pod) -> bool:
+        """Return whether a pod may be the replacement.
+
+        The controller must be the same, because a rollout's new pods have a template that was not checked.
+        """
+        record, owner, controller = self.record, pod.owner, self.record.controller
+        if owner is None or controller is None or pod.uid == record.pod_uid:
+            return False
+        if (owner.name, owner.kind, pod.namespace) != (controller.name, controller.kind, controller.namespace):
+            return False
+        return pod.created_at >= record.at - CLOCKS_APART and (owner.kind != "StatefulSet" or pod.name == record.pod)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ReservedNodes:
+    """What the open reservations mean for one pod.
+
+    `own` is the reservation that waits for this pod, if any. `others` are the nodes that wait for other pods.
+    """
+
+    own: Reservation | None = None
+    others: frozenset[str] = frozenset()
+
+    @staticmethod
+    def among(reservations: Iterable[Reservation], *, own: Reservation | None) -> "ReservedNodes":
+        """Return the view of the pod that `own` waits for. Two replacements may have been checked for one node."""
+        nodes = frozenset(one.node for one in reservations)
+        return ReservedNodes(own=own, others=nodes if own is None else nodes - {own.node})
+
+    def choices(self) -> list[str]:
+        """Return the nodes that were checked for this pod and wait for no other, starting with the destination."""
+        if self.own is None:
+            return []
+        return [name for name in (self.own.node, *self.own.record.alternatives) if name not in self.others]
+
+
+NOTHING_RESERVED: Final = ReservedNodes()
+
+
+def reserved_nodes(pod: Pod, records: Iterable[EvictionRecord], *, now: float) -> ReservedNodes:
+    """Return what the reservations in a snapshot's records mean for a pod."""
+    open_now = [one for one in map(Reservation.of, records) if one is not None and now < one.until]
+    return ReservedNodes.among(open_now, own=next((one for one in open_now if one.accepts(pod)), None))
+
+
+class LandedOn(StrEnum):
+    """How a replacement's node relates to the nodes that were checked for it."""
+
+    DESTINATION = "destination"
+    ALTERNATIVE = "alternative"
+    OTHER = "other"
+
+
+def landed_on(record: EvictionRecord, seen: Verification) -> LandedOn | None:
+    """Return whether the replacement is on a node that was checked, or None if either node is unknown."""
+    if seen.node is None or record.destination is None:
+        return None
+    if seen.node == record.destination:
+        return LandedOn.DESTINATION
+    return LandedOn.ALTERNATIVE if seen.node in record.alternatives else LandedOn.OTHER
