@@ -67,6 +67,15 @@ class Taint:
     effect: str
 
 
+@dataclass(frozen=True, slots=True)
+class NodeCondition:
+    """A condition of a node. `since` is its last transition in Unix seconds, or None if it has no timestamp."""
+
+    type: str
+    status: str
+    since: float | None = None
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Node:
     """A node's allocatable resources, labels, taints and readiness.
@@ -74,7 +83,8 @@ class Node:
     `addresses` holds every address and host name, for matching metrics that are labelled by address. `cordoned` is
     `spec.unschedulable`, and `declared_features` is `status.declaredFeatures`. `ready` is True only if the Ready
     condition is True. `ready_since` is when the node last became Ready, or None if it is not Ready or the time is
-    unknown. `created_at` is in Unix seconds by the API server's clock.
+    unknown. `created_at` is in Unix seconds by the API server's clock. `conditions` leaves out Ready, and the kubelet's
+    other conditions while they are False.
     """
 
     name: str
@@ -90,6 +100,7 @@ class Node:
     created_at: float = 0.0
     ready_since: float | None = None
     declared_features: tuple[str, ...] = ()
+    conditions: tuple[NodeCondition, ...] = ()
 
 
 def why_unusable(node: Node) -> str | None:

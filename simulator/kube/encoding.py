@@ -58,6 +58,9 @@ def encode_node(node: Node, *, now: float) -> Raw:
         "addresses": [{"type": "InternalIP", "address": address} for address in node.addresses],
         "conditions": [_condition("Ready", holds=node.ready, since=node.ready_since or node.created_at)],
     }
+    for one in node.conditions:
+        since = {} if one.since is None else {"lastTransitionTime": timestamp(one.since)}
+        status["conditions"].append({"type": one.type, "status": one.status, **since})
     if node.declared_features:
         status["declaredFeatures"] = [*node.declared_features]
     return manifest("nodes", **meta) | {"spec": spec, "status": status}

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 
-from policies.values.cluster import Node, Pdb, Taint
+from policies.values.cluster import Node, NodeCondition, Pdb, Taint
 from policies.values.pods import (
     COSCHEDULED,
     JOB_SET,
@@ -33,6 +33,7 @@ from sources.kube.decode_fields import (
 )
 
 _Raw = Mapping[str, Any]
+_KUBELET_CONDITIONS: Final = frozenset({"MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"})
 
 
 def decode_node(raw: _Raw) -> Node:
@@ -58,7 +59,18 @@ def decode_node(raw: _Raw) -> Node:
         declared_features=tuple(map(intern_text, status.get("declaredFeatures") or ())),
         terminating=metadata.get("deletionTimestamp") is not None,
         created_at=unix_seconds(metadata["creationTimestamp"]),
+        conditions=tuple(_node_condition(one) for one in conditions if _is_notable(one)),
     )
+
+
+def _is_notable(condition: _Raw) -> bool:
+    kind, status = condition.get("type"), condition.get("status")
+    return bool(kind and status) and kind != "Ready" and not (status == "False" and kind in _KUBELET_CONDITIONS)
+
+
+def _node_condition(raw: _Raw) -> NodeCondition:
+    since = unix_seconds_or_none(raw.get("lastTransitionTime"))
+    return NodeCondition(intern_text(raw["type"]), intern_text(raw["status"]), since)
 
 
 def decode_device_class(raw: _Raw) -> tuple[str, ...]:

@@ -19,18 +19,19 @@ from policies.eviction.rails.pod import VETO_KEYS
 from policies.model.loading import load_preset
 from policies.model.scratch import MountMatch
 from policies.node_scope import KIND_MARKS
-from policies.values.cluster import REMOVAL_TAINTS, SCALE
+from policies.values.cluster import SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.pods import MOVE_FOR_LOAD, POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
 from policies.values.resources import RequestParts
 from policies.values.surges import SURGE
+from policies.values.taints import DRAIN_PREFIXES, DRAIN_TAINTS, TEMPORARY_NAMES, TEMPORARY_PREFIXES
 from policies.values.volumes import ATTACHMENTS
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
 _VERBATIM: Final = frozenset(
     {"phase", "operator", "effect", "protocol", "state", "landing", "confidence", "contested", "access_modes"}
-    | {"node_features", "declared_features", "cause"}
+    | {"node_features", "declared_features", "cause", "status"}
 )
 _KINDS: Final = frozenset(
     {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController", "Node"}
@@ -75,7 +76,10 @@ _WORDS: Final = frozenset(
         ENROLL,
         ENROLLED,
         *KIND_MARKS,
-        *REMOVAL_TAINTS,
+        *DRAIN_TAINTS,
+        *DRAIN_PREFIXES,
+        *TEMPORARY_PREFIXES,
+        *TEMPORARY_NAMES,
         *VETO_KEYS,
         SURGE,
         MOVE_FOR_LOAD,

@@ -138,3 +138,19 @@ def test_shared_parts_start_anew_when_there_are_too_many() -> None:
     shared.of([3])
 
     assert shared.of([1]) is not first
+
+
+def test_a_node_keeps_its_conditions_except_the_kubelets_healthy_ones() -> None:
+    conditions = [
+        {"type": "Ready", "status": "True"},
+        {"type": "DiskPressure", "status": "False"},
+        {"type": "MemoryPressure", "status": "True"},
+        {"type": "KernelReady", "status": "False", "lastTransitionTime": "1970-01-01T00:01:00Z"},
+    ]
+
+    node = decode_node(raw_node(status__conditions=conditions))
+
+    assert [(one.type, one.status, one.since) for one in node.conditions] == [
+        ("MemoryPressure", "True", None),
+        ("KernelReady", "False", 60.0),
+    ]

@@ -8,9 +8,10 @@ from hypothesis import given
 
 from policies.feasibility.occupancy import attached_volumes, attachments, node_attach_limit
 from policies.node_scope import unmeasurable_kind
-from policies.values.cluster import Cluster, Taint, WorkloadRef
+from policies.values.cluster import Cluster, NodeCondition, Taint, WorkloadRef
 from policies.values.pods import Constraints, Group, HostPort, Pod, PodTerm, Toleration
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.taints import belongs_to_drain, is_temporary
 from policies.values.volumes import Attachment, Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, dump_snapshot
@@ -49,6 +50,7 @@ def secretive() -> Snapshot:
         labels={"topology.kubernetes.io/zone": "secretzone", "example.org/secretlabel": "7"},
         taints=(Taint("secrettaint", "secretapp", "NoSchedule"),),
         addresses=("secretaddress",),
+        conditions=(NodeCondition("secretreason", "True"),),
         annotations={"example.org/secretlabel": "secretapp", "karpenter.sh/do-not-disrupt": "secretreason"},
         extended={"example.org/secretgpu": 2, "attachable-volumes-csi-secretdriver": 5},
     )
@@ -203,3 +205,14 @@ def test_node_that_cannot_be_measured_keeps_its_kind(marks, kind) -> None:
     masked = mask(Snapshot(cluster=make_cluster([make_node(**marks)], [])), salt="s")
 
     assert [*map(unmeasurable_kind, masked.cluster.nodes.values())] == [kind]
+
+
+def test_the_taints_of_autoscalers_and_agents_are_still_recognised() -> None:
+    keys = "status-taint.cluster-autoscaler.kubernetes.io/secrettaint", "secretdriver/agent-not-ready"
+    node = make_node(taints=tuple(Taint(key, "", "NoSchedule") for key in keys))
+
+    (masked,) = mask(Snapshot(cluster=make_cluster([node])), salt="s").cluster.nodes.values()
+
+    assert belongs_to_drain(masked.taints[0].key)
+    assert is_temporary(masked.taints[1].key)
+    assert "secret" not in repr(masked)
