@@ -53,7 +53,7 @@ class CycleSignals:
             state = state.with_failures(
                 reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
             )
-            state = self._detect_mixed_clusters(state, loaded)
+            state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
         with self._timed("evaluate"):
             return state.with_pod_use(use)
 
@@ -77,6 +77,18 @@ class CycleSignals:
         reader, resources = self._reader(state.cluster, loaded), state.policy.signals.resources
         wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
         return {name: reader.pods(name, state.cluster.now) for name in wanted}
+
+    def _with_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Read the workloads' past usage if a move or a plan may follow.
+
+        Reading begins as soon as a node is hot, so that a large cluster has its history when the debounce ends.
+        """
+        if state.analysis is None or not (state.analysis.contention.hot or state.compared or state.policy.plan.active):
+            return state
+        names, now = state.policy.signals.with_history, state.cluster.now
+        return state.with_use_history(
+            {name: self._reader(state.cluster, loaded).use_history(name, now) for name in names}
+        )
 
     def _without_gone(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Subtract the load of pods that have already left a node, wherever that load could cause an eviction.

@@ -57,7 +57,8 @@ def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements,
     additive = {name: one for name, one in state.policy.signals.resources.items() if one.additive}
     workloads = {name: reader.workloads(name, at) for name, one in additive.items() if one.workload is not None}
     pods = {name: reader.pods(name, at) for name, one in additive.items() if one.pod is not None}
-    state = state.with_standings(workloads)
+    past = {name: reader.use_history(name, at) for name in state.policy.signals.with_history}
+    state = state.with_use_history(past).with_standings(workloads)
     return collect_measurements(state, pods=pods, workloads=workloads), dict(state.standings)
 
 

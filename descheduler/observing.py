@@ -4,7 +4,6 @@ An input that could not be read is marked unreadable, and every rail that needs 
 """
 
 import itertools
-from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -20,16 +19,17 @@ from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule, RuleInput
 from policies.model.policy import Policy, with_rate_windows
-from policies.scope import workload_of
-from policies.scoring.assumed_load import LoadEstimator, PodTransition, use_ratios
+from policies.scoring.assumed_load import LoadEstimator, PodTransition
+from policies.scoring.estimating import estimate_use_of, recent_bindings
+from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import coverage
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
-from policies.values.pods import Pod, live_pods
+from policies.values.pods import live_pods
 from policies.values.resources import CPU
-from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
+from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 
 _UNTRACED: Final = "skipped because recent pod usage could not be read; the load may come from departed pods"
@@ -57,6 +57,7 @@ class CycleState:
     troubles: Mapping[str, str] = field(default_factory=dict)
     mixed: str | None = None
     idle: frozenset[str] = frozenset()
+    expected: ExpectedUse = field(default_factory=ExpectedUse)
     controls: Controls = field(default_factory=Controls)
 
     @property
@@ -90,6 +91,7 @@ class CycleState:
             measured=() if self.analysis is None else self.analysis.saturation.row,
             controls=self.controls,
             idle=self.idle,
+            expected=self.expected,
         )
 
     @property
@@ -141,11 +143,20 @@ class CycleState:
         """
         if self.analysis is None:
             return self
-        resources = {
-            name: replace(readings, workload=workloads.get(name)) for name, readings in self.history.resources.items()
-        }
-        standings = _standings(self.analysis, replace(self.history, resources=resources))
-        return replace(self, standings=standings, idle=idle_workloads(workloads.get(CPU)))
+        turns = recent_bindings(self.analysis.bound_pods, signals=self.policy.signals, now=self.cluster.now)
+        expected = _expected_use(self.analysis, self.history_with(workloads), turns)
+        standings = _standings(self.analysis, expected, turns)
+        return replace(self, standings=standings, expected=expected, idle=idle_workloads(workloads.get(CPU)))
+
+    def history_with(self, workloads: Mapping[str, Grid]) -> SignalHistory:
+        """Return the signals together with the present usage by workload of each resource."""
+        resources = {name: replace(one, workload=workloads.get(name)) for name, one in self.history.resources.items()}
+        return replace(self.history, resources=resources)
+
+    def with_use_history(self, past: Mapping[str, UseHistory]) -> "CycleState":
+        """Return the state with the workloads' past usage of each resource."""
+        resources = {name: replace(one, history=past.get(name)) for name, one in self.history.resources.items()}
+        return replace(self, history=replace(self.history, resources=resources)) if past else self
 
     def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
         """Return the state with these ledger records updated."""
@@ -188,51 +199,34 @@ def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[C
     return replace(cluster, unreadable=unreadable), Ledger(records=(), now=cluster.now)
 
 
-def _standings(seen: SignalAnalysis, history: SignalHistory) -> Mapping[str, NodeStanding]:
-    signals, pods = seen.policy.signals, tuple(seen.bound_pods)
-    since = (
-        seen.cluster.now - signals.stale_after - max((one.rate_window for one in signals.resources.values()), default=0)
+def _expected_use(seen: SignalAnalysis, history: SignalHistory, turns: Sequence[PodTransition]) -> ExpectedUse:
+    """Return the expected use of the workloads whose load is not simply measured.
+
+    Without a history these are the workloads of newly bound pods, so other namespaces are skipped.
+    """
+    pods = [*seen.bound_pods]
+    if all(readings.history is None for readings in history.resources.values()):
+        namespaces = {turn.pod.namespace for turn in turns}
+        pods = [pod for pod in pods if pod.namespace in namespaces] if turns else []
+    return estimate_use_of(pods, history, signals=seen.policy.signals) if pods else ExpectedUse()
+
+
+def _standings(
+    seen: SignalAnalysis, expected: ExpectedUse, turns: Sequence[PodTransition]
+) -> Mapping[str, NodeStanding]:
+    estimator = LoadEstimator(
+        saturation=seen.saturation,
+        signals=seen.policy.signals,
+        nodes=seen.cluster.nodes,
+        ratios=expected.ratios,
+        replicas=expected.replicas,
     )
-    turns = [
-        PodTransition(pod.bound_at, pod, workload_of(pod))
-        for pod in pods
-        if pod.bound_at is not None and pod.bound_at > since
-    ]
-    ratios = (
-        use_ratios(history, signals=signals, requested=requested_by_workload(_neighbours(pods, turns)), turns=turns)
-        if turns
-        else {}
-    )
-    expected = LoadEstimator(saturation=seen.saturation, signals=signals, nodes=seen.cluster.nodes, ratios=ratios)
     return score_nodes(
         seen.saturation,
         include_slack=seen.policy.buoyancy.include_slack,
         slacks=objectives.node_slacks(seen.objectives),
-        loads=expected.of_all(turns),
+        loads=estimator.of_all(turns),
     )
-
-
-def _neighbours(pods: Iterable[Pod], turns: Iterable[PodTransition]) -> list[Pod]:
-    """Return the pods that share a namespace with a newly bound pod.
-
-    The ratio of usage to requests is needed only for the workloads of newly bound pods, so other namespaces are
-    skipped.
-    """
-    namespaces = {turn.pod.namespace for turn in turns}
-    return [pod for pod in pods if pod.namespace in namespaces]
-
-
-def requested_by_workload(pods: Iterable[Pod]) -> Mapping[str, Mapping[str, int]]:
-    """Return the total requests of each workload's pods, by resource."""
-    alike: defaultdict[object, list[Pod]] = defaultdict(list)
-    for pod in pods:  # the pods of one template share these parts, so each template is added up once
-        alike[pod.namespace, id(pod.owner or pod), id(pod.labels), id(pod.requests)].append(pod)
-    sums: dict[str, dict[str, int]] = {}
-    for group in alike.values():
-        amounts = sums.setdefault(workload_of(group[0]), {})
-        for name, amount in group[0].requests.amounts.items():
-            amounts[name] = amounts.get(name, 0) + amount * len(group)
-    return sums
 
 
 def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:

@@ -21,7 +21,8 @@ from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Signals
 from policies.node_scope import left_out_nodes, nodes_with_series
 from policies.placement.preempt import PreemptionOption, VictimRelief
-from policies.scoring.assumed_load import LoadEstimator, WorkloadPod, use_ratios
+from policies.scoring.assumed_load import LoadEstimator, WorkloadPod
+from policies.scoring.estimating import estimate_use
 from policies.scoring.node_scores import (
     NO_SLACKS,
     NodeSlacks,
@@ -205,8 +206,8 @@ class NodeScoreCache:
     def _compute(self, history: SignalHistory, *, now: float) -> None:
         policy = self._policy(history)
         turns = self._cache.all_turns(now=now)
-        requested = self._cache.requested()
-        ratios = use_ratios(history, signals=policy.signals, requested=requested, turns=turns)
+        requested, replicas = self._cache.requested(), self._cache.replicas()
+        use = estimate_use(history, signals=policy.signals, requested=requested, replicas=replicas, turns=turns)
         # An outage says nothing about which nodes can be measured.
         self._measured = nodes_with_series(history) or self._measured
         with self._lock:
@@ -214,7 +215,9 @@ class NodeScoreCache:
             left_out = left_out_nodes(nodes, policy, measured=self._measured)
             scored = tuple(name for name in nodes if name not in left_out)
             saturation = compute_saturation(history, policy.signals, nodes=scored)
-            expected = LoadEstimator(saturation=saturation, signals=policy.signals, nodes=nodes, ratios=ratios)
+            expected = LoadEstimator(
+                saturation=saturation, signals=policy.signals, nodes=nodes, ratios=use.ratios, replicas=use.replicas
+            )
             loads = expected.of_all(self._cache.all_turns(now=now))
             include = policy.buoyancy.include_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)

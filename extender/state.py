@@ -33,6 +33,8 @@ class PodAndNodeCache:
         self._refused: dict[str, float] = {}  # when each pending pod was first seen unschedulable
         self._turns: dict[str, deque[PodTransition]] = {}
         self._requested: dict[str, Counter[str]] = {}
+        self._replicas: Counter[str] = Counter()
+        self._workloads_on: dict[str, list[str]] = {}
         self._memory = memory
         self._lock = threading.Lock()
 
@@ -85,7 +87,11 @@ class PodAndNodeCache:
             resident = self._residents[pod.uid] = WorkloadPod(pod, sys.intern(workload_of(pod)))
             if known is None:
                 return self._come(resident, now)
-            if known.pod.requests is not pod.requests or known.workload != resident.workload:
+            if (
+                known.pod.requests is not pod.requests
+                or known.workload != resident.workload
+                or known.pod.node != pod.node
+            ):
                 self._count(known, -1)
                 self._count(resident, 1)
             return None
@@ -115,6 +121,16 @@ class PodAndNodeCache:
         """Return the total requests of each workload's pods (`namespace/name`), by resource."""
         with self._lock:
             return {workload: dict(amounts) for workload, amounts in self._requested.items()}
+
+    def replicas(self) -> Mapping[str, int]:
+        """Return the number of bound pods of each workload."""
+        with self._lock:
+            return dict(self._replicas)
+
+    def workloads_on(self, nodes: Iterable[str]) -> list[tuple[str, ...]]:
+        """Return, for each node, the workload of each of its pods."""
+        with self._lock:
+            return [tuple(self._workloads_on.get(node, ())) for node in nodes]
 
     def _forget_waiter(self, uid: str) -> None:
         self._pending.pop(uid, None)
@@ -147,6 +163,16 @@ class PodAndNodeCache:
             amounts[resource] += sign * amount
         if not any(amounts.values()):
             del self._requested[workload]
+        self._replicas[workload] += sign
+        if not self._replicas[workload]:
+            del self._replicas[workload]
+        here = self._workloads_on.setdefault(pod.node or "", [])
+        if sign > 0:
+            here.append(workload)
+        else:
+            here.remove(workload)
+        if not here:
+            del self._workloads_on[pod.node or ""]
 
 
 Records: TypeAlias = tuple[EvictionRecord, ...]

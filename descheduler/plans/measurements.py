@@ -1,31 +1,32 @@
 """The measured load of nodes and pods that a cycle hands to the planner."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Final
 
 from descheduler.observing import CycleState
 from policies.eviction.placeholders import IDLE_CORES, idle_workloads
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.scope import workload_of
-from policies.scoring.assumed_load import PodTransition, Ratios, full_capacity, use_ratios
-from policies.scoring.resource_scores import Anchors, amount
+from policies.scoring.assumed_load import full_capacity
+from policies.scoring.estimating import estimate_use_of
+from policies.scoring.expected_use import ExpectedUse
+from policies.scoring.resource_scores import Anchors
 from policies.values.pods import Pod
-from policies.values.resources import CPU, Resources, total
+from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class LoadMeasurements:
-    """Node scores, pod usage by resource and UID, and each workload's ratio of usage to requests.
+class LoadMeasurements(ExpectedUse):
+    """Node scores, pod usage by resource and UID, and the expected use of each workload.
 
-    Usage is in cores or base units. A pod without a measurement or ratio is assumed to use its requests. The load of a
-    node missing from `standings` is unknown. `idle` names the workloads that use next to no CPU.
+    Usage is in cores or base units. The load of a node missing from `standings` is unknown. `idle` names the
+    workloads that use next to no CPU.
     """
 
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
-    ratios: Ratios = field(default_factory=dict)
     idle: frozenset[str] = frozenset()
 
     def is_idle(self, pod: Pod) -> bool:
@@ -36,9 +37,7 @@ class LoadMeasurements:
     def use_of(self, pod: Pod, resource: str) -> float:
         """Return a pod's measured usage, or else its expected usage."""
         seen = self.use.get(resource, {}).get(pod.uid)
-        if seen is not None:
-            return seen
-        return amount(pod.requests, resource) * self.ratios.get((workload_of(pod), resource), 1.0)
+        return self.present(pod, workload_of(pod), resource) if seen is None else seen
 
 
 NOTHING_MEASURED: Final = LoadMeasurements()
@@ -50,10 +49,14 @@ def collect_measurements(
     """Collect the node scores of a cycle and the pod and workload usage of each additive resource."""
     if state.analysis is None:
         return NOTHING_MEASURED
+    expected = estimate_use_of(
+        [*state.analysis.bound_pods], state.history_with(workloads), signals=state.policy.signals
+    )
     return LoadMeasurements(
         standings=state.standings,
         use={name: _use(state.analysis, name, grid) for name, grid in pods.items()},
-        ratios=_ratios(state, workloads),
+        ratios=expected.ratios,
+        replicas=expected.replicas,
         idle=idle_workloads(workloads.get(CPU)),
     )
 
@@ -68,22 +71,3 @@ def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, fl
         if use >= 0:  # NaN where the node declares none
             found[pod.uid] = use
     return found
-
-
-def _ratios(state: CycleState, workloads: Mapping[str, Grid]) -> Ratios:
-    history = state.history
-    resources = {name: replace(readings, workload=workloads.get(name)) for name, readings in history.resources.items()}
-    bound = [pod for pod in state.cluster.pods.values() if pod.node is not None and not pod.ended]
-    return use_ratios(
-        replace(history, resources=resources),
-        signals=state.policy.signals,
-        requested=_requested(bound),
-        turns=[PodTransition(pod.bound_at, pod, workload_of(pod)) for pod in bound if pod.bound_at is not None],
-    )
-
-
-def _requested(pods: list[Pod]) -> Mapping[str, Mapping[str, int]]:
-    parts: dict[str, list[Resources]] = {}
-    for pod in pods:
-        parts.setdefault(workload_of(pod), []).append(pod.requests)
-    return {workload: total(requests).amounts for workload, requests in parts.items()}

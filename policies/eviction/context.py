@@ -6,6 +6,7 @@ from itertools import filterfalse
 
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
+from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim
@@ -49,6 +50,7 @@ class EvictionContext:
     controls: Controls = field(default_factory=Controls)
     measured: Container[str] = field(default=(), repr=False, compare=False)
     idle: frozenset[str] = frozenset()
+    expected: ExpectedUse = field(default_factory=ExpectedUse, repr=False, compare=False)
     surge_obstacle: Callable[[Pod], str | None] = field(default=lambda _: None, repr=False, compare=False)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
 

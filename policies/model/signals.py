@@ -341,6 +341,11 @@ class Signals(Section):
             return {}
         return {name: self.asked(query, window=signal.rate_window) for name, query in signal.queries().items()}
 
+    @property
+    def with_history(self) -> tuple[str, ...]:
+        """The resources whose past usage by workload is read."""
+        return tuple(name for name, one in self.resources.items() if one.additive and one.workload and one.history)
+
     def measure_pods(self, resource: str) -> bool:
         """Return whether per-pod usage of a resource is measured; metrics-server needs no query for it."""
         return self.source == "metrics-server" or self.resources[resource].pod is not None

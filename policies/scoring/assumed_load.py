@@ -14,6 +14,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.model.signals import ResourceSignal, Signals
+from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.resource_scores import Anchors, Saturation, amount, capacity, per_unit
 from policies.values.cluster import Node
 from policies.values.pods import Pod
@@ -215,17 +216,12 @@ class WorkloadPod(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class LoadEstimator:
-    """Estimates the load of pods from their requests.
-
-    `ratios` holds usage per request by workload (`namespace/name`) and resource. It is 1 for a workload without
-    history.
-    """
+class LoadEstimator(ExpectedUse):
+    """Turns the expected use of pods into shares of their nodes."""
 
     saturation: Saturation
     signals: Signals
     nodes: Mapping[str, Node]
-    ratios: Ratios = field(default_factory=dict)
     _rooms: dict[str, dict[str, float]] = field(default_factory=dict, init=False, repr=False, compare=False)
     _shapes: dict[Shape, dict[str, float]] = field(default_factory=dict, init=False, repr=False, compare=False)
     _additive: tuple[str, ...] = field(init=False, repr=False, compare=False)
@@ -288,13 +284,8 @@ class LoadEstimator:
         return assumed_node_load(changes, sampling=sampling, full_capacity=room)
 
     def _signed(self, turn: PodTransition, resource: str) -> float:
-        use = self._use(turn.pod, turn.workload, resource)
+        use = self.present(turn.pod, turn.workload, resource)
         return -use if turn.ended else use
-
-    def _use(self, pod: Pod, workload: str, resource: str) -> float:
-        """Return a pod's expected usage of a resource, in cores or base units."""
-        requested = amount(pod.requests, resource)
-        return requested * self.ratios.get((workload, resource), 1.0) if requested else 0.0
 
     def _rooms_on(self, node: str) -> dict[str, float]:
         """Return the amount of each additive resource that corresponds to a score of 1 on a node, in request units.

@@ -1,0 +1,93 @@
+"""Builds the expected use of workloads from their signals and their pods, for the extender, cycles and plans alike."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Final
+
+import numpy as np
+
+from policies.model.signals import Signals
+from policies.scope import workload_of
+from policies.scoring.assumed_load import PodTransition, Requested, SampleWindow, unseen_share, use_ratios
+from policies.scoring.expected_use import ExpectedUse, ReplicaUse
+from policies.values.pods import Pod
+from policies.values.signals import Grid, SignalHistory, UseHistory
+
+_LEAST_MEASURED: Final = 0.5  # replicas; dividing by less would magnify the first samples of a new workload
+
+
+def estimate_use(
+    history: SignalHistory,
+    *,
+    signals: Signals,
+    requested: Requested,
+    replicas: Mapping[str, int],
+    turns: Sequence[PodTransition],
+) -> ExpectedUse:
+    """Return the expected use of all workloads, given the total requests and the number of their bound pods."""
+    now = float(history.times[-1])
+    by_resource = {}
+    for name, readings in history.resources.items():
+        signal = signals.resources.get(name)
+        if signal is not None and signal.additive and readings.workload is not None and readings.history is not None:
+            unseen = _unseen_replicas(turns, SampleWindow(newest=now, rate_window=signal.rate_window))
+            by_resource[name] = _replica_use(readings.workload, readings.history, replicas=replicas, unseen=unseen)
+    ratios = use_ratios(history, signals=signals, requested=requested, turns=turns)
+    return ExpectedUse(ratios=ratios, replicas=by_resource)
+
+
+def estimate_use_of(pods: Collection[Pod], history: SignalHistory, *, signals: Signals) -> ExpectedUse:
+    """Return the expected use of the workloads of some bound pods. Every bound pod of these workloads must be given."""
+    requested, replicas = _add_up(pods)
+    turns = recent_bindings(pods, signals=signals, now=float(history.times[-1]))
+    return estimate_use(history, signals=signals, requested=requested, replicas=replicas, turns=turns)
+
+
+def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> list[PodTransition]:
+    """Return the bindings that even a fresh sample may not reflect yet."""
+    since = now - signals.stale_after - max((one.rate_window for one in signals.resources.values()), default=0)
+    return [
+        PodTransition(pod.bound_at, pod, workload_of(pod))
+        for pod in pods
+        if pod.bound_at is not None and pod.bound_at > since
+    ]
+
+
+def requested_by_workload(pods: Iterable[Pod]) -> Requested:
+    """Return the total requests of each workload's pods, by resource."""
+    return _add_up(pods)[0]
+
+
+def _add_up(pods: Iterable[Pod]) -> tuple[Requested, Mapping[str, int]]:
+    """Return the total requests and the number of pods of each workload."""
+    alike: defaultdict[object, list[Pod]] = defaultdict(list)
+    for pod in pods:  # the pods of one template share these parts, so each template is added up once
+        alike[pod.namespace, id(pod.owner or pod), id(pod.labels), id(pod.requests)].append(pod)
+    sums: dict[str, dict[str, int]] = {}
+    replicas: dict[str, int] = {}
+    for group in alike.values():
+        workload = workload_of(group[0])
+        replicas[workload] = replicas.get(workload, 0) + len(group)
+        amounts = sums.setdefault(workload, {})
+        for name, amount in group[0].requests.amounts.items():
+            amounts[name] = amounts.get(name, 0) + amount * len(group)
+    return sums, replicas
+
+
+def _unseen_replicas(turns: Iterable[PodTransition], sampling: SampleWindow) -> Mapping[str, float]:
+    """Return how many more replicas each workload has than its measured use reflects; negative if it has fewer."""
+    unseen: defaultdict[str, float] = defaultdict(float)
+    for turn in turns:
+        share = unseen_share(turn.at, sampling)
+        unseen[turn.workload] += -share if turn.ended else share
+    return unseen
+
+
+def _replica_use(
+    total: Grid, past: UseHistory, *, replicas: Mapping[str, int], unseen: Mapping[str, float]
+) -> ReplicaUse:
+    measured = np.array([replicas.get(name, 0) for name in total.objects], np.float64)
+    for name in unseen.keys() & total.row.keys():
+        measured[total.row[name]] -= unseen[name]
+    present = total.values[:, -1] / np.where(measured > _LEAST_MEASURED, measured, np.nan)
+    return ReplicaUse.of(total.row, present, past.values if past.row is total.row else past.of(total.objects))
