@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 from policies.values.cluster import CSI_DRIVERS, CSI_NODES, NAMESPACES, VOLUME_ATTACHMENTS, Cluster, Node, Taint
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod, PodTerm
-from policies.values.resources import Label, LabelSelector
+from policies.values.resources import Label, LabelSelector, Operator
 from policies.values.volumes import ATTACHMENTS, Attachment, Volume, VolumeAttachment
 
 Mask: TypeAlias = NDArray[np.bool_]
@@ -117,6 +117,7 @@ class PodIndex:
         self._cluster = cluster
         self._groups: dict[object, LabelGroup] = {}
         self._by_label: dict[Label, list[LabelGroup]] = {}
+        self._by_namespace: dict[str, list[LabelGroup]] = {}
         self._matches: dict[PodTerm, tuple[Pod, ...]] = {}
         self._anti_affinity: dict[Label | None, dict[PodTerm, AntiAffinityGroup]] = {}
         self._unindexed = list(pods)  # until a term is looked up; most pods have none
@@ -176,6 +177,7 @@ class PodIndex:
         group = self._groups.get(key)
         if group is None:
             group = self._groups[key] = LabelGroup()
+            self._by_namespace.setdefault(pod.namespace, []).append(group)
             for label in pod.labels.items():
                 self._by_label.setdefault(label, []).append(group)
         group.pods.append(pod)
@@ -186,11 +188,22 @@ class PodIndex:
 
     def _search(self, term: PodTerm, *, unknown: bool) -> tuple[Pod, ...]:
         self._index_pods()
-        labels = _needed_labels(term.selector)
-        groups = (group for label in labels for group in self._by_label.get(label, ()))
-        candidates = (group for group in (groups if labels else self._groups.values()) if group.pods)
+        shortest = min(self._shortlists(term), key=lambda lists: sum(map(len, lists)))
+        candidates = (group for groups in shortest for group in groups if group.pods)
         matched = (each for each in candidates if term_matches_pod(term, each.pods[0], self._cluster, unknown=unknown))
         return tuple(pod for group in matched for pod in group.pods)
+
+    def _shortlists(self, term: PodTerm) -> Iterator[list[Collection[LabelGroup]]]:
+        """Yield several sets of groups, each of which includes all that a term matches.
+
+        A label such as `component=server` can be on most pods, and `app=web` in every namespace.
+        """
+        for one in term.selector.requirements if term.selector else ():
+            if one.operator is Operator.IN:
+                yield [self._by_label.get((one.key, value), ()) for value in dict.fromkeys(one.values)]
+        if term.namespace_selector is None:
+            yield [self._by_namespace.get(namespace, ()) for namespace in sorted(term.namespaces)]
+        yield [self._groups.values()]
 
 
 def _group_key(pod: Pod) -> object:
