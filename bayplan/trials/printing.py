@@ -41,6 +41,7 @@ _TOTALS: Final = {
     "waitingPodSeconds": "pod-minutes of waiting",
     "oversubscribedNodeSeconds": "node-minutes oversubscribed",
     "missedObjectivePodSeconds": "pod-minutes with a missed objective",
+    "misplacedPodSeconds": "pod-minutes on an unsuitable node",
     "belowWantedWorkloadSeconds": "workload-seconds short of Ready pods",
 }
 

@@ -11,6 +11,7 @@ from policies.model.fields import (
     Count,
     Flag,
     LabelKey,
+    LabelValue,
     Name,
     Namespace,
     Number,
@@ -26,7 +27,7 @@ from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
 
 _Amount = Annotated[Number, Field(ge=0, le=1e15)]
 _MAX_REPLICAS: Final = 1_000  # the simulated controllers take time quadratic in a workload's size
-_ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi")
+_ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi", "changeNode")
 
 
 class NodePool(Section):
@@ -35,6 +36,7 @@ class NodePool(Section):
     count: Count = Field(gt=0, le=MAX_NODES, examples=[1])
     cpu: Quantity = "16"
     memory: Quantity = "64Gi"
+    labels: dict[LabelKey, LabelValue] = Field(default_factory=dict)
 
     @property
     def names(self) -> list[str]:
@@ -88,6 +90,7 @@ class WorkloadSpec(Section):
     priority: Count = Field(default=0, le=1_000_000_000)
     max_unavailable: Count | None = None
     spread: Flag = False
+    node_selector: dict[LabelKey, LabelValue] = Field(default_factory=dict)
     strategy: Literal["RollingUpdate", "Recreate"] = "RollingUpdate"
     readiness: PodReadiness = Field(default_factory=PodReadiness)
     annotations: dict[LabelKey, str] = Field(default_factory=dict)
@@ -107,6 +110,21 @@ class SurgeAction(PodUsage):
     pods: Count = Field(default=1, gt=0)
 
 
+class NodeChange(Section):
+    """Adds a NoSchedule taint to a node, sets its labels, or makes a condition True."""
+
+    node: Name = Field(examples=["node-1"])
+    taint: LabelKey | None = None
+    labels: dict[LabelKey, LabelValue] = Field(default_factory=dict)
+    condition: LabelKey | None = None
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Require a change."""
+        if not (self.taint or self.labels or self.condition):
+            about = ("taint",), ("labels",), ("condition",)
+            yield Remark(at=(), message="expected taint, labels or condition, got none of them", about=about)
+
+
 class ScenarioEvent(Section):
     """One action at a given time in the scenario. Without `for`, it lasts until the end."""
 
@@ -118,6 +136,7 @@ class ScenarioEvent(Section):
     lose_scrapes: Name | None = None
     stop_extender: Literal[True] | None = Field(default=None, examples=[True])
     throttle_api: Literal[True] | None = None
+    change_node: NodeChange | None = None
 
     def conflicts(self) -> Iterator[Remark]:
         """Require exactly one action, and allow `for` only with actions that can end."""
@@ -165,10 +184,15 @@ class ScenarioSpec(Section):
                 at = (*here, key, "workload")
                 about = (at, *(("workloads", number, "name") for number in range(len(names))))
                 yield Remark(at=at, message=f"expected {' or '.join(names)}, got {action.workload!r}", about=about)
-        for key, node in (("loseNode", event.lose_node), ("loseScrapes", event.lose_scrapes)):
+        nodes = {
+            (*here, "loseNode"): event.lose_node,
+            (*here, "loseScrapes"): event.lose_scrapes,
+            (*here, "changeNode", "node"): None if event.change_node is None else event.change_node.node,
+        }
+        for path, node in nodes.items():
             if node is not None and node not in self.nodes.names:
                 message = f"expected node-1 to node-{self.nodes.count}, got {node!r}"
-                yield Remark(at=(*here, key), message=message, about=((*here, key), ("nodes", "count")))
+                yield Remark(at=path, message=message, about=(path, ("nodes", "count")))
 
 
 def shipped_scenarios() -> dict[str, Path]:

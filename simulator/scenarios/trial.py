@@ -25,6 +25,7 @@ from simulator.loads import DemandModel, Machine, Profile
 from simulator.prometheus import contentions, running
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
+from simulator.scenarios.nodes import NodeChanges, describe_change
 from simulator.trials.outcome import selection_warnings
 from sources.recordings.format import with_queries
 
@@ -89,6 +90,9 @@ class ScenarioTrial:
             machine=Machine(cores=milli(scenario.nodes.cpu) / 1000),
             loads=DemandModel(profiles={one.name: _profile(one) for one in scenario.workloads}),
         )
+        self._nodes = NodeChanges(self.cluster.server, self.cluster.clock)
+        if any(event.change_node for event in scenario.events):
+            self.measures["misplacedPodSeconds"] = 0.0
         self._gaps = GapMeter(self.cluster.clock)
         workloads = _ProbeBlindDeployments(), _NumberingReplicaSets()
         controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
@@ -143,6 +147,9 @@ class ScenarioTrial:
         elif event.lose_scrapes is not None:
             self.cluster.lose_scrapes(event.lose_scrapes, lasts)
             text = f"{event.lose_scrapes} is not scraped"
+        elif event.change_node is not None:
+            self._nodes.change(event.change_node, lasts)
+            text = describe_change(event.change_node)
         elif event.throttle_api:
             self.cluster.throttle(lasts)
             text = "the API server throttles Bayplan (HTTP 429)"
@@ -190,6 +197,8 @@ class ScenarioTrial:
         oversubscribed = sum(max(one.cpu, one.cache, one.bandwidth) > 1 for one in nodes.values())
         self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
         self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
+        if "misplacedPodSeconds" in self.measures:
+            self.measures["misplacedPodSeconds"] += seconds * self._nodes.count_misplaced()
         for pod in pods:
             latency = self._workloads[pod.app].latency
             if latency is not None and nodes[pod.node].latency(latency.idle) > latency.at_most:
@@ -217,6 +226,7 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
     for name in scenario.nodes.names:
         node = cluster.node(name)
         node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
+        node["metadata"]["labels"].update(scenario.nodes.labels)
         yield node
     for one in scenario.workloads:
         container: Raw = {"name": "main", "resources": {"requests": one.requests.model_dump()}}
@@ -226,6 +236,8 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
         spec: Raw = {"containers": [container]}
         if one.spread:
             spec |= cluster.spread_over_nodes(one.name)
+        if one.node_selector:
+            spec["nodeSelector"] = one.node_selector
         if one.priority:
             spec["priorityClassName"] = f"priority-{one.priority}"
             yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}

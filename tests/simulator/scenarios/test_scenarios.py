@@ -118,6 +118,22 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
     assert [index * 15 for index, events in enumerate(trial.steps()) if events] == [60]
 
 
+def test_changes_of_a_node_overlap_and_end():
+    changes = [
+        {"at": "0s", "for": "30s", "changeNode": {"node": "node-1", "taint": "repair", "labels": {"disk": "hdd"}}},
+        {"at": "15s", "for": "30s", "changeNode": {"node": "node-1", "labels": {"disk": "tape"}, "condition": "Hung"}},
+    ]
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "1m", "events": changes}
+    objects = {"nodes": {"count": 1, "labels": {"disk": "ssd"}}, "workloads": [{"name": "web", "replicas": 2}]}
+    trial = ScenarioTrial(ScenarioSpec.model_validate(head | objects), _default_policy(), installed=False)
+
+    nodes = [list_cluster(trial.cluster.server).nodes["node-1"] for _ in trial.steps()]
+
+    seen = [(one.labels["disk"], len(one.taints), one.conditions[0].status) for one in nodes]
+    assert seen == [("tape", 1, "True"), ("tape", 0, "True"), ("ssd", 0, "False"), ("ssd", 0, "False")]
+    assert trial.measures["misplacedPodSeconds"] == 2 * 30
+
+
 def test_resources_without_a_model_are_named():
     outcome = run(shipped("hot-node", load_preset("metrics-server").policy, duration=15))
 

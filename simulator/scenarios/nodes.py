@@ -1,0 +1,65 @@
+"""Changes the taints, labels and conditions of a scenario's nodes, and counts the pods that this leaves misplaced."""
+
+from functools import partial
+
+from simulator.clock import ManualClock
+from simulator.controllers.standard import NODES
+from simulator.controllers.workloads import active
+from simulator.kube.objects import Raw
+from simulator.kube.server import ApiServer
+from simulator.kube.writes import with_condition
+from simulator.scenarios.model import NodeChange
+
+
+class NodeChanges:
+    """The changes in force. They may overlap: a node always shows its original state with all of them applied."""
+
+    def __init__(self, server: ApiServer, clock: ManualClock) -> None:
+        self._server, self._clock = server, clock
+        self._active: list[NodeChange] = []
+        self._original_labels: dict[str, Raw] = {}
+
+    def change(self, change: NodeChange, seconds: float) -> None:
+        """Change a node, and undo that after `seconds`."""
+        self._active.append(change)
+        self._apply(change)
+        self._clock.call_after(seconds, partial(self._undo, change))
+
+    def count_misplaced(self) -> int:
+        """Count the pods on a node with an added taint or condition, or without the labels of their `nodeSelector`."""
+        labels = {node["metadata"]["name"]: node["metadata"]["labels"] for node in self._server.peek("nodes")}
+        unfit = {one.node for one in self._active if one.taint or one.condition}
+        specs = (pod["spec"] for pod in active(self._server.peek("pods")) if pod["spec"].get("nodeName"))
+        return sum(
+            spec["nodeName"] in unfit or not spec.get("nodeSelector", {}).items() <= labels[spec["nodeName"]].items()
+            for spec in specs
+        )
+
+    def _undo(self, change: NodeChange) -> None:
+        self._active.remove(change)
+        self._apply(change)
+
+    def _apply(self, change: NodeChange) -> None:
+        """Write the parts of a node that a change touches."""
+        key, changes = ("", change.node), [one for one in self._active if one.node == change.node]
+        with self._server.writing() as writer:
+            node = writer.require(NODES, key)
+            original = self._original_labels.setdefault(change.node, node["metadata"]["labels"])
+            labels = original | {name: value for one in changes for name, value in one.labels.items()}
+            taints = [one for one in node.get("spec", {}).get("taints", ()) if one["key"] != change.taint]
+            if change.taint and any(one.taint == change.taint for one in changes):
+                taints.append({"key": change.taint, "effect": "NoSchedule"})
+            patched = {name: labels.get(name) for name in change.labels}
+            writer.patch(NODES, key, {"metadata": {"labels": patched}, "spec": {"taints": taints}})
+            if change.condition:
+                holds = any(one.condition == change.condition for one in changes)
+                status = with_condition(node["status"], change.condition, str(holds), at=self._clock.now())
+                writer.patch(NODES, key, {"status": status}, subresource="status")
+
+
+def describe_change(change: NodeChange) -> str:
+    """Describe a change for the scenario's timeline."""
+    parts = [f"the taint {change.taint}"] if change.taint else []
+    parts += [f"the label {name}={value}" for name, value in change.labels.items()]
+    parts += [f"the condition {change.condition}"] if change.condition else []
+    return f"{change.node} gets {' and '.join(parts)}"
