@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, Protocol
 
-from descheduler import decisions, evicting, evictor, ledger, metrics, observing, verifying
+from descheduler import decisions, evicting, evictor, judging, ledger, metrics, observing, verifying
 from descheduler.controls import ControlsReader
 from descheduler.cycle_moves import CycleMoves
 from descheduler.cycle_signals import CycleSignals
@@ -193,6 +193,7 @@ class Cycle:
             state = self._observe(loaded)
             with self._timed("verify"):
                 state, landed = self._verify(state)
+                state, judged = self._judge(state, loaded)
             state, outcomes = self._decide(state, loaded)
         self.moves.troubled = state.troubled
         with self._timed("act"):
@@ -212,6 +213,7 @@ class Cycle:
             decisions=decisions.decisions_of(outcomes, attempts),
             landed=(*landed, *((record, record.verification) for record in ended if record.counts)),
             moves=ended,
+            judged=judged,
             troubles=state.troubles,
             status=self._status(state, outcomes, acted=bool(attempts)),
         )
@@ -268,6 +270,16 @@ class Cycle:
         return state, tuple(
             (record, seen) for record, seen in closed if seen.landing is not record.verification.landing
         )
+
+    def _judge(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
+        """Record how much overload earlier moves have removed. Only the leader does this."""
+        deps = self._deps
+        if not deps.leads() or not deps.keeper.stores_benefits:
+            return state, ()
+        news = judging.judge(state, partial(deps.signals, loaded))
+        written = tuple((record, seen) for record, seen in news if deps.keeper.write_benefit(record, seen))
+        changed = tuple(replace(record, verification=seen) for record, seen in written)
+        return state.with_records(changed) if changed else state, written
 
     # ------------------------------------------------------------------ check, re-validate, act
 

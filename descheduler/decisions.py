@@ -10,9 +10,11 @@ from typing import Final
 from descheduler import events
 from descheduler.events import Notice
 from descheduler.evicting import EvictionAttempt
+from policies.eviction.benefit import describe_benefit
 from policies.eviction.moves import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
+    Benefit,
     Candidate,
     EvictionRecord,
     Landing,
@@ -20,6 +22,7 @@ from policies.values.evictions import (
     Proposal,
     RecordState,
     Refusal,
+    Verdict,
     Verification,
 )
 from policies.values.pods import Pod
@@ -93,6 +96,18 @@ class CycleResult:
     troubles: Mapping[str, str] = field(default_factory=dict)
     status: Status | None = None
     moves: tuple[EvictionRecord, ...] = ()  # the surges that have ended since the last cycle
+    judged: tuple[tuple[EvictionRecord, Verification], ...] = ()  # each record as it was, and with one more sample
+
+    def verdicts(self) -> Iterator[tuple[EvictionRecord, Benefit]]:
+        """Yield the moves that got their final verdict in this cycle."""
+        return ((record, seen.benefit) for record, seen in self.judged if seen.benefit and seen.benefit.final)
+
+    def overload_removed(self) -> Iterator[tuple[str, str, float]]:
+        """Yield the rule, the resource and the node-seconds of each new sample; negative if overload was added."""
+        for record, seen in self.judged:
+            known = (record.verification.benefit or Benefit()).removed
+            for resource, total in (seen.benefit or Benefit()).removed.items():
+                yield record.rule, resource, total - known.get(resource, 0.0)
 
     def refusals(self) -> Counter[str]:
         """Count the refusals by rail."""
@@ -206,6 +221,10 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
         yield from _surge_events(record, cluster.workloads)
     for record, seen in result.landed:
         yield from _landing_events(record, seen, cluster.workloads)
+    for record, benefit in result.verdicts():
+        if benefit.verdict is not Verdict.UNKNOWN:
+            reason, message = f"Eviction{benefit.verdict}", _describe_verdict(record, benefit)
+            yield from _to_workload(record.workload, cluster.workloads, reason, message, record.name)
     for line in result.decisions:
         if line.kind is DecisionKind.REFUSED:
             yield from _refusal_events(line, result.policy_hash, cluster)
@@ -272,6 +291,11 @@ def _landing_events(
     )
 
 
+def _describe_verdict(record: EvictionRecord, benefit: Benefit) -> str:
+    move = f"eviction of {record.namespace}/{record.pod} from {record.node} (rule {record.rule})"
+    return f"{move}: {benefit.verdict}; {describe_benefit(benefit)}"
+
+
 def _to_workload(
     ref: WorkloadRef | None, workloads: Mapping[WorkloadRef, Workload], reason: str, message: str, key: str
 ) -> Iterator[Notice]:
@@ -297,6 +321,8 @@ class DecisionLogger:
             _LOG.info("%s", describe_surge(record))
         for record, seen in result.landed:
             _LOG.info("eviction %s of %s/%s: %s", record.name, record.namespace, record.pod, seen.landing)
+        for record, benefit in result.verdicts():
+            _LOG.info("%s", _describe_verdict(record, benefit))
         for step, text in result.troubles.items():
             # Signal errors were already logged by the signal reader.
             known = step.startswith("signal") or ("", f"{step}{text}") in self._said

@@ -6,13 +6,15 @@ outcome. If that process never does, the record keeps counting against the limit
 
 import logging
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from threading import Event
 from typing import Final, TypeAlias
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
+from policies.eviction.benefit import unjudged
 from policies.eviction.rails.history import RECORDED
+from policies.eviction.rails.resting import REMEMBER_FOR
 from policies.eviction.replacement_health import LandingTimes, can_judge, has_failed
 from policies.model.plan import DAY
 from policies.model.policy import Policy
@@ -87,6 +89,8 @@ def retention(policy: Policy) -> float:
     windows = [limit.window for limit in limits]
     if policy.plan.keep_room:
         windows.append(DAY)
+    if eviction.rest_after:
+        windows.append(REMEMBER_FOR)
     return max(*windows, 2 * longest, policy.steering.avoid_source, eviction.landing_timeout, 0.0)
 
 
@@ -102,11 +106,13 @@ def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: f
     for record in by_age:
         if record.state is not RecordState.REFUSED:
             newest[_series(record)] = record.at
-    return tuple(
+    old = [
         record
         for record in by_age
         if record.at < horizon and newest.get(_series(record), -math.inf) < horizon and not is_open(record)
-    )
+    ]
+    awaiting_verdict = {record.name for record in unjudged(old, now=now, settled_after=0.0)}
+    return tuple(record for record in old if record.name not in awaiting_verdict)
 
 
 def deletable_records(
@@ -167,6 +173,7 @@ class LedgerKeeper:
 
     def __init__(self, api: KubeApi, *, namespace: str, writer: str, clock: Clock) -> None:
         self.writer = writer
+        self.stores_benefits = True  # the API server drops fields that an older CRD lacks
         self._api = api
         self._namespace = namespace
         self._clock = clock
@@ -328,6 +335,18 @@ class LedgerKeeper:
             return False
         return True
 
+    def write_benefit(self, record: EvictionRecord, verification: Verification) -> bool:
+        """Write what a move has achieved. Return False on failure; the next run tries again."""
+        try:
+            stored = self._patch(replace(record, verification=verification), frozenset({"benefit"}))
+        except api.ApiError as error:
+            _LOG.warning("failed to update record %s with the move's benefit: %s", record.name, error)
+            return False
+        if "benefit" not in stored and self.stores_benefits:
+            _LOG.warning("moves are not judged: the EvictionRecord CRD is outdated; apply the new one and restart")
+            self.stores_benefits = False
+        return "benefit" in stored
+
     def forget(self, records: tuple[EvictionRecord, ...]) -> int:
         """Delete expired records, oldest first, up to a limit per call."""
         gone = 0
@@ -341,10 +360,12 @@ class LedgerKeeper:
                 _LOG.warning("failed to delete record %s: %s", record.name, error)
         return gone
 
-    def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> None:
+    def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> Mapping[str, object]:
+        """Write some fields of a record's status, and return the status that the API server stored."""
         status = {key: value for key, value in custom_resources.encode_record_status(record).items() if key in fields}
         path = custom_resources.records_path(self._namespace, record.name)
-        self._api.request("PATCH", path, body={"status": status}, content_type=_MERGE, timeout=_WRITE_SECONDS)
+        answer = self._api.request("PATCH", path, body={"status": status}, content_type=_MERGE, timeout=_WRITE_SECONDS)
+        return answer.body.get("status") or {}
 
 
 class EmptyLedgerKeeper(LedgerKeeper):

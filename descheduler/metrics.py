@@ -52,6 +52,13 @@ class Metrics:
             "outcomes", "Accepted evictions, by what happened to the replacement pod.", "rule", "outcome"
         )
         self.landings = counter("landings", "Replacements, by whether their node was checked for them.", "rule", "on")
+        self.verdicts = counter("verdicts", "Moves for load, by whether they helped.", "rule", "verdict")
+        self.overload_removed = counter(
+            "overload_removed_seconds", "Node-seconds of overload that moves removed.", "rule", "resource"
+        )
+        self.overload_added = counter(
+            "overload_added_seconds", "Node-seconds of overload that moves added.", "rule", "resource"
+        )
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
         self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
         self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
@@ -121,6 +128,7 @@ class Metrics:
 def record_cycle(metrics: Metrics, state: CycleState, result: CycleResult, *, context: EvictionContext) -> None:
     """Bring every series up to date after a cycle."""
     _count(metrics, result)
+    _count_benefits(metrics, result)
     _record_inputs(metrics, state)
     _budgets(metrics, context)
     paused = state.policy.eviction.paused or state.controls.pause is not None
@@ -152,6 +160,14 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
         metrics.errors.labels(step).inc()
     metrics.candidates.set(result.candidates)
     metrics.evictable.set(result.evictable)
+
+
+def _count_benefits(metrics: Metrics, result: CycleResult) -> None:
+    for record, benefit in result.verdicts():
+        metrics.verdicts.labels(record.rule, benefit.verdict).inc()
+    for rule, resource, amount in result.overload_removed():
+        metrics.overload_removed.labels(rule, resource).inc(max(0.0, amount))
+        metrics.overload_added.labels(rule, resource).inc(max(0.0, -amount))
 
 
 def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:

@@ -223,6 +223,11 @@ def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, 
         new[f"evictions/{record.rule}/{DecisionKind.EVICTED if record.counts else 'undone'}"] += 1
     for record, seen in result.landed:
         new[f"outcomes/{record.rule}/{seen.landing}"] += 1
+    for record, benefit in result.verdicts():
+        new[f"verdicts/{record.rule}/{benefit.verdict}"] += 1
+    for _, resource, amount in result.overload_removed():
+        if round(amount):
+            new[f"overload-seconds/{resource}/{'removed' if amount > 0 else 'added'}"] += abs(round(amount))
     for step in result.troubles:
         new[f"troubles/{step}"] += 1
     return dict(new)

@@ -9,6 +9,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE
 from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rails.order import CLUSTER_RAILS
+from policies.eviction.rails.resting import resting_rules
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.scope import PodScope
@@ -45,6 +46,8 @@ def status_of(
         halt = next(_halts(replace(context, observing=False)), None)
         remark = "" if halt is None else f"; in enforce mode, evictions would be refused by {halt}"
         return Status(causes | {State.OBSERVING: f"eviction.mode is observe{remark}"})
+    if rests := [refusal.message for refusal in resting_rules(context)]:
+        causes[State.RESTING] = "; ".join(rests)
     return Status(causes or {State.ACTING: f"eviction.mode is enforce{pace}"})
 
 

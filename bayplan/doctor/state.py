@@ -15,6 +15,7 @@ _FIXES: Final[dict[str, str]] = {
     State.NO_RIGHT_TO_EVICT: "grant `create` on pods/eviction: apply the manifests, or upgrade the chart",
     State.BLIND: "fix the reported cause; evictions will then resume",
     State.STOPPED: "see docs/reference/rails.md for how to clear the rail that stopped evictions",
+    State.RESTING: "if load comes in bursts, raise buoyancy.descheduleAfter; `bayplan explain eviction` shows a move",
 }
 
 

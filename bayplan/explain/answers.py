@@ -10,7 +10,7 @@ import click
 from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.replacement import replacement_differences
-from policies.eviction.rails.history import helped, is_unhelpful
+from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.reservations import landed_on
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
@@ -18,9 +18,10 @@ from policies.eviction.what_if import EvictionCase, EvictionVerdict, judge_evict
 from policies.scope import PodScope
 from policies.scoring.slack import slacks_of
 from policies.values.cluster import RECORDS
-from policies.values.evictions import EvictionRecord
+from policies.values.evictions import EvictionRecord, Verdict
 from policies.values.pods import Pod
 from policies.values.signals import Traces
+from sources.kube.custom_resources import encode_benefit
 from sources.kube.decode_fields import rfc3339
 
 MOST_PODS: Final = 20  # per workload; each one requires listing the pods on its node
@@ -274,14 +275,10 @@ def _records(records: Iterable[EvictionRecord]) -> list[Json]:
             "landedOn": landed_on(one, one.verification),
             "before": dict(one.verification.before),
             "after": dict(one.verification.after),
-            "helped": _helped(one),
+            "helped": {Verdict.HELPED: True, Verdict.IN_VAIN: False}.get(verdict_of(one)),
+            "benefit": (benefit := one.verification.benefit)
+            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_benefit(benefit)},
             "surge": one.surge and {"phase": one.surge.phase, "cause": one.surge.cause, "message": one.surge.message},
         }
         for one in sorted(records, key=lambda one: one.at, reverse=True)
     ]
-
-
-def _helped(record: EvictionRecord) -> bool | None:
-    if is_unhelpful(record):
-        return False
-    return True if helped(record) and record.verification.after else None

@@ -247,6 +247,7 @@ def _records(records: Sequence[_Json], most: int | None) -> Iterator[str]:
                 one["landedOn"]
             ),
             "effect": ", ".join(changes),
+            "benefit": one["benefit"] and one["benefit"]["message"] + ("" if one["benefit"]["final"] else " so far"),
             "helped": {True: "yes", False: "no"}.get(one["helped"]),
         }
         yield from _columns([("", name, text) for name, text in lines.items() if text])

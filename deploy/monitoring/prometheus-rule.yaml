@@ -47,7 +47,7 @@ spec:
     - alert: BayplanDeschedulerUnhealthy
       annotations: {summary: "The descheduler is not acting, observing or paused; see `kubectl get deschedulerreport`"}
       labels: {severity: warning}
-      expr: max(bayplan_descheduler_state{state!~"acting|observing|paused"}) == 1
+      expr: max(bayplan_descheduler_state{state!~"acting|observing|paused|resting"}) == 1
       for: 15m
     - alert: BayplanEvictionsDoNotHelp
       annotations: {summary: "Most replacements return to the same node or do not become Ready"}

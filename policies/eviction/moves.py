@@ -10,7 +10,7 @@ from typing import Any, Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import cluster as cluster_rails
-from policies.eviction.rails import failed_starts, history, limits
+from policies.eviction.rails import failed_starts, history, limits, resting
 from policies.eviction.rails import surge as surge_rails
 from policies.eviction.rails import workload as workload_rails
 from policies.eviction.rails.order import RAILS
@@ -40,6 +40,7 @@ _ONLY_AT_START: Final = frozenset(
         history.STARTING,
         history.COOL_DOWN,
         history.JUST_MOVED,
+        resting.RESTING,
         failed_starts.FAILED_REPLACEMENT,
         limits.PER_CYCLE,
     }

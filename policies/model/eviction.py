@@ -255,6 +255,10 @@ class Eviction(Section):
         default_factory=CoolDown,
         description="The cool-down after an eviction.",
     )
+    rest_after: Count = Field(
+        default=0,
+        description="How many of a rule's moves in a row may be in vain before the rule rests. Default 0: never.",
+    )
     only_if_node_below: ThresholdOrOff = Field(
         default=0.3,
         description="An SLO breach counts only on nodes with less headroom than this; elsewhere a move would not "

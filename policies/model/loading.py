@@ -60,6 +60,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "min_relief"),
     ("eviction", "move_cost"),
     ("eviction", "placeholder_room"),
+    ("eviction", "rest_after"),
     ("eviction", "stateful_sets_for_load"),
     ("eviction", "surge"),
     ("plan", "for_negative_priority"),

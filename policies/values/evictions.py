@@ -176,6 +176,30 @@ class Landing(StrEnum):
     TIMED_OUT = "TimedOut"
 
 
+class Verdict(StrEnum):
+    """Whether a move for load did better than leaving the pod where it was."""
+
+    HELPED = "Helped"
+    IN_VAIN = "InVain"
+    UNKNOWN = "Unknown"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Benefit:
+    """What a move has achieved so far, compared with leaving the pod where it was.
+
+    `removed` is the overload removed from the two nodes by resource, in node-seconds: 10% of a node for a minute is 6.
+    It is negative if the move added overload. `seconds` is how much time the samples cover, and `at` is when the move
+    was last judged. Nothing changes once `final` is set.
+    """
+
+    verdict: Verdict = Verdict.UNKNOWN
+    removed: Mapping[str, float] = field(default_factory=dict)
+    seconds: float = 0.0
+    at: float = 0.0
+    final: bool = False
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Verification:
     """Observations of an evicted pod's replacement, made by later runs.
@@ -192,6 +216,7 @@ class Verification:
     ready_at: float | None = None
     before: Mapping[str, float] = field(default_factory=dict)
     after: Mapping[str, float] = field(default_factory=dict)
+    benefit: Benefit | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -168,6 +168,11 @@ class ClusterIndex:
         return _grouped(self.ledger, attrgetter("node"))
 
     @cached_property
+    def records_by_rule(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
+        """The records of each rule, oldest first."""
+        return _grouped(self.ledger, attrgetter("rule"))
+
+    @cached_property
     def records_of_pod(self) -> Mapping[str, tuple[EvictionRecord, ...]]:
         """The records of each pod UID, oldest first."""
         return _grouped(self.ledger, attrgetter("pod_uid"))

@@ -17,13 +17,14 @@ class State(StrEnum):
     NO_RIGHT_TO_EVICT = "no-right-to-evict"
     BLIND = "blind"
     STOPPED = "stopped"
+    RESTING = "resting"
     OBSERVING = "observing"
     ACTING = "acting"
 
     @property
     def healthy(self) -> bool:
         """Whether the descheduler is working as its mode specifies."""
-        return self in {State.OBSERVING, State.ACTING}
+        return self in {State.RESTING, State.OBSERVING, State.ACTING}
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from typing import Any, Final, TypeVar
 
 from policies.model.plan import MOST_ENTRIES
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
+from policies.values.evictions import Benefit, EvictionRecord, Landing, RecordState, Verdict, Verification
 from policies.values.plans import (
     BLOCKS_FOR,
     Headcount,
@@ -127,8 +127,30 @@ def encode_record_status(record: EvictionRecord) -> dict[str, Any]:
         "readyAt": seen.ready_at,
         "before": finite(seen.before),
         "after": finite(seen.after),
+        **({} if seen.benefit is None else {"benefit": encode_benefit(seen.benefit)}),
         **({} if record.surge is None else {"surge": _encode_surge(record.surge)}),
     }
+
+
+def encode_benefit(benefit: Benefit) -> dict[str, Any]:
+    """Encode an EvictionRecord's `status.benefit`."""
+    return {
+        "verdict": benefit.verdict.value,
+        "removed": finite(benefit.removed),
+        "seconds": benefit.seconds,
+        "at": benefit.at,
+        "final": benefit.final,
+    }
+
+
+def _decode_benefit(raw: Mapping[str, Any]) -> Benefit:
+    return Benefit(
+        verdict=decode_enum(Verdict, raw.get("verdict"), Verdict.UNKNOWN),
+        removed=_figures(raw.get("removed")),
+        seconds=float(raw.get("seconds") or 0.0),
+        at=float(raw.get("at") or 0.0),
+        final=bool(raw.get("final")),
+    )
 
 
 def _encode_surge(surge: Surge) -> dict[str, Any]:
@@ -208,6 +230,7 @@ def _decode_verification(status: Mapping[str, Any]) -> Verification:
         ready_at=None if ready_at is None else float(ready_at),
         before=_figures(status.get("before")),
         after=_figures(status.get("after")),
+        benefit=_decode_benefit(status["benefit"]) if status.get("benefit") else None,
     )
 
 

@@ -13,7 +13,7 @@ from policies.model.buoyancy import Buoyancy
 from policies.model.eviction import Eviction, Steering
 from policies.model.fields import Section
 from policies.model.policy import Policy
-from policies.values.evictions import Landing
+from policies.values.evictions import Benefit, Landing, Verdict
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, FailureCause, Raw, merged
 from sources.kube.custom_resources import encode_record
@@ -130,9 +130,9 @@ def busy(site: Site) -> None:
     site.clock.call_after(20, site.server.faults.clear)
 
 
-def taken_from(node: str) -> Callable[[Site], object]:
+def taken_from(node: str, **changes: Any) -> Callable[[Site], object]:
     """Return the change that `web` was taken off a node two minutes ago."""
-    seen = landed(Landing.MOVED, replacement="web-8", replacement_uid="uid-web-8", ready_at=NOW - 100)
+    seen = landed(Landing.MOVED, replacement="web-8", replacement_uid="uid-web-8", ready_at=NOW - 100, **changes)
     record = make_record("uid-gone", pod_uid="uid-gone", node=node, verification=seen)
 
     def write(site: Site) -> None:
@@ -150,6 +150,7 @@ def flips(time: float) -> float:
 
 
 VETO: Final = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
+IN_VAIN: Final = {"before": {"headroom": -0.1}, "benefit": Benefit(verdict=Verdict.IN_VAIN, at=NOW, final=True)}
 DEEP: Final[Mapping[str, float | At]] = {"n1": 3.0}
 ROOMY: Final[Mapping[str, float | At]] = {"n1": 0.5}
 MODEST: Final[Mapping[str, float | At]] = {"n1": 0.8, "n2": 0.55, "n3": 0.58}
@@ -185,6 +186,7 @@ SCENARIOS: Final = (
         nodes=DEEP,
         runs=(0, 30, 30),
     ),
+    Scenario(setting="eviction.restAfter", values=(0, 1), prepare=taken_from("n9", **IN_VAIN)),
     Scenario(setting="eviction.onlyIfNodeBelow", values=(0.3, "off"), nodes=ROOMY, slos=breach("web-0")),
     Scenario(
         setting="eviction.maxBreachedShare",

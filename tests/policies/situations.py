@@ -91,6 +91,7 @@ def make_record(
         ready_at=None if ready_ago is None else NOW - ready_ago,
         before=changes.pop("before", {}),
         after=changes.pop("after", {}),
+        benefit=changes.pop("benefit", None),
     )
     defaults: dict[str, Any] = {
         "name": f"uid-{pod}",

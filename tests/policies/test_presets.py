@@ -116,7 +116,7 @@ def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -
     added = {
         "scope": {"enrolment"},
         "steering": {"reserve_destination"},
-        "eviction": {"surge", "stateful_sets_for_load", "move_cost", "discard_empty_dirs"},
+        "eviction": {"surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"},
     }
 
     assert policy("recommended").model_dump(exclude=added) == policy("kubelet-psi").model_dump(exclude=added)

@@ -126,6 +126,7 @@ eviction:  # what every eviction must respect
   minPodAge: 5m  # start-up load is not contention
   consecutive: 3  # consecutive evaluations that must breach an SLO
   coolDown: {initial: 10m, factor: 2, max: 24h}  # per workload and node; grows while moves do not help
+  restAfter: 5  # a rule pauses after this many moves in vain in a row
   onlyIfNodeBelow: 0.3  # a breach on a node with more headroom is not a placement problem
   maxBreachedShare: 50%  # nor is a breach by most replicas at once
   surge: {enabled: true}  # a Deployment's replacement is Ready before the old pod goes

@@ -3,10 +3,11 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from policies.eviction.benefit import is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope
+from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope, Verdict
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 
@@ -137,7 +138,6 @@ def _came_at(pod: Pod) -> float:
 
 
 COOL_DOWN: Final = "cool-down"
-_MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
 
 
 def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -184,18 +184,17 @@ def unhelpful_streak(records: Sequence[EvictionRecord]) -> int:
 
 
 def helped(record: EvictionRecord) -> bool:
-    """Return whether a move reached another node and clearly improved a measured value."""
-    if record.verification.landing is not Landing.MOVED:
-        return False
-    before, after = record.verification.before, record.verification.after
-    both = before.keys() & after.keys()
-    return not both or any(after[name] > before[name] + _MIN_IMPROVEMENT for name in both)
+    """Return whether a move ends the back-off. One that is not judged, such as a plan's, only has to land elsewhere."""
+    seen = record.verification
+    succeeded = seen.landing is Landing.MOVED and (seen.benefit is None or verdict_of(record) is Verdict.HELPED)
+    return succeeded and not is_unhelpful(record)
 
 
 def is_unhelpful(record: EvictionRecord) -> bool:
-    """Return whether a move is known not to have helped; False while it is in flight."""
-    landing = record.verification.landing
-    return landing in {Landing.RETURNED, Landing.TIMED_OUT} or (landing is Landing.MOVED and not helped(record))
+    """Return whether a move is not worth repeating soon: it was in vain, or its nodes are no better off than before."""
+    return verdict_of(record) is Verdict.IN_VAIN or (
+        record.verification.landing is Landing.MOVED and is_no_better(record)
+    )
 
 
 def cool_down_seconds(cool_down: CoolDown, *, times: int) -> float:

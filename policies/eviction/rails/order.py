@@ -77,6 +77,7 @@ from policies.eviction.rails.pod import (
     check_terminating,
     check_vetoes,
 )
+from policies.eviction.rails.resting import RESTING, check_resting
 from policies.eviction.rails.storage import (
     CLAIMS,
     DEVICE_CLAIMS,
@@ -187,6 +188,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(STARTING, check_starting),
     _rail(COOL_DOWN, check_cool_down),
     _rail(JUST_MOVED, check_just_moved),
+    _rail(RESTING, check_resting),
     # Budgets.
     _rail(PER_CYCLE, check_per_cycle),
     _rail(LIMITS, check_limits),

@@ -257,6 +257,8 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
     node = pod.node or ""
     known = {name: scores[str(pod)] for name, scores in analysis.pod_scores.items() if str(pod) in scores}
     signals = analysis.policy.signals.resources
+    contested = analysis.contention.contested_on(node)
+    pressure = 0.0 if contested is None else analysis.contention.pressure_on(node, contested)[0]
     return Candidate(
         pod=pod,
         node=node,
@@ -268,6 +270,7 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
             pod=known,
             headroom=analysis.contention.headroom_of(node),
             slack=slack,
+            pressure=pressure or None,
         ),
         scores={name: score for name, score in known.items() if signals[name].additive},
     )

@@ -23,6 +23,7 @@ from policies.values.signals import Floats, Traces
 
 NODE_PREFIX: Final = "node."
 GRACE: Final = "grace"
+PRESSURE: Final = "pressure"  # the part of the highest node score that is pressure, if any
 REQUEST_PREFIX: Final = "request."
 DESTINATION: Final = "destination.headroom"  # the headroom of the best destination after the move
 DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period

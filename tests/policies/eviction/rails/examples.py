@@ -15,7 +15,7 @@ from policies.model.policy import Policy
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster, Node, Pdb, Taint, Workload
 from policies.values.controls import Controls, Pause
-from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Victim
+from policies.values.evictions import Benefit, Candidate, EvictionRecord, Landing, RecordState, Verdict, Victim
 from policies.values.pods import Group, Owner, Phase, Pod
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Cause, Detachment, Strategy, Surge, SurgePhase
@@ -197,6 +197,10 @@ def _record(data: Mapping[str, Any]) -> EvictionRecord:
         cause = changes["surge"].get("cause")
         phase, began = SurgePhase(changes["surge"]["phase"]), NOW - changes.get("ago", 0)
         changes["surge"] = Surge(phase=phase, cause=cause and Cause(cause), message=cause or "", started_at=began)
+    if "verdict" in changes:
+        at, final = NOW - changes.pop("judged_ago"), changes.pop("final", True)
+        benefit = Benefit(verdict=Verdict(changes.pop("verdict")), at=at, final=final)
+        changes |= {"benefit": benefit, "landing": Landing.MOVED, "before": {"headroom": -0.1}}
     return make_record(**changes)
 
 

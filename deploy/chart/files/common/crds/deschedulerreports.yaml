@@ -41,7 +41,7 @@ spec:
             properties:
               state:
                 type: string
-                description: acting, observing, paused, policy-rejected, no-right-to-evict, blind or stopped.
+                description: acting, observing, paused, policy-rejected, no-right-to-evict, blind, stopped or resting.
               cause: {type: string, description: Why the descheduler is in that state.}
               updatedAt: {type: string, format: date-time, description: When the state was last written.}
               staleAt: {type: string, format: date-time, description: "After this time, the state is outdated."}

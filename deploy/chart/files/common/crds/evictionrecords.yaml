@@ -28,6 +28,7 @@ spec:
     - {name: Surge, type: string, jsonPath: .status.surge.phase, description: The phase of a move that starts the replacement first}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: When the record was created}
     - {name: Landed-On, type: string, priority: 1, jsonPath: .status.node, description: Where the replacement runs}
+    - {name: Verdict, type: string, priority: 1, jsonPath: .status.benefit.verdict, description: Whether the move helped}
     - {name: Reason, type: string, priority: 1, jsonPath: .spec.reason, description: The measurements behind the decision}
     - {name: Answer, type: string, priority: 1, jsonPath: .status.answer, description: The Eviction API's response}
     - {name: Surge-Message, type: string, priority: 1, jsonPath: .status.surge.message, description: What a surge waits for or why it ended}
@@ -114,6 +115,17 @@ spec:
               after:
                 <<: *figures
                 description: The same measurements, taken once the replacement was ready.
+              benefit:
+                type: object
+                description: What a move for load has achieved, compared with leaving the pod where it was.
+                properties:
+                  verdict: {type: string, description: "Helped, InVain or Unknown."}
+                  removed:
+                    <<: *figures
+                    description: Node-seconds of overload removed, by resource; negative if added.
+                  seconds: {type: number, description: The time that the samples cover.}
+                  at: {type: number, description: "When the move was last judged, in Unix seconds."}
+                  final: {type: boolean, description: Whether the verdict can no longer change.}
               surge:
                 type: object
                 description: Set if the replacement starts before the pod is evicted. Any leader advances it.

@@ -1,0 +1,46 @@
+"""Collects the measurements by which earlier moves are judged. The judgement is in `policies/eviction/benefit.py`."""
+
+import math
+from collections.abc import Callable, Collection
+from dataclasses import replace
+
+from descheduler.observing import CycleState, Landed, settling_time
+from policies.eviction import benefit
+from policies.eviction.rules.analysis import pod_scores
+from policies.values.evictions import Landing
+from policies.values.pods import Pod
+from sources.signals.reader import Inventory, SignalReader
+
+
+def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -> Landed:
+    """Return each move whose next sample was due, with its updated `Verification`.
+
+    Only the replacements' use is queried, and only if a sample is due.
+    """
+    cluster, policy = state.cluster, state.policy
+    moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
+    if not any(benefit.is_due(record, cluster.now) for record in moves):
+        return ()
+    uids = (one.verification.replacement_uid for one in moves if one.verification.landing is Landing.MOVED)
+    pods = [cluster.pods[uid] for uid in uids if uid is not None and uid in cluster.pods]
+    reader = open_reader(Inventory(nodes=cluster.nodes, pods={str(pod) for pod in pods}))
+    use = {
+        name: _measured_use(state, name, reader, pods)
+        for name, signal in policy.signals.resources.items()
+        if signal.additive and policy.signals.measure_pods(name)
+    }
+    judged = benefit.judge_moves(moves, use, cluster=cluster, policy=policy)
+    return tuple((record, replace(record.verification, benefit=found)) for record, found in judged)
+
+
+def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: Collection[Pod]) -> benefit.MeasuredUse:
+    if state.analysis is None or not pods:
+        return benefit.MeasuredUse(nodes={}, pods={})
+    contention = state.analysis.contention
+    scores = pod_scores(state.analysis, reader.pods(resource, state.cluster.now), resource=resource)
+    layer = contention.saturation.resources.index(resource)
+    used = (contention.scores[layer] - contention.saturation.pressure[layer, :, -1]).tolist()
+    return benefit.MeasuredUse(
+        nodes={node: one for node, one in zip(contention.saturation.nodes, used, strict=True) if math.isfinite(one)},
+        pods={pod.uid: scores[str(pod)] for pod in pods if str(pod) in scores},
+    )

@@ -1,0 +1,238 @@
+"""Judges each move for load against what would have happened without it.
+
+Without the move, the source would carry the replacement's use and the destination would not. The difference in overload
+is sampled for an hour and summed in the move's record. A sample with a missing value is skipped, never taken as 0.
+"""
+
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from policies.eviction.rules.departures import NODE_PREFIX, PRESSURE, pod_scores_in
+from policies.model.policy import Policy
+from policies.scoring.contention import NOTABLE_SHARE
+from policies.scoring.resource_scores import capacity_ratio
+from policies.values.cluster import Cluster
+from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
+from policies.values.formatting import format_duration, format_number
+from policies.values.plans import RELIEF
+
+OBSERVE_FOR: Final = 3600.0
+_SAMPLE_EVERY: Final = 300.0  # on the clock's multiples, so that all moves share one query
+_LONGEST_GAP: Final = 900.0  # that one sample may stand for
+_FEWEST_SECONDS: Final = 900.0  # of samples, before a move that removed nothing is called in vain
+_MIN_REMOVED: Final = 0.6  # node-seconds: 1% of a node for a minute
+_MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
+_PLANS_FOR_LOAD: Final = frozenset({RELIEF})
+_FAILED: Final = frozenset({Landing.RETURNED, Landing.TIMED_OUT})
+
+
+def verdict_of(record: EvictionRecord) -> Verdict:
+    """Return whether a move helped, as far as its record shows. It can change until `Benefit.final` is set."""
+    seen = record.verification
+    if seen.benefit is not None:
+        return seen.benefit.verdict
+    if seen.landing in _FAILED:
+        return Verdict.IN_VAIN
+    if seen.landing is not Landing.MOVED or not seen.before.keys() & seen.after.keys():
+        return Verdict.UNKNOWN
+    return Verdict.IN_VAIN if is_no_better(record) else Verdict.HELPED
+
+
+def is_no_better(record: EvictionRecord) -> bool:
+    """Return whether headroom or slack was measured before and after a move, and neither clearly improved."""
+    before, after = record.verification.before, record.verification.after
+    both = before.keys() & after.keys()
+    return bool(both) and not any(after[name] > before[name] + _MIN_IMPROVEMENT for name in both)
+
+
+def is_for_load(record: EvictionRecord) -> bool:
+    """Return whether a pod was evicted because of measured load or an SLO."""
+    return record.counts and (bool(record.verification.before) or record.rule in _PLANS_FOR_LOAD)
+
+
+def describe_benefit(benefit: Benefit) -> str:
+    """Describe the overload that a move removed or added, such as `removed 4.2 node-minutes of cpu overload in 1 h`."""
+    if not benefit.seconds:
+        return "its effect on overload was not measured"
+    parts = [
+        f"{'removed' if amount > 0 else 'added'} {format_number(abs(amount) / 60)} node-minutes of {name} overload"
+        for name, amount in sorted(benefit.removed.items())
+        if abs(amount) >= _MIN_REMOVED
+    ]
+    return f"{' and '.join(parts) or 'removed no overload'} in {format_duration(benefit.seconds)}"
+
+
+def unjudged(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
+    """Return the finished moves for load that have no final verdict, newest first.
+
+    A move is left out until its replacement has been Ready for `settled_after` seconds, since rates show the time
+    before the move until then.
+    """
+    oldest = now - 2 * OBSERVE_FOR
+    found = []
+    for record in records:
+        seen = record.verification
+        if (seen.benefit.final if seen.benefit else record.at < oldest) or record.surging or not is_for_load(record):
+            continue
+        if seen.landing in _FAILED or (seen.landing is Landing.MOVED and now - _moved_at(record) >= settled_after):
+            found.append(record)
+    return tuple(sorted(found, key=lambda record: (record.at, record.name), reverse=True))
+
+
+def is_due(record: EvictionRecord, now: float) -> bool:
+    """Return whether the next sample of an unjudged move should be taken."""
+    benefit = record.verification.benefit
+    return benefit is None or now // _SAMPLE_EVERY > benefit.at // _SAMPLE_EVERY
+
+
+def _moved_at(record: EvictionRecord) -> float:
+    return max(record.at, record.verification.ready_at or 0.0)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class MeasuredUse:
+    """The current use of one additive resource by node name and by pod UID, as scores without pressure.
+
+    A pod's score is relative to the node that it runs on. Unknown values are left out.
+    """
+
+    nodes: Mapping[str, float]
+    pods: Mapping[str, float]
+
+
+def judge_moves(
+    moves: Sequence[EvictionRecord], use: Mapping[str, MeasuredUse], *, cluster: Cluster, policy: Policy
+) -> Iterator[tuple[EvictionRecord, Benefit]]:
+    """Yield each move that is due, with its benefit after one more sample. `moves` come from `unjudged`."""
+    running = [record for record in moves if _replacement_runs(record, cluster)]
+    rates = {name: _overload_removed(running, name, one, cluster, policy) for name, one in use.items()}
+    for record in moves:
+        if not is_due(record, cluster.now):
+            continue
+        resource = _contended(record)
+        if record.verification.landing in _FAILED or (record.verification.before and resource not in use):
+            # There is no use to put back, so the measurements before and after the move decide.
+            verdict = verdict_of(replace(record, verification=replace(record.verification, benefit=None)))
+            yield (
+                record,
+                Benefit(
+                    verdict=verdict, at=cluster.now, final=verdict is not Verdict.UNKNOWN or _is_over(record, cluster)
+                ),
+            )
+            continue
+        sample = {name: found[record.name] for name, found in rates.items() if record.name in found}
+        benefit = _with_sample(record, sample if resource is None or resource in sample else {}, now=cluster.now)
+        benefit = replace(benefit, final=_is_over(record, cluster))
+        yield record, replace(benefit, verdict=_verdict(record, benefit, policy))
+
+
+def _replacement_runs(record: EvictionRecord, cluster: Cluster) -> bool:
+    seen = record.verification
+    pod = cluster.pods.get(seen.replacement_uid or "")
+    return seen.landing is Landing.MOVED and pod is not None and not pod.ended and not pod.terminating
+
+
+def _is_over(record: EvictionRecord, cluster: Cluster) -> bool:
+    return cluster.now - _moved_at(record) >= OBSERVE_FOR or not _replacement_runs(record, cluster)
+
+
+def _contended(record: EvictionRecord) -> str | None:
+    """Return the source node's most contended resource at the time of the move, or None for a plan's move."""
+    scores = {name: score for name, score in record.evidence.items() if name.startswith(NODE_PREFIX)}
+    return max(sorted(scores), key=scores.__getitem__).removeprefix(NODE_PREFIX) if scores else None
+
+
+def _with_sample(record: EvictionRecord, sample: Mapping[str, float], *, now: float) -> Benefit:
+    """Add a sample to a move's benefit. It stands for the time since the previous one."""
+    known = record.verification.benefit or Benefit(at=_moved_at(record))
+    seconds = min(now - known.at, _LONGEST_GAP) if sample else 0.0
+    added = {name: known.removed.get(name, 0.0) + rate * seconds for name, rate in sample.items()}
+    removed = {name: round(amount, 3) for name, amount in {**known.removed, **added}.items()}
+    return Benefit(removed=removed, seconds=known.seconds + seconds, at=now)
+
+
+def _verdict(record: EvictionRecord, benefit: Benefit, policy: Policy) -> Verdict:
+    if math.fsum(benefit.removed.values()) >= _MIN_REMOVED:
+        return Verdict.HELPED
+    before, after = record.verification.before, record.verification.after
+    for_objective = "slack" in before and (
+        before["slack"] < 0 or before.get("headroom", math.inf) >= policy.buoyancy.deschedule_below
+    )
+    if for_objective and "slack" not in after:
+        return Verdict.UNKNOWN
+    if for_objective and after["slack"] > before["slack"] + _MIN_IMPROVEMENT:
+        return Verdict.HELPED
+    return Verdict.IN_VAIN if benefit.final and benefit.seconds >= _FEWEST_SECONDS else Verdict.UNKNOWN
+
+
+def _overload_removed(
+    moves: Sequence[EvictionRecord], resource: str, use: MeasuredUse, cluster: Cluster, policy: Policy
+) -> dict[str, float]:
+    """Return, by record name, how much more overload a move's two nodes would have now without it.
+
+    The moves are undone one after the other, newest first, so the amounts add up to their joint effect. The moves of
+    one plan only help together, and share their amount equally.
+    """
+    loads, found = dict(use.nodes), dict[str, float]()
+    for group in _together(moves):
+        amounts = {record.name: _undo(record, resource, loads, use.pods, cluster, policy) for record in group}
+        known = [amount for amount in amounts.values() if amount is not None]
+        if len(known) == len(group):
+            found |= dict.fromkeys(amounts, math.fsum(known) / len(group))
+    return found
+
+
+def _together(moves: Sequence[EvictionRecord]) -> Iterator[list[EvictionRecord]]:
+    """Group the consecutive moves of plans that have a node in common. Any other move is a group of its own."""
+    group: list[EvictionRecord] = []
+    for record in moves:
+        nodes = {record.node, record.verification.node}
+        joins = record.rule in _PLANS_FOR_LOAD and any(
+            other.rule == record.rule and nodes & {other.node, other.verification.node} for other in group
+        )
+        if group and not joins:
+            yield group
+            group = []
+        group.append(record)
+    if group:
+        yield group
+
+
+def _undo(
+    record: EvictionRecord,
+    resource: str,
+    loads: dict[str, float],
+    pods: Mapping[str, float],
+    cluster: Cluster,
+    policy: Policy,
+) -> float | None:
+    """Put a pod's use back on its source in `loads`. Return the rise in overload, or None if a value is unknown."""
+    source, target = record.node, record.verification.node or ""
+    taken = pods.get(record.verification.replacement_uid or "")
+    if taken is None or source not in loads or target not in loads:
+        return None
+    put_back = taken * capacity_ratio(cluster.nodes[target].allocatable, cluster.nodes[source].allocatable, resource)
+    if not policy.signals.resources[resource].rate_window:
+        # A gauge, such as memory: the replacement starts small, but the old pod would have kept what it had.
+        put_back = max(put_back, pod_scores_in(record.evidence).get(resource, 0.0))
+    limit = 1.0 - policy.buoyancy.filter_below
+    limits = {source: _source_limit(record, resource, limit), target: limit}
+    with_move = sum(max(0.0, loads[node] - most) for node, most in limits.items())
+    loads[source] += put_back
+    loads[target] -= taken
+    return sum(max(0.0, loads[node] - most) for node, most in limits.items()) - with_move
+
+
+def _source_limit(record: EvictionRecord, resource: str, limit: float) -> float:
+    """Return the use above which a move's source counts as overloaded.
+
+    Pressure cannot be put back. If it overloaded the node at a use below `limit`, it is assumed to do so again at about
+    that use.
+    """
+    if PRESSURE not in record.evidence or resource != _contended(record):
+        return limit
+    used = record.evidence[NODE_PREFIX + resource] - record.evidence[PRESSURE]
+    overloaded = record.evidence[NODE_PREFIX + resource] > 1.0
+    return used - NOTABLE_SHARE if overloaded and used < limit else limit
