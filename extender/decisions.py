@@ -129,7 +129,7 @@ class ExtenderHandler:
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
         nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
-        return None if exempt else score_packed(names, nodes.table, nodes.ratings)
+        return None if exempt else score_packed(names, nodes.table, nodes.ratings, pod)
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
         """Return a pod's score for each node of a prioritize call."""

@@ -35,6 +35,7 @@ from policies.scoring.node_scores import (
     score_nodes,
     with_last_known,
 )
+from policies.scoring.ranking import RiskRanking
 from policies.scoring.resource_scores import compute_saturation
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
@@ -75,7 +76,7 @@ class NodeScoreCache:
     The `freed` event is set when a node is no longer below `buoyancy.filterBelow`. `lines` holds the scores as
     ready-made JSON entries for prioritize replies, and `table` holds them as arrays for requests with thousands of
     nodes. Nodes that Bayplan ignores (`ratings.left_out`) have no scores, so they are never refused
-    for their load.
+    for their load. If nodes are ranked by risk, their scores depend on the pod, and `lines` is empty.
     """
 
     def __init__(
@@ -128,8 +129,10 @@ class NodeScoreCache:
             computed = self._computed
             if computed is None or node not in computed.standings.row:
                 return
-            standing = computed.standings.after(node, computed.expected.of_node(node, self._cache.turns(node)))
-            computed.by_name[node] = standing
+            assumed = computed.expected.of_node(node, self._cache.turns(node))
+            standing = computed.by_name[node] = computed.standings.after(node, assumed)
+            if self.ratings.ranking is not None:
+                self.ratings.ranking.update(node, assumed, *self._cache.workloads_on([node]))
             self._rerate(standing)
 
     def standing(self, node: str) -> NodeStanding | None:
@@ -223,14 +226,23 @@ class NodeScoreCache:
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)
             self._computed = _Computed(standings, expected, {})
             ratings = rate_all(standings, filter_below=policy.buoyancy.filter_below)
-            self._rated(replace(ratings, left_out=left_out), tuple(nodes))
+            ranking = self._rank(standings, expected, policy)
+            self._rated(replace(ratings, left_out=left_out, ranking=ranking), tuple(nodes))
+
+    def _rank(self, standings: Standings, expected: LoadEstimator, policy: Policy) -> RiskRanking | None:
+        """Rank the nodes by risk if the policy reads a history of use."""
+        if not policy.signals.with_history:
+            return None
+        ranking = RiskRanking(standings, expected, self._cache.workloads_on(standings.nodes), policy.buoyancy)
+        return ranking if ranking.usable else None
 
     def _rated(self, ratings: Ratings, nodes: tuple[str, ...]) -> None:
         fewer = self.ratings.below.keys() - ratings.below.keys()
         table = self.table if self.table.nodes == nodes else NodeTable(nodes)
         table.rate_all(ratings)
         self.ratings, self.table = ratings, table
-        self.lines = dict(zip(ratings.scores, starmap(score_line, ratings.scores.items()), strict=True))
+        fixed = ratings.scores if ratings.ranking is None else {}
+        self.lines = dict(zip(fixed, starmap(score_line, fixed.items()), strict=True))
         if fewer:
             self._freed.set()
 
@@ -241,7 +253,8 @@ class NodeScoreCache:
         was_below = node in self.ratings.below
         _enter(self.ratings.below, node, rating.below)
         _enter(self.ratings.scores, node, rating.score)
-        _enter(self.lines, node, None if rating.score is None else score_line(node, rating.score))
+        if self.ratings.ranking is None:
+            _enter(self.lines, node, None if rating.score is None else score_line(node, rating.score))
         self.table.rate(node, score=rating.score, congested=rating.below is not None)
         _enter(self.ratings.capped, node, rating.capped)
         if was_below and rating.below is None:

@@ -52,11 +52,11 @@ def filter_packed(
     return replace(part, passed=names.where(passed), refused=refused), part
 
 
-def score_packed(names: IndexedNames, table: NodeTable, ratings: Ratings) -> Scores | None:
+def score_packed(names: IndexedNames, table: NodeTable, ratings: Ratings, pod: Pod | None = None) -> Scores | None:
     """Return the score of each name, or None if the table is not usable."""
     if not table.usable:
         return None
-    scores = table.scores_of(names)
+    scores = table.scores_of(names, pod)
     if len(unrated := np.flatnonzero(scores == UNRATED)):
         middle = median_of_counts(np.bincount(scores[scores != UNRATED], minlength=HIGHEST_SCORE + 1).tolist())
         scores[unrated] = [unrated_score(name, middle, ratings) for name in names.at(unrated)]

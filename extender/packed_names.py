@@ -15,6 +15,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import UNRANKED, RiskRanking
+from policies.values.pods import Pod
 
 Indexes: TypeAlias = NDArray[np.intp]
 Hashes: TypeAlias = NDArray[np.uint64]
@@ -22,7 +24,7 @@ Flags: TypeAlias = NDArray[np.bool_]
 Scores: TypeAlias = NDArray[np.int8]
 
 BETWEEN: Final = b'","'
-UNRATED: Final = -1
+UNRATED: Final = UNRANKED
 _LONGEST: Final = 256
 _WORD: Final = 8
 _QUOTE, _COMMA, _SPACE = b'", '
@@ -134,6 +136,7 @@ class NodeTable:
         # One extra row represents all unknown nodes.
         self._scores: Scores = np.full(len(self._row) + 1, UNRATED, np.int8)
         self._congested: Flags = np.zeros(len(self._row) + 1, np.bool_)
+        self._ranking: tuple[RiskRanking, Indexes] | None = None  # with its row for each of this table's
 
     @property
     def usable(self) -> bool:
@@ -144,15 +147,20 @@ class NodeTable:
         """Replace the ratings of all nodes."""
         self._scores = np.array([*map(ratings.scores.get, self._row, repeat(UNRATED)), UNRATED], np.int8)
         self._congested = np.array([*map(ratings.below.__contains__, self._row), False])
+        ranking = ratings.ranking
+        self._ranking = None if ranking is None else (ranking, ranking.rows_of([*self._row, ""]))
 
     def rate(self, node: str, *, score: int | None, congested: bool) -> None:
         """Change the rating of one node."""
         if (row := self._row.get(node)) is not None:
             self._scores[row], self._congested[row] = UNRATED if score is None else score, congested
 
-    def scores_of(self, names: IndexedNames) -> Scores:
-        """Return the score of each name, or `UNRATED`."""
-        return self._scores.take(self._rows(names))
+    def scores_of(self, names: IndexedNames, pod: Pod | None = None) -> Scores:
+        """Return the score of each name, or `UNRATED`. If nodes are ranked, the scores are those for `pod`."""
+        if pod is None or (known := self._ranking) is None:
+            return self._scores.take(self._rows(names))
+        ranking, rows = known
+        return ranking.scores(pod, rows.take(self._rows(names)))
 
     def classify(self, names: IndexedNames, special: Iterable[str]) -> tuple[Flags, Flags]:
         """Return two boolean masks over the names.

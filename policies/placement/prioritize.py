@@ -1,4 +1,4 @@
-"""The prioritize decision: a measured node gets its buoyancy score, any other a neutral score.
+"""The prioritize decision: a measured node gets its buoyancy score or its rank, any other a neutral score.
 
 The neutral score is the median score of the fully measured nodes in the request, or 0 if there are none, so that
 missing metrics neither favour nor penalise a node.
@@ -10,6 +10,7 @@ from typing import Final
 
 from policies.placement.filter import PlacementView
 from policies.scoring.node_scores import HIGHEST_SCORE, Ratings, median_of_counts
+from policies.scoring.ranking import UNRANKED
 from policies.values.pods import Pod
 
 # An equal score for every node changes no ranking, and 0 adds nothing to the in-tree scores.
@@ -20,7 +21,7 @@ def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> 
     """Return a score from 0 to 4 for each node, in request order."""
     if view.scope.exemption(pod) is not None:
         return [NOTHING] * len(names)
-    found = [*map(view.ratings.scores.get, names)]
+    found = _measured_scores(pod, names, view.ratings)
     if None not in found:
         return found  # type: ignore[return-value]  # no None is left; a copy would double the cost
     middle = neutral(found)
@@ -28,6 +29,14 @@ def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> 
         unrated_score(name, middle, view.ratings) if score is None else score
         for name, score in zip(names, found, strict=True)
     ]
+
+
+def _measured_scores(pod: Pod, names: Collection[str], ratings: Ratings) -> list[int | None]:
+    """Return the score of each fully measured node, and None for the others."""
+    if ratings.ranking is None:
+        return [*map(ratings.scores.get, names)]
+    scores: list[int | None] = ratings.ranking.scores(pod, ratings.ranking.rows_of(names)).tolist()
+    return [None if score == UNRANKED else score for score in scores] if UNRANKED in scores else scores
 
 
 def unrated_score(node: str, middle: int, ratings: Ratings) -> int:

@@ -115,7 +115,7 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
         "whatIf": [{"change": text, "opens": sorted(opened)} for text, opened in answer.opened.items() if opened],
         "nodes": [
             {**row, **_verdict(row["node"], reasons.get(row["node"]), view), "score": scores[row["node"]]}
-            for row in describe_nodes(nodes, view.ratings, standing)
+            for row in describe_nodes(nodes, view.ratings, standing, pod=pod)
         ],
     }
 
@@ -131,8 +131,10 @@ def _verdict(name: str, reason: Reason | None, view: PlacementView) -> Mapping[s
     }
 
 
-def describe_nodes(nodes: Mapping[str, Node], ratings: Ratings, standing: StandingOf) -> list[dict[str, Any]]:
-    """Describe each node's state, independent of any pod, sorted by name."""
+def describe_nodes(
+    nodes: Mapping[str, Node], ratings: Ratings, standing: StandingOf, *, pod: Pod | None = None
+) -> list[dict[str, Any]]:
+    """Describe each node's state, sorted by name. The expected load of nodes other than its own includes `pod`."""
     return [
         {
             "node": name,
@@ -140,9 +142,14 @@ def describe_nodes(nodes: Mapping[str, Node], ratings: Ratings, standing: Standi
             **({"leftOut": ratings.left_out[name]} if name in ratings.left_out else {}),
             "congested": name in ratings.below,
             **_scores(standing(name)),
+            **_expected(name, ratings, None if pod is None or pod.node == name else pod),
         }
         for name in sorted(nodes)
     ]
+
+
+def _expected(node: str, ratings: Ratings, added: Pod | None) -> Mapping[str, Any]:
+    return {} if ratings.ranking is None else {"expected": ratings.ranking.describe(node, added)}
 
 
 def _scores(standing: NodeStanding | None) -> Mapping[str, Any]:

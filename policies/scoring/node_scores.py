@@ -7,7 +7,7 @@ node, which `Standings.after` recomputes.
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final, Literal, NamedTuple, TypeAlias, TypedDict
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -16,6 +16,9 @@ from policies.scoring.assumed_load import with_load
 from policies.scoring.contention import headroom
 from policies.scoring.resource_scores import TOLERANCE, Flags, Saturation, below
 from policies.values.signals import Confidence, Floats, Freshness, Grid, NodeStanding, ResourceReadings, SignalHistory
+
+if TYPE_CHECKING:
+    from policies.scoring.ranking import RiskRanking
 
 IncludeSlack: TypeAlias = Literal["off", "score", "filter"]
 
@@ -299,13 +302,14 @@ class Ratings:
 
     `below` holds the buoyancy of the nodes that the filter may reject. `scores` and `capped` hold the scores of fully
     and of partly measured nodes, respectively; a node in neither gets the neutral score. Entries may be updated in
-    place, because a decision reads each only once.
+    place, because a decision reads each only once. If `ranking` is set, it gives the scores of fully measured nodes.
     """
 
     below: dict[str, float] = field(default_factory=dict)
     scores: dict[str, int] = field(default_factory=dict)
     capped: dict[str, int] = field(default_factory=dict)
     left_out: Mapping[str, str] = field(default_factory=dict)  # nodes that get no rating, with the reason
+    ranking: "RiskRanking | None" = field(default=None, repr=False, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

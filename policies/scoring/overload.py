@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.model.buoyancy import Buoyancy
 from policies.scoring.node_scores import HIGHEST_SCORE
 from policies.scoring.resource_scores import Flags
 from policies.values.signals import Floats
@@ -24,25 +25,62 @@ _RANK_STEPS: Final = (0.0, 0.1, 0.25, 0.5)
 class RiskModel:
     """The constants that turn use into overload, and overload into a decision.
 
-    Use above `limit` is overload. `error` is the scale of the forecast's error, so a node just below the limit carries
-    some risk too. A move must remove `price` of expected overload, and as much again for each `doubling` moves per pod
-    within `PRICE_WINDOW`.
+    Use above `limit` is overload, and being above it at all adds `penalty`. `error` is the scale of the forecast's
+    error, so a node just below the limit carries some risk too. The present counts for `present` of all scenarios. A
+    move must remove `price` of expected overload, and twice that after `doubling` moves per pod within `PRICE_WINDOW`.
     """
 
     limit: float = 0.9
+    penalty: float = 0.3
     error: float = 0.04
-    price: float = 0.004
+    present: float = 0.2
+    price: float = 0.007
     doubling: float = 0.05
+    power: float = 2.0
+    wide: float = 2.0
+    floor: float = 0.0
+
+    def weights(self, scenarios: int) -> Floats:
+        """Return the probability of each scenario. The first one is the present."""
+        weights = np.full(scenarios, (1.0 - self.present) / max(scenarios - 1, 1))
+        weights[0] = self.present if scenarios > 1 else 1.0
+        return weights
 
 
-def expected_overload(load: Floats, model: RiskModel) -> Floats:
-    """Return the mean load above the limit, over the scenarios on the last axis. Load is a share of the node.
+def risk_model(buoyancy: Buoyancy) -> RiskModel:
+    """Return the model for a policy: overload begins where a node stops taking new pods."""
+    return RiskModel(limit=1.0 - buoyancy.filter_below)
 
-    The formula is `mean(error * ln(1 + exp((load - limit) / error)))`, a smooth `max(0, load - limit)`.
+
+def present_load(scores: Floats, pressure: Floats, buoyancy: Buoyancy) -> Floats:
+    """Return the load that stands for nodes' resource scores, of which `pressure` is a part.
+
+    Pressure does not move with a pod, so it is left out. But a node that is oversubscribed because of it counts as
+    being at the limit, or bursts that averages hide would never be worth a move.
+    """
+    limit, hot = 1.0 - buoyancy.filter_below, 1.0 - buoyancy.deschedule_below
+    return np.maximum(np.maximum(scores - pressure, 0.0), limit + np.minimum(scores - hot, 0.0))
+
+
+def _logistic(x: Floats) -> Floats:
+    return 0.5 + 0.5 * np.tanh(0.5 * x)
+
+
+def time_over_limit(load: Floats, model: RiskModel) -> Floats:
+    """Return the expected share of time above the limit, over the scenarios on the last axis."""
+    return _logistic(2.0 * (load - model.limit) / model.error) @ model.weights(load.shape[-1])
+
+
+def expected_overload(load: Floats, model: RiskModel, *, crowding: Floats | float = 1.0) -> Floats:
+    """Return the expected load above the limit, plus the penalty for the time spent there. Load is a share of the node.
+
+    The first term is `error * ln(1 + exp((load - limit) / error))`, a smooth `max(0, load - limit)`. On its own it
+    would even out an overload until every node is just over the limit. The penalty prevents that, and is multiplied by
+    the node's `crowding`, because more pods suffer on a fuller node.
     """
     over = (load - model.limit) / model.error
-    smooth = np.maximum(over, 0.0) + np.log1p(np.exp(-np.abs(over)))
-    return np.asarray(model.error * smooth.mean(axis=-1))
+    excess = model.error * (np.maximum(over, 0.0) + np.log1p(np.exp(-np.abs(over)))) @ model.weights(load.shape[-1])
+    return np.asarray(excess + model.penalty * crowding * time_over_limit(load, model))
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
@@ -50,11 +88,12 @@ class NodeLoads:
     """The expected use of one resource on some nodes. Build a new one after a pod has moved.
 
     `use` has a row of scenarios per node, and `capacity` is each node's capacity in the same unit. The row of an
-    unmeasured node is NaN, and no pod is ever sent there.
+    unmeasured node is NaN, and no pod is ever sent there. `pods` is the number of pods on each node, if known.
     """
 
     use: Floats
     capacity: Floats
+    pods: NDArray[np.intp] | None = None
     model: RiskModel = RiskModel()
 
     @cached_property
@@ -63,14 +102,21 @@ class NodeLoads:
         return self.use / self.capacity[:, None]
 
     @cached_property
+    def crowding(self) -> Floats:
+        """Each node's number of pods, relative to the average node's."""
+        if self.pods is None or not self.pods.any():
+            return np.ones(len(self.capacity))
+        return np.asarray(self.pods / self.pods.mean())
+
+    @cached_property
     def overload(self) -> Floats:
         """The expected overload of each node."""
-        return expected_overload(self.load, self.model)
+        return expected_overload(self.load, self.model, crowding=self.crowding)
 
 
 def move_price(model: RiskModel, *, recent_moves: float, pods: int) -> float:
     """Return the expected overload that moving a pod of cost 1 must remove, given the moves within `PRICE_WINDOW`."""
-    return model.price * (1.0 + recent_moves / (max(pods, 1) * model.doubling))
+    return float(model.price * (1.0 + (recent_moves / (max(pods, 1) * model.doubling)) ** model.power))
 
 
 def is_cluster_overloaded(nodes: NodeLoads) -> bool:
@@ -81,14 +127,14 @@ def is_cluster_overloaded(nodes: NodeLoads) -> bool:
 
 def relief(nodes: NodeLoads, source: int, use: Floats) -> Floats:
     """Return how far the expected overload of the node `source` falls without each row of `use`."""
-    after = expected_overload(nodes.load[source] - use / nodes.capacity[source], nodes.model)
-    return np.asarray(nodes.overload[source] - after)
+    after = nodes.load[source] - use / nodes.capacity[source]
+    return np.asarray(nodes.overload[source] - expected_overload(after, nodes.model, crowding=nodes.crowding[source]))
 
 
 def added_overload(nodes: NodeLoads, use: Floats) -> Floats:
     """Return how far each node's expected overload rises with a pod: one value per node for each row of `use`."""
     after = nodes.load + use[..., None, :] / nodes.capacity[:, None]
-    return expected_overload(after, nodes.model) - nodes.overload
+    return expected_overload(after, nodes.model, crowding=nodes.crowding) - nodes.overload
 
 
 def move_gains(nodes: NodeLoads, source: int, use: Floats) -> Floats:
@@ -112,7 +158,8 @@ def swap_gains(
     """
     shift = use[:, None, :] - partner_use
     there = nodes.load[partner_nodes] + shift / nodes.capacity[partner_nodes, None]
-    gains = relief(nodes, source, shift) + nodes.overload[partner_nodes] - expected_overload(there, nodes.model)
+    after = expected_overload(there, nodes.model, crowding=nodes.crowding[partner_nodes])
+    gains = relief(nodes, source, shift) + nodes.overload[partner_nodes] - after
     stays_cool = (there[..., 0] <= nodes.model.limit) & (partner_nodes != source)
     return np.where(stays_cool & np.isfinite(gains), gains, -np.inf)
 
@@ -135,6 +182,17 @@ def best_choice(gains: Floats, *, prices: Floats | float, allowed: Flags | bool 
         return None
     pod, target = np.unravel_index(net.argmax(), net.shape)
     return Choice(int(pod), int(target), float(gains[pod, target]))
+
+
+def marginal_overload(nodes: NodeLoads) -> Floats:
+    """Return the overload that one more unit of use adds, by node and scenario, weighted by the scenario's probability.
+
+    Its product with a pod's expected use estimates what the pod adds to each node. That is cheap enough for every
+    scheduling request. The error is doubled to allow for the size of the pod.
+    """
+    model = nodes.model
+    slope = np.maximum(_logistic((nodes.load - model.limit) / (model.wide * model.error)), model.floor)
+    return slope * model.weights(slope.shape[-1]) / nodes.capacity[:, None]
 
 
 def placement_scores(added: Floats) -> NDArray[np.int64]:

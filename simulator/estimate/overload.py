@@ -64,7 +64,7 @@ class OverloadStrategy(ExtenderStrategy):
 
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:
         """Add the extender's points for the rank of the overload that the pod adds."""
-        added = overload.added_overload(self._nodes(cluster), self._use(cluster)[0][pod])
+        added = overload.marginal_overload(self._nodes(cluster)) @ self._use(cluster)[0][pod]
         points = cluster.least_allocated(pod)
         points[feasible] += EXTENDER_POINTS * overload.placement_scores(added[feasible])
         return points
@@ -74,7 +74,8 @@ class OverloadStrategy(ExtenderStrategy):
         return self._expected
 
     def _nodes(self, cluster: ModelCluster) -> NodeLoads:
-        return NodeLoads(use=self._use(cluster)[1], capacity=cluster.cores, model=self.model)
+        pods = np.bincount(cluster.node, minlength=len(cluster.cores))
+        return NodeLoads(use=self._use(cluster)[1], capacity=cluster.cores, pods=pods, model=self.model)
 
     def _worth_moving(self, cluster: ModelCluster, source: int, *, price: float) -> Indices:
         """Return the pods whose leaving alone would relieve their node by more than the price."""

@@ -38,7 +38,7 @@ def test_missing_history_repeats_the_present():
 
 
 def test_overload_is_the_load_above_the_limit_when_far_from_it():
-    found = expected_overload(np.array([[0.2, 0.2], [1.5, 0.1], [1e6, 1e6]]), RiskModel())
+    found = expected_overload(np.array([[0.2, 0.2], [1.5, 0.1], [1e6, 1e6]]), RiskModel(penalty=0, present=0.5))
 
     assert found == pytest.approx([0, 0.3, 1e6], abs=1e-2, rel=1e-5)
 
@@ -83,7 +83,7 @@ def test_price_rises_with_the_moves_per_pod():
     model = RiskModel(price=0.01, doubling=0.05)
 
     assert [move_price(model, recent_moves=moves, pods=200) for moves in (0, 10, 20)] == pytest.approx(
-        [0.01, 0.02, 0.03]
+        [0.01, 0.02, 0.05]
     )
 
 
