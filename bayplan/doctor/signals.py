@@ -44,10 +44,11 @@ def _from_here(installation: InstallationReader) -> Policy:
     """Return a copy of the policy that is safe for running queries from this machine.
 
     The policy's file paths refer to files in the pods. Reading those paths locally would let a ConfigMap send any local
-    file to any server.
+    file to any server. The same holds for this machine's cloud credentials.
     """
     url = installation.prometheus_url or installation.policy.signals.prometheus.url
-    return with_prometheus(installation.policy, url=url, bearer_token_file=None, basic_auth=None, ca_file=None)
+    unset = dict.fromkeys(("bearer_token_file", "basic_auth", "cloud_auth", "ca_file"))
+    return with_prometheus(installation.policy, url=url, **unset)
 
 
 def _probing_replicas(installation: InstallationReader) -> list[ReplicaStatus]:

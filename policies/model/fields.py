@@ -250,7 +250,7 @@ ApiVersion = Annotated[
 ]
 KindName = Annotated[str, AfterValidator(_matching(r"[A-Z][A-Za-z0-9]*", "kind", "a name such as CloneSet"))]
 SeriesLabel = Annotated[
-    str, AfterValidator(_matching(r"[A-Za-z_][A-Za-z0-9_]*", "series label", "letters, digits and _"))
+    str, AfterValidator(_matching(r"[A-Za-z_][A-Za-z0-9_.]*", "series label", "letters, digits, _ and dots"))
 ]
 LabelKey = Annotated[
     str,

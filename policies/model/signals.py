@@ -81,6 +81,11 @@ class Prometheus(Section):
         default=None,
         description="User name and password. Default none.",
     )
+    cloud_auth: Literal["aws", "google", "azure"] | None = Field(
+        default=None,
+        description="The cloud whose managed Prometheus this is. Queries then carry the pod's workload identity, or "
+        "your own login. Default none.",
+    )
     headers: dict[HeaderName, HeaderValue] = Field(
         default_factory=dict,
         description="Headers sent with every query, such as X-Scope-OrgID. Not for secrets. Default none.",
@@ -98,12 +103,14 @@ class Prometheus(Section):
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject two authentication methods at once, and secrets in headers."""
-        if self.bearer_token_file is not None and self.basic_auth is not None:
-            yield Remark(
-                at=("basicAuth",),
-                message="cannot be combined with bearerTokenFile",
-                about=(("basicAuth",), ("bearerTokenFile",)),
-            )
+        methods = {
+            "bearerTokenFile": self.bearer_token_file,
+            "basicAuth": self.basic_auth,
+            "cloudAuth": self.cloud_auth,
+        }
+        given = [key for key, value in methods.items() if value is not None]
+        for key in given[1:]:
+            yield Remark(at=(key,), message=f"cannot be combined with {given[0]}", about=((key,), (given[0],)))
         for name in self.headers:
             if name.lower() in {"authorization", "cookie"}:
                 yield Remark(

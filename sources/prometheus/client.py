@@ -28,7 +28,9 @@ from urllib3.util.retry import Retry
 from policies.model.fields import without_login
 from policies.model.signals import Prometheus
 from sources import deadlines
+from sources.connections import accept_like_go
 from sources.prometheus import responses
+from sources.prometheus.cloud import CloudAuth
 from sources.prometheus.columns import ColumnarSeries, decode_columns
 from sources.prometheus.responses import (
     AnswerMalformed,
@@ -51,6 +53,7 @@ _NO_RETRY: Final = Retry(total=0, connect=0, read=False, redirect=False, status=
 _CONNECTIONS: Final = 16
 _DECODING: Final = threading.Lock()
 _OK: Final = 200
+_URL_TOO_LONG: Final = frozenset({413, 414, 431})  # proxies disagree on the status
 _SHOWN: Final = 300  # characters of warnings: each store may send a long one
 # What the library raises, deliberately or not, on a response of an unexpected shape.
 _MALFORMED_RESPONSE_ERRORS: Final = (
@@ -120,8 +123,14 @@ class PrometheusSource:
         self._session.close()
 
     def _asked(self, ask: Callable[[Any], object]) -> object:
+        posted = self._session.posts
         try:
             return ask(urllib3.Timeout(total=self._seconds))
+        except QueryRefused as refusal:
+            if posted or refusal.status not in _URL_TOO_LONG:
+                raise
+            self._session.posts = True
+            return self._asked(ask)
         except QueryError:
             raise
         except (requests.RequestException, HTTPError, OSError) as problem:
@@ -149,7 +158,7 @@ class _Transport(HTTPAdapter):
 
     def init_poolmanager(self, *args: Any, **kwargs: Any) -> None:  # noqa: ANN401  # passed on as they are
         super().init_poolmanager(*args, **kwargs)
-        deadlines.enforce_deadlines(self.poolmanager)
+        deadlines.enforce_deadlines(accept_like_go(self.poolmanager))
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:  # noqa: ANN401  # passed on as they are
         """Reject a CA file with a byte order mark, which OpenSSL would read only in part."""
@@ -256,23 +265,34 @@ def _auth(settings: Prometheus) -> AuthBase | None:
         return _TokenFile(settings.bearer_token_file)
     if settings.basic_auth is not None:
         return _PasswordFile(settings.basic_auth.username, settings.basic_auth.password_file)
-    return None
+    return None if settings.cloud_auth is None else CloudAuth(settings)
 
 
 class _Session(requests.Session):
-    """A session that appends the query parameters after the URL has been prepared.
+    """A session that sends the query in the URL, or in the body of a POST once `posts` is set.
 
-    Otherwise, requests would parse and quote several kilobytes of PromQL three times.
+    GET comes first because some proxies admit nothing else.
     """
 
+    posts = False
+
     def prepare_request(self, request: requests.Request) -> requests.PreparedRequest:
-        query, request.params = urlencode(request.params), {}
+        # The query is added last, or requests would parse and quote several kilobytes of PromQL three times.
+        query, auth = urlencode(request.params), request.auth
+        request.params, request.auth = {}, None
         prepared = super().prepare_request(request)
-        prepared.url = f"{prepared.url}?{query}"
+        if self.posts:
+            prepared.method = "POST"
+            prepared.headers["Content-Type"] = "application/x-www-form-urlencoded"
+            prepared.prepare_body(query, files=None)
+        else:
+            prepared.url = f"{prepared.url}?{query}"
+        if auth is not None:
+            prepared.prepare_auth(auth)  # a signature covers the query
         return prepared
 
 
-def _session(settings: Prometheus) -> requests.Session:
+def _session(settings: Prometheus) -> _Session:
     session = _Session()
     session.stream = True  # `_Transport` reads the body itself
     session.trust_env = False  # proxy variables and ~/.netrc would override the policy

@@ -8,6 +8,7 @@ QueryError
 └── AnswerPartial       the response says that some series are missing
 """
 
+import json
 import re
 from array import array
 from collections.abc import Iterable, Mapping, Sequence
@@ -19,7 +20,8 @@ import orjson
 from policies.values.signals import Floats
 
 _SHOWN: Final = 160  # characters of a series in a message: enough to find it, not enough to flood a log
-_ANNOTATION: Final = re.compile(r"PromQL (info|warning)\b|\d+ more (info|warning) annotations omitted")
+# Thanos puts the name of a remote engine and a colon in front.
+_ANNOTATION: Final = re.compile(r"(^|: )(PromQL (info|warning)\b|\d+ more (info|warning) annotations omitted)")
 
 
 # ruff: noqa: N818  # each name says what happened; "Error" behind it would add nothing
@@ -94,15 +96,20 @@ class PackedSamples(NamedTuple):
     values: "array[float] | Floats"
 
 
+def label_name(name: str) -> str:
+    """Write a label's name as PromQL needs it. A name such as `k8s.node.name` must be quoted."""
+    return name if name.isascii() and name.isidentifier() else json.dumps(name, ensure_ascii=False)
+
+
 def format_series_labels(labels: Mapping[str, str]) -> str:
     """Write labels as PromQL does, cut to a readable length."""
-    text = "{" + ", ".join(f'{name}="{value}"' for name, value in sorted(labels.items())) + "}"
+    text = "{" + ", ".join(f'{label_name(name)}="{value}"' for name, value in sorted(labels.items())) + "}"
     return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…}}"
 
 
 def without_annotations(warnings: Iterable[str]) -> list[str]:
     """Return the warnings that indicate a partial response, dropping PromQL's annotations about the query."""
-    return [one for one in warnings if not _ANNOTATION.match(one)]
+    return [one for one in warnings if not _ANNOTATION.search(one)]
 
 
 def vector(result: object) -> list[Series]:
@@ -124,6 +131,8 @@ def matrix(result: object) -> list[Series]:
 
 
 def _entries(result: object) -> list[dict[str, Any]]:
+    if result is None:  # how Google's managed Prometheus says "no series"
+        return []
     if isinstance(result, list) and all(
         isinstance(one, dict) and isinstance(one.get("metric"), dict) for one in result
     ):

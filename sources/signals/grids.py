@@ -130,11 +130,14 @@ class WorkloadNameResolver:
 
 
 def without_port(value: str) -> str:
-    """Strip the port from `host:port` or `[address]:port`. A bare host or IPv6 address is unchanged."""
+    """Strip the port from `host:port` or `[address]:port`. A bare host or IPv6 address is unchanged.
+
+    The port may be a name: Google's managed collection writes `node-1:metrics`.
+    """
     if value.startswith("["):
         return value[1:].partition("]")[0]
     host, _, port = value.rpartition(":")
-    return host if host and port.isdigit() and ":" not in host else value
+    return host if host and port and ":" not in host else value
 
 
 def _first(labels: Labels, wanted: Iterable[str]) -> str | None:

@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import islice
 from typing import Final
 from urllib.parse import quote_plus
@@ -15,10 +15,7 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.cluster import Node
 from policies.values.signals import Traces, Undecided
-from sources.prometheus.responses import (
-    QueryRefused,
-    Series,
-)
+from sources.prometheus.responses import QueryRefused, Series, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import SampleTable, grid_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
@@ -53,7 +50,7 @@ def narrow(query: str, labels: Collection[str], pattern: str) -> str:
     """
     quoted = json.dumps(pattern)
     if kept := _preserved(query, frozenset(labels)):
-        return " or ".join(f"(\n{with_matcher(query, f'{label}=~{quoted}')}\n)" for label in kept)
+        return " or ".join(f"(\n{with_matcher(query, f'{label_name(label)}=~{quoted}')}\n)" for label in kept)
     for label in labels:
         query = f'label_replace(\n{query}\n, "{_KEEP}", "1", "{label}", {quoted})'
     return f'{query} and on ({_KEEP}) label_replace(vector(1), "{_KEEP}", "1", "", "")'
@@ -76,7 +73,7 @@ def _pod_pattern(pods: Collection[str]) -> str:
 
 
 def _node_pattern(nodes: Iterable[Node]) -> str:
-    return rf"\[?({_any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:\d+)?"
+    return rf"\[?({_any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:[-a-z0-9]+)?"
 
 
 def _batches(
@@ -170,24 +167,37 @@ class NarrowingReader(PrometheusReader):
 
     def _only(self, name: str, objects: Collection[str], ask: RunQuery) -> RunQuery:
         """Return a function that runs the named query, restricted to `objects` where possible."""
-        inventory = self._inventory()
-        resolver, nodes = NameResolvers(self._policy, inventory).of(name), inventory.nodes
-        if resolver.what == "workload" or len(objects) > _MOST_OBJECTS:
-            return ask
+        selection = _Selection(self._policy, self._inventory(), name, objects)
+        return partial(selection.ask_in_batches, ask=ask) if selection.possible else ask
 
-        def pattern(names: list[str]) -> str:
-            if resolver.what == "node":
-                return _node_pattern(nodes[one] for one in names if one in nodes)
-            return _pod_pattern(names)
 
-        def narrowed(query: str) -> Sequence[Series]:
-            labels = [one for one in resolver.labels if one not in self._policy.signals.namespace_label]
-            if texts := _batches(query, labels, objects, pattern):
-                with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
-                    return _distinct(map(ask, texts))
-            return ask(query)
+class _Selection:
+    """The nodes or pods to which one named query is restricted."""
 
-        return narrowed
+    def __init__(self, policy: Policy, inventory: Inventory, name: str, objects: Collection[str]) -> None:
+        resolver = NameResolvers(policy, inventory).of(name)
+        self._kind, self._nodes, self._objects = resolver.what, inventory.nodes, objects
+        self._labels = [one for one in resolver.labels if one not in policy.signals.namespace_label]
+
+    @property
+    def possible(self) -> bool:
+        return self._kind != "workload" and len(self._objects) <= _MOST_OBJECTS
+
+    def narrow(self, query: str) -> str:
+        """Return one restricted query, however long it is."""
+        return query if self._kind == "workload" else narrow(query, self._labels, self._pattern(self._objects))
+
+    def ask_in_batches(self, query: str, ask: RunQuery) -> Sequence[Series]:
+        """Run restricted queries that fit in a URL, or else the whole query."""
+        if self.possible and (texts := _batches(query, self._labels, self._objects, self._pattern)):
+            with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
+                return _distinct(map(ask, texts))
+        return ask(query)
+
+    def _pattern(self, names: Collection[str]) -> str:
+        if self._kind == "node":
+            return _node_pattern(self._nodes[one] for one in names if one in self._nodes)
+        return _pod_pattern(names)
 
 
 def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:
@@ -253,22 +263,28 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
         self, policy: Policy, inventory: Inventory, *, residents: Collection[str], replicas: Collection[str]
     ) -> None:
         super().__init__(timeout=policy.signals.prometheus.timeout, clock=SystemClock())
-        self._resolvers = NameResolvers(policy, inventory)
-        self._nodes = _node_pattern(inventory.nodes.values())
-        self._residents, self._replicas = _pod_pattern(residents), _pod_pattern(replicas)
-        self._namespace_labels = policy.signals.namespace_label
+        self._policy, self._inventory = policy, inventory
+        self._residents, self._replicas = residents, replicas
 
     def ask(self, queries: Mapping[str, str], ask: RunQuery) -> dict[str, Sequence[Series] | QueryFailure]:
-        """Run each query in its narrowed form."""
+        """Run each query in its narrowed form, or in smaller parts if the server refuses that."""
         if "traces.node" in queries:  # where departed pods ran: only running ones are read here
             return {"traces.node": []}
-        return super().ask({name: self._narrowed(name, query) for name, query in queries.items()}, ask)
+        selections = {name: self._selection(name) for name in queries}
+        narrowed = {name: selections[name].narrow(query) for name, query in queries.items()}
+        names = {text: name for name, text in narrowed.items()}
 
-    def _narrowed(self, name: str, query: str) -> str:
-        resolver = self._resolvers.of(name)
-        if resolver.what == "node":
-            return narrow(query, resolver.labels, self._nodes)
-        if resolver.what == "pod":
-            labels = [one for one in resolver.labels if one not in self._namespace_labels]
-            return narrow(query, labels, self._replicas if name.startswith("slo/") else self._residents)
-        return query
+        def run(text: str) -> Sequence[Series]:
+            name = names[text]
+            try:
+                return ask(text)
+            except QueryRefused:
+                return selections[name].ask_in_batches(queries[name], ask)
+
+        return super().ask(narrowed, run)
+
+    def _selection(self, name: str) -> _Selection:
+        objects: Collection[str] = self._replicas if name.startswith("slo/") else self._residents
+        if NameResolvers(self._policy, self._inventory).of(name).what == "node":
+            objects = self._inventory.nodes
+        return _Selection(self._policy, self._inventory, name, objects)

@@ -15,7 +15,7 @@ from typing import Final, Protocol
 
 from policies.model.policy import Policy, adaptive_queries, rate_window, scrape_interval
 from policies.model.signals import DEFAULT_RATE_WINDOW
-from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span
+from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span, label_name
 from sources.runtime import Clock
 from sources.signals.grids import NameResolver, align_to_step
 
@@ -151,7 +151,7 @@ def with_matcher(query: str, matcher: str) -> str:
 
 def recent_labels_query(query: str, labels: Iterable[str], *, window: float) -> str:
     """Build a query for the combinations of `labels` seen on a query's raw series in the last `window` seconds."""
-    by, seconds = ", ".join(dict.fromkeys(labels)), max(1, round(window))
+    by, seconds = _label_list(labels), max(1, round(window))
     return " or ".join(f"count by ({by}) (count_over_time({one}[{seconds}s]))" for one in selectors(query))
 
 
@@ -160,9 +160,13 @@ def duplicate_objects_query(selector: str, objects: Iterable[str], *, by: Iterab
 
     `objects` lists the labels that identify an object.
     """
-    same, every = ", ".join(objects), ", ".join(dict.fromkeys((*objects, *by)))
+    same, every = _label_list(objects), _label_list((*objects, *by))
     each = f"count by ({every}) ({selector})"
     return f"{each} and on ({same}) (count by ({same}) ({each}) > 1)"
+
+
+def _label_list(labels: Iterable[str]) -> str:
+    return ", ".join(map(label_name, dict.fromkeys(labels)))
 
 
 def describe_mixed_clusters(found: Iterable[Series], resolver: NameResolver) -> str | None:
@@ -346,6 +350,7 @@ class ScrapeIntervals:
         One series of each job is measured. If its samples are sparse, scrapes may be failing, so other series of the
         job are measured too.
         """
+        first = []
         try:
             first = [one.labels for one in self._source.instant(f"topk by (job) (1, {selector})", at)]
             self._absent[selector] = not first
@@ -357,7 +362,8 @@ class ScrapeIntervals:
                     found[job] = min(filter(None, (interval, found.get(job))), default=None)
         except QueryError as problem:
             misread = isinstance(problem, QueryRefused) and problem.status == _HTTP_BAD_REQUEST
-            return {} if misread else problem  # a dialect's keyword mistaken for a metric has no samples
+            # A dialect's keyword that was mistaken for a metric is rejected at once, and has no samples.
+            return {} if misread and not first else problem
         return found
 
     def _shortest_by_job(self, series: Sequence[Mapping[str, str]], at: float) -> dict[str, float | None]:
@@ -386,5 +392,5 @@ def _quoted(value: str) -> str:
 
 def _timestamps_query(series: Iterable[Mapping[str, str]]) -> str:
     """Build a query for the sample timestamps of these series."""
-    matchers = (",".join(f"{name}={_quoted(value)}" for name, value in one.items()) for one in series)
+    matchers = (",".join(f"{label_name(name)}={_quoted(value)}" for name, value in one.items()) for one in series)
     return " or ".join(f"timestamp({{{one}}})" for one in matchers)

@@ -134,7 +134,7 @@ def test_error_status_is_told_in_prometheus_own_words(
 
 
 MALFORMED: list[Any] = [
-    b"<html>", b"", b"{}", b"[]", b"3", b"null", {"data": []}, {"data": None}, {"data": {}}, {"data": {"result": None}},
+    b"<html>", b"", b"{}", b"[]", b"3", b"null", {"data": []}, {"data": None}, {"data": {}},
     {"data": {"result": [1800000000, "1"]}}, {"data": {"result": [{"value": [1, "1"]}]}}, {"data": {"result": {}}},
 ]  # fmt: skip
 

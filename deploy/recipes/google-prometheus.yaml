@@ -1,0 +1,15 @@
+# Chart values for Google Cloud Managed Service for Prometheus. The Google account needs roles/monitoring.viewer, and
+# Bayplan's ServiceAccounts need roles/iam.workloadIdentityUser on it.
+serviceAccount:
+  annotations:
+    iam.gke.io/gcp-service-account: ACCOUNT@PROJECT.iam.gserviceaccount.com
+networkPolicy:
+  extraEgressPorts:  # GKE's metadata server, with and without Dataplane V2
+  - {port: 80, protocol: TCP}
+  - {port: 988, protocol: TCP}
+policy:
+  signals:
+    prometheus:
+      url: https://monitoring.googleapis.com/v1/projects/PROJECT/location/global/prometheus
+      cloudAuth: google
+      selector: cluster="CLUSTER"  # a project holds the series of all its clusters
