@@ -1,4 +1,5 @@
 # docs/troubleshooting.md says what to do when one fires.
+# `increase` and `rate` miss a counter's first sample, so the alerts on errors also look for new series (`unless … offset`).
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -16,7 +17,9 @@ spec:
     - alert: BayplanExtenderFailsOpen
       annotations: {summary: "The extender is failing open: pods are scheduled without Bayplan's checks"}
       labels: {severity: warning}
-      expr: rate(bayplan_extender_failed_open_total[10m]) > 0
+      expr: >-
+        rate(bayplan_extender_failed_open_total[10m]) > 0
+        or (bayplan_extender_failed_open_total > 0 unless bayplan_extender_failed_open_total offset 10m)
       for: 10m
     - alert: BayplanExtenderSlow
       annotations: {summary: "The extender's p99 latency is above 100 ms; kube-scheduler skips it after httpTimeout"}
@@ -70,8 +73,12 @@ spec:
     - alert: BayplanSolverRejected
       annotations: {summary: "A solver result failed validation and was discarded (Deployment only)"}
       labels: {severity: warning}
-      expr: increase(bayplan_descheduler_plan_rejected_total[1h]) > 0
+      expr: >-
+        increase(bayplan_descheduler_plan_rejected_total[1h]) > 0
+        or (bayplan_descheduler_plan_rejected_total > 0 unless bayplan_descheduler_plan_rejected_total offset 1h)
     - alert: BayplanCycleFails
       annotations: {summary: "A descheduler cycle crashed; see the traceback in its log (Deployment only)"}
       labels: {severity: warning}
-      expr: increase(bayplan_descheduler_cycles_total{result="failed"}[15m]) > 0
+      expr: >-
+        increase(bayplan_descheduler_cycles_total{result="failed"}[15m]) > 0
+        or (bayplan_descheduler_cycles_total{result="failed"} > 0 unless bayplan_descheduler_cycles_total{result="failed"} offset 15m)

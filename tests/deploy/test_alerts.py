@@ -1,0 +1,29 @@
+"""The alerts on errors fire at a process's first error, and end when no more follow."""
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.policies.test_presets import NEEDS_PROMTOOL, run_promtool
+
+RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheus-rule.yaml").read_text())
+
+
+@NEEDS_PROMTOOL
+@pytest.mark.parametrize(
+    ("alert", "series"),
+    [
+        ("BayplanCycleFails", 'bayplan_descheduler_cycles_total{result="failed"}'),
+        ("BayplanExtenderFailsOpen", 'bayplan_extender_failed_open_total{verb="filter"}'),
+        ("BayplanSolverRejected", 'bayplan_descheduler_plan_rejected_total{solver="bayplan"}'),
+    ],
+)
+def test_the_first_error_fires_the_alert(alert, series, tmp_path):
+    rule = next(one for one in RULES["spec"]["groups"][0]["rules"] if one["alert"] == alert)
+    firing = {"2m": [], "6m": [{"labels": "{}", "value": 1}], "80m": []}
+    checks = [{"expr": f"count({rule['expr']})", "eval_time": at, "exp_samples": firing[at]} for at in firing]
+    test = {"interval": "1m", "input_series": [{"series": series, "values": "_x5 1+0x80"}], "promql_expr_test": checks}
+    (tmp_path / "test.yaml").write_text(yaml.safe_dump({"tests": [test]}))
+
+    assert run_promtool("test", "rules", "test.yaml", folder=tmp_path) == ""
