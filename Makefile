@@ -11,6 +11,7 @@ HELM_VERSION := 4.2.0
 HELM := build/helm/bin/helm
 KUBEADM_VERSION := 1.34.3
 KUBEADM := build/kubeadm/bin/kubeadm
+NEWEST_PYTHON ?= build/python/bin/python3
 BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
@@ -40,6 +41,20 @@ test-deep: $(INSTALLED) ## run the property tests with many more examples and fr
 .PHONY: test-crashes
 test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the descheduler while it surges (12 minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.crashes $(ARGS)
+
+.PHONY: test-versions
+test-versions: build/oldest build/newest ## run the unit tests with the oldest and the newest of every dependency (10 minutes)
+	for each in $^; do $$each/bin/pytest -n auto --dist worksteal -W ignore::DeprecationWarning $(ARGS); done
+
+.PHONY: build/oldest build/newest
+build/oldest: $(UV)
+	$(UV) venv --quiet --clear --python $(PYTHON) $@
+	$(UV) pip install --quiet --python $@ --resolution lowest-direct --all-extras -r pyproject.toml -e .
+	$(UV) pip install --quiet --python $@ --group dev
+
+build/newest: $(UV) $(NEWEST_PYTHON)
+	$(UV) venv --quiet --clear --python $(NEWEST_PYTHON) $@
+	$(UV) pip install --quiet --python $@ --all-extras -r pyproject.toml -e . --group dev
 
 .PHONY: coverage
 coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thresholds
@@ -168,6 +183,10 @@ $(KUBEADM):
 		micromamba create -q -y -p $(CURDIR)/build/kubeadm --override-channels -c conda-forge kubernetes-node=$(KUBEADM_VERSION); \
 	elif command -v kubeadm >/dev/null; then install -D "$$(command -v kubeadm)" $@; \
 	else echo "the tests of the installation need micromamba or kubeadm on PATH" >&2; exit 1; fi
+
+# From conda-forge; without micromamba, name one in NEWEST_PYTHON.
+build/python/bin/python3:
+	micromamba create -q -y -p $(CURDIR)/build/python --override-channels -c conda-forge python=3.14
 
 $(UV):
 	@echo "fetching uv $(UV_VERSION) from PyPI (25 MB)"

@@ -324,7 +324,7 @@
     signals: {nodeLabel: [], podLabel: [pod-name]}
   errors:
   - "p.yaml:3: signals.nodeLabel: expected at least 1 item, got a list with 0 items"
-  - "p.yaml:3: signals.podLabel[0]: invalid series label 'pod-name': expected letters, digits and _"
+  - "p.yaml:3: signals.podLabel[0]: invalid series label 'pod-name': expected letters, digits, _ and dots"
 
 - name: resources
   body: |

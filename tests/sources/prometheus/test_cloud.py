@@ -10,6 +10,7 @@ import os
 import re
 import socket
 import sys
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from urllib.parse import parse_qs, quote
@@ -18,6 +19,7 @@ import pytest
 import yaml
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
+from requests.structures import CaseInsensitiveDict
 
 from policies.model.signals import Prometheus
 from sources.prometheus.responses import QueryRefused, SourceUnreachable
@@ -58,6 +60,7 @@ class _Demanding(HttpFake):
         self._admits = admits
 
     def next_reply(self, asked):
+        asked = replace(asked, headers=CaseInsensitiveDict(asked.headers))
         self.asked.append(asked)
         if len(asked.query.get("query", "")) > 1000:
             return Reply(status=414)
@@ -93,7 +96,7 @@ def has_valid_signature(asked):
     if found is None:
         return False
     key_id, scope, names, signature = found.groups()
-    headers = {name.lower(): value for name, value in asked.headers.items()}
+    headers = asked.headers
     query = "&".join(f"{name}={quote(value, safe='')}" for name, value in sorted(asked.query.items()))
     signed = "".join(f"{name}:{headers[name]}\n" for name in names.split(";"))
     request = "\n".join((asked.method, asked.path, query, signed, names, hashlib.sha256(asked.body).hexdigest()))
