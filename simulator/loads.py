@@ -113,6 +113,11 @@ def cpu_pressure(demand: Floats) -> Floats:
     return np.minimum(1.0, np.maximum(0.0, _WAITING_SLOPE * (demand - _WAITING_FROM)))
 
 
+def cache_misses(demand: Floats) -> Floats:
+    """Return `NodeDemand.misses` for many nodes or pods, given their demand as a share of the cache."""
+    return _MISSES + _CROWDED * demand**2
+
+
 def demand_oscillation(pod: str, moment: float, *, share: float = _SWAY) -> float:
     """Return the sinusoidal factor applied to a pod's demand. Its period and phase depend on the pod's name."""
     seed = zlib.crc32(pod.encode())

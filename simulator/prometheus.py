@@ -6,13 +6,11 @@ Every SLO query returns per-pod latency.
 """
 
 import re
-from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
 from itertools import groupby
 from operator import itemgetter
-from sys import intern
 from typing import Any, Final, Protocol
 
 import numpy as np
@@ -21,9 +19,23 @@ from policies.model.policy import Policy
 from policies.scoring.expected_use import HISTORY_SPAN, HISTORY_STEP
 from policies.values.pods import Pod
 from policies.values.signals import Floats
-from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
-from simulator.loads import BANDWIDTH, CACHE, CPU, DemandModel, Machine, NodeDemand, Profile, contention
+from simulator.kube.writes import PODS
+from simulator.loads import (
+    BANDWIDTH,
+    CACHE,
+    CPU,
+    DemandModel,
+    Machine,
+    NodeDemand,
+    Profile,
+    cache_misses,
+    contention,
+    cpu_pressure,
+)
+from simulator.samples import RunningPod as RunningPod  # noqa: PLC0414  # callers import it from here
+from simulator.samples import RunningPods, Samples, ScrapeTargets
+from simulator.samples import running as running  # noqa: PLC0414  # the same
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.runtime import Clock
@@ -36,7 +48,7 @@ from sources.signals.slack_worker import SlackAggregator
 LATENCY: Final = "latency"
 _RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here, except for `history`
 
-Row = dict[str, float]
+Row = Mapping[str, float]
 _BAD_REQUEST: Final = 400
 _MOST_SERIES: Final = 50_000  # most series whose labels are cached
 _LOOKBACK_DELTA: Final = 300.0  # Prometheus' default lookback delta
@@ -52,31 +64,13 @@ class SimulatedScrape:
     at: float
     values: Mapping[str, Row]
     places: Mapping[str, str]
-    _vectors: dict[str, tuple[list[str], Floats]] = field(default_factory=dict, init=False, compare=False, repr=False)
 
     def vector(self, metric: str) -> tuple[list[str], Floats]:
-        """Return the names of the measured objects and their samples of a metric.
-
-        The result is cached, because hundreds of queries read each scrape.
-        """
-        if metric not in self._vectors:
-            row = self.values.get(metric, {})
-            self._vectors[metric] = [*row], np.fromiter(row.values(), np.float64, len(row))
-        return self._vectors[metric]
-
-
-@dataclass(frozen=True, slots=True)
-class RunningPod:
-    """A running pod: its `namespace/name`, workload and node."""
-
-    name: str
-    app: str
-    node: str
-
-    @property
-    def short_name(self) -> str:
-        """The name without the namespace."""
-        return self.name.rpartition("/")[2]
+        """Return the names of the measured objects and their samples of a metric."""
+        row = self.values.get(metric, {})
+        if isinstance(row, Samples):
+            return row.names, row.samples
+        return [*row], np.fromiter(row.values(), np.float64, len(row))
 
 
 class ReplaySource(Protocol):
@@ -113,6 +107,9 @@ class Scraper:
     archive: list[SimulatedScrape] = field(default_factory=list)
     replayed: ReplaySource | None = None
     _random: np.random.Generator = field(init=False)
+    _running: RunningPods = field(init=False, default_factory=RunningPods)
+    _targets: ScrapeTargets | None = field(init=False, default=None)
+    _pods_version: int = field(init=False, default=0)
 
     def __post_init__(self) -> None:
         """Start scraping."""
@@ -162,21 +159,35 @@ class Scraper:
 
     def measure(self, now: float) -> SimulatedScrape:
         """Sample every node and pod at `now`."""
-        scraped = [
-            raw["metadata"]["name"]
-            for raw in self.server.peek("nodes")
-            if self.silent.get(raw["metadata"]["name"], 0.0) <= now
-        ]
-        measured = frozenset(scraped)
-        pods = [pod for pod in running(self.server.peek("pods")) if pod.node in measured]
-        demands = self.demands(pods, now)
-        nodes = contentions(pods, demands, self.machine)
-        here = [nodes.get(name, NodeDemand()) for name in scraped]
-        values = {
-            **{name: self._noisy(scraped, [of(one) for one in here]) for name, of in self._of_nodes().items()},
-            **self._of_pods(pods, demands),
+        targets, machine = self._targets_at(now), self.machine
+        by_node = [one for here in targets.neighbours if here for one in self.loads.together(here, machine, now)]
+        demands = [by_node[at] for at in targets.positions]
+        cores = np.array([one.cores for one in demands], np.float64)
+        cache = np.array([one.cache for one in demands], np.float64)
+        bandwidth = np.array([one.bandwidth for one in demands], np.float64)
+        services = [at for at, one in enumerate(demands) if one.latency is not None]
+        nodes, pods, cpu = targets.nodes, targets.names, targets.by_node(cores) / machine.cores
+        exact = {
+            f"{CPU}.node": (nodes, cpu),
+            f"{CPU}.pressure": (nodes, cpu_pressure(cpu)),
+            f"{CACHE}.node": (nodes, cache_misses(targets.by_node(cache) / machine.cache)),
+            f"{BANDWIDTH}.node": (nodes, targets.by_node(bandwidth) / machine.bandwidth * machine.bandwidth),
+            f"{CPU}.pod": (pods, cores),
+            f"{CACHE}.pod": (pods, cache_misses(cache / machine.cache)),
+            f"{BANDWIDTH}.pod": (pods, bandwidth),
+            LATENCY: ([pods[at] for at in services], np.array([demands[at].latency for at in services], np.float64)),
         }
-        return SimulatedScrape(at=now, values=values, places={pod.name: pod.node for pod in pods})
+        values = {metric: self._noisy(names, samples) for metric, (names, samples) in exact.items()}
+        values |= targets.by_workload(CPU, values[f"{CPU}.pod"])
+        return SimulatedScrape(at=now, values=values, places=targets.places)
+
+    def _targets_at(self, now: float) -> ScrapeTargets:
+        names = (raw["metadata"]["name"] for raw in self.server.peek("nodes"))
+        nodes, version = [name for name in names if self.silent.get(name, 0.0) <= now], self.server.changed(PODS)
+        if self._targets is None or (nodes, version) != (self._targets.nodes, self._pods_version):
+            self._targets = ScrapeTargets(nodes, self._running.of(self.server.peek("pods")))
+            self._pods_version = version
+        return self._targets
 
     def demands(self, pods: list[RunningPod], now: float) -> list[Profile]:
         """Return each pod's true demand and latency, without noise."""
@@ -186,42 +197,8 @@ class Scraper:
         found = {node: iter(self.loads.together(here, self.machine, now)) for node, here in by_node.items()}
         return [next(found[pod.node]) for pod in pods]
 
-    def _of_nodes(self) -> dict[str, Callable[[NodeDemand], float]]:
-        return {
-            f"{CPU}.node": lambda one: one.cpu,
-            f"{CPU}.pressure": lambda one: one.pressure,
-            f"{CACHE}.node": lambda one: one.misses,
-            f"{BANDWIDTH}.node": lambda one: one.bandwidth * self.machine.bandwidth,
-        }
-
-    def _of_pods(self, pods: list[RunningPod], demands: list[Profile]) -> dict[str, Row]:
-        names = [pod.name for pod in pods]
-        cores = self._noisy(names, [one.cores for one in demands])
-        shares = [one.cache / self.machine.cache for one in demands]
-        services = [(pod, one.latency) for pod, one in zip(pods, demands, strict=True) if one.latency is not None]
-        return {
-            f"{CPU}.pod": cores,
-            **_by_workload(CPU, pods, cores),
-            f"{CACHE}.pod": self._noisy(names, [NodeDemand(cache=share).misses for share in shares]),
-            f"{BANDWIDTH}.pod": self._noisy(names, [one.bandwidth for one in demands]),
-            LATENCY: self._noisy([pod.name for pod, _ in services], [latency for _, latency in services]),
-        }
-
-    def _noisy(self, names: list[str], values: list[float]) -> Row:
-        exact: Floats = np.array(values, np.float64)
-        measured = np.maximum(exact * (1.0 + self.noise * self._random.standard_normal(len(exact))), 0.0)
-        return dict(zip(names, measured.tolist(), strict=True))
-
-
-def running(pods: Iterable[Raw]) -> list[RunningPod]:
-    """Return the pods in phase Running, in the order given."""
-    return [
-        RunningPod(name, (meta.get("labels") or {}).get("app", ""), raw["spec"]["nodeName"])
-        for raw in pods
-        for meta in (raw["metadata"],)
-        for name in (intern(f"{meta['namespace']}/{meta['name']}"),)  # one copy for all scrapes
-        if (raw.get("status") or {}).get("phase") == "Running"
-    ]
+    def _noisy(self, names: list[str], exact: Floats) -> Samples:
+        return Samples(names, np.maximum(exact * (1.0 + self.noise * self._random.standard_normal(len(exact))), 0.0))
 
 
 def contentions(pods: list[RunningPod], demands: list[Profile], machine: Machine) -> dict[str, NodeDemand]:
@@ -230,16 +207,6 @@ def contentions(pods: list[RunningPod], demands: list[Profile], machine: Machine
     for pod, demand in zip(pods, demands, strict=True):
         by_node.setdefault(pod.node, []).append(demand)
     return {node: contention(here, machine) for node, here in by_node.items()}
-
-
-def _by_workload(resource: str, pods: list[RunningPod], use: Row) -> dict[str, Row]:
-    """Return a resource's `workload` and `history` samples: the pods' sum and mean, keyed `namespace/app`."""
-    names = [f"{pod.name.partition('/')[0]}/{pod.app}" for pod in pods]
-    sums, replicas = dict.fromkeys(names, 0.0), Counter(names)
-    for name, pod in zip(names, pods, strict=True):
-        sums[name] += use[pod.name]
-    means = {name: total / replicas[name] for name, total in sums.items()}
-    return {f"{resource}.workload": sums, f"{resource}.history": means}
 
 
 @dataclass(slots=True)
@@ -298,9 +265,8 @@ class SimulatedPrometheus:
     def _places(self, at: float, window: float) -> Sequence[Series]:
         """Return one series for each (pod, node) pair that was scraped within the window."""
         signals = self.policy.signals
-        where = {
-            place: None for one in self.scraper.seen() if at - window < one.at <= at for place in one.places.items()
-        }
+        recent = {id(one.places): one.places for one in self.scraper.seen() if at - window < one.at <= at}
+        where = {place: None for places in recent.values() for place in places.items()}
         if self.scraper.replayed is not None:
             where = dict.fromkeys(self.scraper.replayed.pod_nodes().items())
         names = signals.namespace_label[0], signals.pod_label[0], signals.node_label[0]

@@ -1,11 +1,10 @@
-"""The disruption controller, kubelets, a minimal scheduler, node loss, and the default set of controllers."""
+"""The quota controller, kubelets, a minimal scheduler, node loss, and the default set of controllers."""
 
-import math
 from collections.abc import Callable
 from functools import partial
 from typing import Final
 
-from policies.values.resources import LabelSelector
+from simulator.controllers.budgets import DisruptionController as DisruptionController  # noqa: PLC0414  # for callers
 from simulator.controllers.workloads import (
     Deployments,
     GarbageCollectorController,
@@ -13,102 +12,16 @@ from simulator.controllers.workloads import (
     StatefulSets,
     kind_named,
 )
-from simulator.kube.objects import Raw, seconds, timestamp
+from simulator.kube.objects import Raw, timestamp
 from simulator.kube.quotas import QUOTAS, quota_use
 from simulator.kube.server import SimulatedController
-from simulator.kube.store import Key, Store, StoreChange, controller_of, key_of, selector_of
-from simulator.kube.writes import PDBS, PODS, DeleteOptions, Writer, is_ready, with_condition
+from simulator.kube.store import Key, StoreChange, key_of
+from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 
-_DELETION_TIMEOUT = 120.0  # DeletionTimeout: when a granted eviction that never happened expires
-_SCALABLE = {kind.name: kind for kind in map(kind_named, ("deployments", "replicasets", "statefulsets"))}
-_PDB_INPUT_KINDS = frozenset({PODS, PDBS, *_SCALABLE.values()})
 NODES: Final = kind_named("nodes", "")
 _UNREACHABLE: Final = "node.kubernetes.io/unreachable"
 _MONITOR_GRACE: Final = 50.0  # NodeMonitorGracePeriod
 _DEFAULT_TOLERATION: Final = 300.0  # added by the admission plugin DefaultTolerationSeconds
-
-
-class DisruptionController:
-    """Keeps each PDB's `disruptionsAllowed` up to date as the pods in its namespace change."""
-
-    def react(self, change: StoreChange, writer: Writer) -> None:
-        """Recompute the PDBs that select a changed pod. If a workload or PDB changed, recompute all in its namespace.
-
-        PDBs with `disruptedPods` are always recomputed, because the entries of that field expire.
-        """
-        if change.kind not in _PDB_INPUT_KINDS or (change.kind is not PODS and not _changes_spec(change)):
-            return
-        for pdb in list(writer.store.all(PDBS, change.now["metadata"]["namespace"])):
-            selector = selector_of(pdb["spec"].get("selector"))
-            seen = (change.now, change.before or change.now)
-            counts = (pdb.get("status") or {}).get("disruptedPods")
-            if counts or change.kind is not PODS or any(_matches(selector, pod) for pod in seen):
-                self._recompute(pdb, writer)
-
-    def _recompute(self, pdb: Raw, writer: Writer) -> None:
-        pods = _selected(pdb, writer.store)
-        now = writer.clock.now()
-        alive = {pod["metadata"]["name"]: pod for pod in pods if "deletionTimestamp" not in pod["metadata"]}
-        old = (pdb.get("status") or {}).get("disruptedPods") or {}
-        disrupted = {name: at for name, at in old.items() if name in alive and now - seconds(at) < _DELETION_TIMEOUT}
-        healthy = sum(is_ready(pod) for name, pod in alive.items() if name not in disrupted)
-        expected, wanted = _expected(pdb["spec"], pods, writer.store)
-        status = {
-            "observedGeneration": pdb["metadata"].get("generation", 1),
-            "currentHealthy": healthy,
-            "desiredHealthy": wanted,
-            "expectedPods": expected,
-            "disruptionsAllowed": max(healthy - wanted, 0) if expected > 0 else 0,
-        } | ({"disruptedPods": disrupted} if disrupted else {})
-        writer.store.replace(PDBS, pdb | {"status": status})
-
-
-def _changes_spec(change: StoreChange) -> bool:
-    """Return whether an object was added or deleted, or its spec changed."""
-    return change.type != "MODIFIED" or change.before is None or change.now["spec"] != change.before["spec"]
-
-
-def _selected(pdb: Raw, store: Store) -> list[Raw]:
-    selector = selector_of(pdb["spec"].get("selector"))
-    return [pod for pod in store.all(PODS, pdb["metadata"]["namespace"]) if _matches(selector, pod)]
-
-
-def _matches(selector: LabelSelector | None, pod: Raw) -> bool:
-    return selector is not None and selector.matches(pod["metadata"].get("labels") or {})
-
-
-def _expected(spec: Raw, pods: list[Raw], store: Store) -> tuple[int, int]:
-    """Return how many pods there should be and how many of them must be healthy."""
-    least, most = spec.get("minAvailable"), spec.get("maxUnavailable")
-    if isinstance(least, int):
-        return len(pods), least
-    scale = _scale(pods, store)
-    if least is not None:
-        return scale, _share(least, scale)
-    return scale, max(scale - (most if isinstance(most, int) else _share(most or 0, scale)), 0)
-
-
-def _share(value: int | str, whole: int) -> int:
-    return math.ceil(int(str(value).rstrip("%")) * whole / 100)
-
-
-def _scale(pods: list[Raw], store: Store) -> int:
-    """Return the total desired replicas of the pods' top-level owners."""
-    owners: dict[str, int] = {}
-    for pod in pods:
-        owner = _scaled_by(pod, store)
-        if owner is not None:
-            owners[owner["metadata"]["uid"]] = owner["spec"].get("replicas", 1)
-    return sum(owners.values())
-
-
-def _scaled_by(raw: Raw, store: Store) -> Raw | None:
-    reference = controller_of(raw)
-    kind = _SCALABLE.get(reference["kind"]) if reference is not None else None
-    if kind is None or reference is None:
-        return None
-    owner = store.get(kind, (raw["metadata"]["namespace"], reference["name"]))
-    return (_scaled_by(owner, store) or owner) if owner is not None else None
 
 
 class QuotaController:

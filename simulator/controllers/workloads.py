@@ -6,11 +6,13 @@ from collections.abc import Iterable
 
 import orjson
 
-from simulator.controllers.ranking import in_deletion_order, ready_since
+from policies.values.surges import TEMPLATE_HASH
+from simulator.controllers.ranking import in_deletion_order
+from simulator.controllers.replicas import REVISION, OwnedPods, ReplicaCounts, is_active
 from simulator.controllers.rollouts import count_of, grown_size, recreates, shrunk_sizes, size_of
 from simulator.kube.objects import KINDS, Failure, Raw, ServedKind
 from simulator.kube.store import Store, StoreChange, controller_of, key_of, selector_of
-from simulator.kube.writes import ENDED, PODS, DeleteOptions, Writer, is_ready, with_condition
+from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 
 
 def kind_named(plural: str, group: str = "apps") -> ServedKind:
@@ -21,6 +23,11 @@ def kind_named(plural: str, group: str = "apps") -> ServedKind:
 def owned(store: Store, kind: ServedKind, owner: Raw) -> list[Raw]:
     """Return the objects of `kind` whose controller is `owner`."""
     return store.owned(kind, owner["metadata"]["uid"])
+
+
+def counts_of(store: Store, owner: Raw) -> OwnedPods:
+    """Return the counts of the pods whose controller is `owner`."""
+    return store.index(ReplicaCounts).of(owner)
 
 
 def owner_in(store: Store, kind: ServedKind, raw: Raw) -> Raw | None:
@@ -49,11 +56,7 @@ def reference_to(owner: Raw) -> Raw:
 
 def active(pods: Iterable[Raw]) -> list[Raw]:
     """Return the pods that count as replicas: neither terminating nor completed."""
-    return [
-        pod
-        for pod in pods
-        if "deletionTimestamp" not in pod["metadata"] and (pod.get("status") or {}).get("phase") not in ENDED
-    ]
+    return [*filter(is_active, pods)]
 
 
 def pod_from(template: Raw, owner: Raw, **meta: str) -> Raw:
@@ -88,7 +91,6 @@ def _has_owner(raw: Raw, store: Store) -> bool:
 
 REPLICA_SETS = kind_named("replicasets")
 DEPLOYMENTS = kind_named("deployments")
-_HASH = "pod-template-hash"
 _FAILURE = "ReplicaFailure"
 _RETRY_AFTER = 5.0  # seconds until a ReplicaSet tries again to create a pod that was refused
 
@@ -119,8 +121,7 @@ class ReplicaSets:
         if replica_set is None or "deletionTimestamp" in replica_set["metadata"]:
             return
         _release_strays(replica_set, writer)
-        pods = active(owned(writer.store, PODS, replica_set))
-        missing, refusal = size_of(replica_set) - len(pods), None
+        missing, refusal = size_of(replica_set) - counts_of(writer.store, replica_set).active, None
         namespace, name = key_of(replica_set)
         try:
             for _ in range(missing):
@@ -129,22 +130,21 @@ class ReplicaSets:
         except Failure as failure:
             refusal = failure.message
         if missing < 0:
-            related = _related_pods(replica_set, writer.store)
+            pods, related = active(owned(writer.store, PODS, replica_set)), _related_pods(replica_set, writer.store)
             for pod in in_deletion_order(pods, related=related, now=writer.clock.now())[:-missing]:
                 writer.delete(PODS, key_of(pod), DeleteOptions())
         self._update_status(replica_set, refusal, writer)
 
     def _update_status(self, replica_set: Raw, refusal: str | None, writer: Writer) -> None:
-        pods, now = active(owned(writer.store, PODS, replica_set)), writer.clock.now()
-        ready = [*filter(is_ready, pods)]
-        waits = []
+        pods, now = counts_of(writer.store, replica_set), writer.clock.now()
+        waits = {}  # the number of Ready pods by the seconds until they are available
         if least := replica_set["spec"].get("minReadySeconds"):
-            waits = [wait for pod in ready if (wait := (ready_since(pod) or 0.0) + least - now) > 0]
+            waits = {wait: count for at, count in pods.ready_since.items() if count and (wait := at + least - now) > 0}
         status: Raw = {
-            "replicas": len(pods),
-            "fullyLabeledReplicas": len(pods),
-            "readyReplicas": len(ready),
-            "availableReplicas": len(ready) - len(waits),
+            "replicas": pods.active,
+            "fullyLabeledReplicas": pods.active,
+            "readyReplicas": pods.active_ready,
+            "availableReplicas": pods.active_ready - sum(waits.values()),
             "observedGeneration": replica_set["metadata"].get("generation", 1),
         }
         if refusal is not None:
@@ -170,7 +170,7 @@ def _failures(replica_set: Raw) -> list[Raw]:
 
 
 def _hash_selected(replica_set: Raw) -> str | None:
-    return ((replica_set["spec"].get("selector") or {}).get("matchLabels") or {}).get(_HASH)
+    return ((replica_set["spec"].get("selector") or {}).get("matchLabels") or {}).get(TEMPLATE_HASH)
 
 
 def _adopter(seen: Raw, writer: Writer) -> Raw | None:
@@ -179,7 +179,7 @@ def _adopter(seen: Raw, writer: Writer) -> Raw | None:
     if pod is None or controller_of(pod) is not None or not active([pod]):
         return None
     labels = pod["metadata"].get("labels") or {}
-    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]) if _HASH in labels else ():
+    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]) if TEMPLATE_HASH in labels else ():
         selector = selector_of(replica_set["spec"]["selector"]) if _hash_selected(replica_set) else None
         if selector is not None and selector.matches(labels):
             _set_reference(pod, replica_set, writer, controls=True)
@@ -188,9 +188,10 @@ def _adopter(seen: Raw, writer: Writer) -> Raw | None:
 
 
 def _release_strays(replica_set: Raw, writer: Writer) -> None:
-    if (digest := _hash_selected(replica_set)) is not None:
+    digest, counts = _hash_selected(replica_set), counts_of(writer.store, replica_set)
+    if digest is not None and counts.hashes[digest] < counts.active:
         for pod in active(owned(writer.store, PODS, replica_set)):
-            if (pod["metadata"].get("labels") or {}).get(_HASH) != digest:
+            if (pod["metadata"].get("labels") or {}).get(TEMPLATE_HASH) != digest:
                 _set_reference(pod, replica_set, writer, controls=False)
 
 
@@ -235,7 +236,7 @@ class Deployments:
         if deployment["spec"].get("paused"):
             if len(scaled := [*filter(size_of, sets)] or sets[-1:]) == 1:
                 _resize(scaled[0], size_of(deployment), writer)
-        elif recreates(deployment) and any(size_of(one) or owned(writer.store, PODS, one) for one in old):
+        elif recreates(deployment) and any(size_of(one) or counts_of(writer.store, one).total for one in old):
             for one in old:
                 _resize(one, 0, writer)
         else:
@@ -258,11 +259,11 @@ class Deployments:
     def _create(self, deployment: Raw, size: int, writer: Writer) -> Raw:
         template = deployment["spec"]["template"]
         digest = self.digest(template)
-        labels = (template["metadata"].get("labels") or {}) | {_HASH: digest}
+        labels = (template["metadata"].get("labels") or {}) | {TEMPLATE_HASH: digest}
         selector = deployment["spec"].get("selector") or {"matchLabels": labels}
         spec = {
             "replicas": size,
-            "selector": selector | {"matchLabels": (selector.get("matchLabels") or {}) | {_HASH: digest}},
+            "selector": selector | {"matchLabels": (selector.get("matchLabels") or {}) | {TEMPLATE_HASH: digest}},
             "template": template | {"metadata": template["metadata"] | {"labels": labels}},
         }
         meta = {"name": f"{deployment['metadata']['name']}-{digest}", "labels": labels}
@@ -291,12 +292,11 @@ def _resize(replica_set: Raw, size: int, writer: Writer) -> Raw:
 def _without_hash_label(template: Raw) -> Raw:
     """Return a template without its `pod-template-hash` label."""
     meta = template.get("metadata") or {}
-    labels = {name: value for name, value in (meta.get("labels") or {}).items() if name != _HASH}
+    labels = {name: value for name, value in (meta.get("labels") or {}).items() if name != TEMPLATE_HASH}
     return template | {"metadata": meta | {"labels": labels}}
 
 
 STATEFUL_SETS = kind_named("statefulsets")
-REVISION = "controller-revision-hash"
 
 
 class StatefulSets:
@@ -320,14 +320,15 @@ class StatefulSets:
         current = status.get("currentRevision") or update
         split = ((owner["spec"].get("updateStrategy") or {}).get("rollingUpdate") or {}).get("partition", 0)
         wanted = owner["spec"].get("replicas", 1)
-        namespace, name = key_of(owner)
-        for ordinal in range(wanted):
-            if writer.store.get(PODS, (namespace, f"{name}-{ordinal}")) is None:
-                self._make(owner, ordinal, update if ordinal >= split else current, writer)
-        pods = owned(writer.store, PODS, owner)
-        self._trim(pods, wanted, writer)
-        if current != update and len(pods) == wanted and all(is_ready(pod) for pod in pods):
-            current = self._roll(pods, update, split, writer) or update
+        pods = counts_of(writer.store, owner)
+        if pods.total != wanted or pods.ordinals != wanted * (wanted - 1) // 2:  # not exactly the ordinals from 0
+            namespace, name = key_of(owner)
+            for ordinal in range(wanted):
+                if writer.store.get(PODS, (namespace, f"{name}-{ordinal}")) is None:
+                    self._make(owner, ordinal, update if ordinal >= split else current, writer)
+            self._trim(owned(writer.store, PODS, owner), wanted, writer)
+        if current != update and pods.total == pods.ready == wanted:
+            current = self._roll(owned(writer.store, PODS, owner), update, split, writer) or update
         self._update_status(owner, current, update, writer)
 
     def _revision(self, owner: Raw) -> str:
@@ -366,16 +367,14 @@ class StatefulSets:
         return str(behind[0]["metadata"]["labels"][REVISION]) if behind else None
 
     def _update_status(self, owner: Raw, current: str, update: str, writer: Writer) -> None:
-        pods = owned(writer.store, PODS, owner)
-        revisions = [(pod["metadata"].get("labels") or {}).get(REVISION) for pod in pods]
-        ready = sum(map(is_ready, pods))
+        pods = counts_of(writer.store, owner)
         status = {
             "observedGeneration": owner["metadata"].get("generation", 1),
-            "replicas": len(pods),
-            "readyReplicas": ready,
-            "availableReplicas": ready,
-            "currentReplicas": revisions.count(current),
-            "updatedReplicas": revisions.count(update),
+            "replicas": pods.total,
+            "readyReplicas": pods.ready,
+            "availableReplicas": pods.ready,
+            "currentReplicas": pods.revisions[current],
+            "updatedReplicas": pods.revisions[update],
             "currentRevision": current,
             "updateRevision": update,
         }

@@ -47,8 +47,7 @@ class ExtenderStrategy(Strategy):
         buoyancy = self.policy.buoyancy
         slots = max(1, math.ceil(buoyancy.deschedule_after / cluster.history.step))
         recent = cluster.node_load[max(0, cluster.now - slots) : cluster.now]
-        lasting: Flags = below(1.0 - self.cpu_scores(recent), buoyancy.deschedule_below).all(axis=0)
-        return lasting
+        return np.asarray(below(1.0 - self.cpu_scores(recent), buoyancy.deschedule_below).all(axis=0))
 
 
 class BuoyancyStrategy(ExtenderStrategy):

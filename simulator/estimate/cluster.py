@@ -97,7 +97,7 @@ class ModelCluster:
     def fits(self, pods: int | Indices) -> Flags:
         """Return by node whether kube-scheduler's filters admit a pod. For several pods, return one row each."""
         history = self.history
-        room: Flags = (history.requests[pods][..., None, :] <= self.free + TOLERANCE).all(axis=-1)
+        room: Flags = np.asarray((history.requests[pods][..., None, :] <= self.free + TOLERANCE).all(axis=-1))
         return room if history.allowed is None else room & history.allowed[history.workload[pods]]
 
     def apart(self, pods: Indices) -> Flags:
@@ -109,9 +109,8 @@ class ModelCluster:
         """Return for each pod (rows) and partner (columns) whether each would fit in the other's place."""
         history, here, there = self.history, self.node[pods], self.node[partners]
         more = history.requests[pods, None] - history.requests[partners]
-        room: Flags = ((more <= self.free[there] + TOLERANCE) & (-more <= self.free[here, None] + TOLERANCE)).all(
-            axis=2
-        )
+        both = (more <= self.free[there] + TOLERANCE) & (-more <= self.free[here, None] + TOLERANCE)
+        room: Flags = np.asarray(both.all(axis=2))
         if history.allowed is not None:
             room &= history.allowed[history.workload[pods, None], there]
             room &= history.allowed[history.workload[partners], here[:, None]]
@@ -121,11 +120,11 @@ class ModelCluster:
         """Return the sum of the pods' rows on each node."""
         width = rows.shape[1]
         cells = (self.node[:, None] * width + np.arange(width)).ravel()
-        return np.bincount(cells, rows.ravel(), len(self.cores) * width).reshape(-1, width)
+        return np.asarray(np.bincount(cells, rows.ravel(), len(self.cores) * width), np.float64).reshape(-1, width)
 
     def least_allocated(self, pod: int) -> Floats:
         """Return kube-scheduler's default score: the percentage of each node's CPU that would remain unrequested."""
-        return np.floor(_BEST * (self.free[:, 0] - self.history.requests[pod, 0]) / self.cores)
+        return np.asarray(np.floor(_BEST * (self.free[:, 0] - self.history.requests[pod, 0]) / self.cores))
 
     def schedule(self, pod: int, *, avoid: int = NOWHERE) -> int:
         """Return kube-scheduler's node for a new copy of a pod, or NOWHERE. `avoid` is taken only as a last resort."""

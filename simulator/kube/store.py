@@ -7,7 +7,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from operator import itemgetter
-from typing import Any, Final
+from typing import Any, Final, Protocol, TypeVar, cast
 
 from policies.values.resources import LabelSelector, Operator, Requirement
 from simulator.kube.objects import KINDS, Raw, ServedKind, Target, bad_request, copied, expired, timestamp
@@ -66,6 +66,17 @@ def _owners(raw: Raw | None) -> list[str]:
     return [] if raw is None else [entry.get("uid") for entry in raw["metadata"].get("ownerReferences") or ()]
 
 
+class Index(Protocol):
+    """Something derived from a store's objects. It is built from the store once, and then told of each write."""
+
+    def update(self, change: StoreChange) -> None:
+        """Take a write into account, before any controller reacts to it."""
+        ...
+
+
+_Index = TypeVar("_Index", bound=Index)
+
+
 class Store:
     """Objects by kind and key. Stored objects are never modified in place; each write gets a new resource version.
 
@@ -79,6 +90,7 @@ class Store:
         self._listed: dict[ServedKind, list[Raw]] = {kind: [] for kind in KINDS}  # the objects in that order
         self._owned: dict[tuple[ServedKind, str], set[Key]] = {}  # by the UID of their controller
         self._dependents: dict[str, set[tuple[ServedKind, Key]]] = {}  # by the UID of any owner
+        self._indexes: dict[object, Index] = {}
         self._uids = 0
         self.newest = dict.fromkeys(KINDS, 1)
         self.version = 1
@@ -100,6 +112,17 @@ class Store:
     def listed(self, kind: ServedKind, namespace: str | None = None) -> list[Raw]:
         """Return the same objects as `all`, as a list."""
         return self._listed[kind][self._span(kind, namespace)]
+
+    def count(self, kind: ServedKind) -> int:
+        """Return the number of objects of a kind."""
+        return len(self._objects[kind])
+
+    def index(self, build: "Callable[[Store], _Index]") -> _Index:
+        """Return the index that `build` makes. It is built on first use, and kept up to date from then on."""
+        if build not in self._indexes:
+            self._indexes[build] = build(self)
+            self.listeners.append(self._indexes[build].update)
+        return cast("_Index", self._indexes[build])
 
     def _span(self, kind: ServedKind, namespace: str | None) -> slice:
         if namespace is None:

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 import numpy as np
 
-from policies.feasibility.occupancy import Amounts, NodeRows, Occupancy
+from policies.feasibility.occupancy import Amounts, NodeRows, Occupancy, term_matches_pod
 from policies.values.cluster import Cluster, Node, Taint
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod, PodTerm
@@ -32,6 +32,8 @@ from sources.kube.decode import (
 from sources.kube.decode_fields import labels_of
 
 _HARD_AFFINITY_WEIGHT = 1  # InterPodAffinityArgs.hardPodAffinityWeight
+_LARGE_WORKLOAD: Final = 16  # pods
+_KEPT_WORKLOADS: Final = 8
 SERVICES: Final = kind_named("services")
 _OWNERS: Final = frozenset({"ReplicaSet", "StatefulSet"})
 _NOT_READY: Final = Taint("node.kubernetes.io/not-ready", "", "NoSchedule")
@@ -88,6 +90,7 @@ class SchedulerOccupancy(Occupancy):
         self._room: dict[str, Amounts] = {}
         self._counted: dict[str, Amounts] = {}
         self._carried: dict[tuple[PodTerm, int], Amounts] | None = None
+        self._matching: dict[PodTerm, Amounts] = {}
 
     # ------------------------------------------------------------------ pod changes
 
@@ -113,6 +116,8 @@ class SchedulerOccupancy(Occupancy):
             (self.crowd.add if sign > 0 else self.crowd.remove)(pod)
         if self._carried is not None:
             self._carry(info, row, sign)
+        for term, pods in self._matching.items() if not pod.terminating else ():
+            pods[row] += sign * term_matches_pod(term, pod, self.cluster, unknown=False)
         if pod.claims or pod.disks:
             self.forget_volumes()
 
@@ -130,6 +135,7 @@ class SchedulerOccupancy(Occupancy):
         for amounts in (self._free, self._room, self._counted):
             amounts.clear()
         self._carried = None
+        self._matching.clear()
         self.forget_volumes()
         if "crowd" in self.__dict__ and before.keys() != self.rows.row.keys():
             del self.__dict__["crowd"]
@@ -171,6 +177,19 @@ class SchedulerOccupancy(Occupancy):
         if resource not in self._counted:
             self._counted[resource] = self._sum(lambda info: info.counted[resource])
         return self._counted[resource]
+
+    def matching(self, term: PodTerm) -> Amounts:
+        """Return how many pods on each node match a term without a namespace selector and are not terminating.
+
+        The counts of the last few large workloads are kept up to date, so that each new replica need not count again.
+        """
+        if term in self._matching:
+            return self._matching[term]
+        rows = [self.row_of(pod) for pod in self.crowd.matching(term) if not pod.terminating]
+        pods = np.bincount(np.array(rows, np.intp), minlength=len(self.rows.nodes))
+        if len(rows) >= _LARGE_WORKLOAD:
+            self._matching = dict([*self._matching.items(), (term, pods)][-_KEPT_WORKLOADS:])
+        return pods
 
     def carried(self) -> Iterable[tuple[PodTerm, int, Amounts]]:
         """Yield each affinity term of the bound pods, its weight, and how many pods on each node have that term."""

@@ -61,12 +61,11 @@ def _defaults(siblings: LabelSelector | None) -> tuple[SpreadConstraint, ...]:
 def _near(pod: Pod, constraint: SpreadConstraint, standing: SchedulerOccupancy, chosen: FeasibleRows) -> Scores:
     """Count the matching, non-terminating pods in the topology domain of each node in `chosen`."""
     term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
-    staying = [standing.row_of(other) for other in standing.crowd.matching(term) if not other.terminating]
-    rows, codes = np.array(staying, np.intp), standing.rows.codes(constraint.topology_key)
+    pods = standing.matching(term)
     if constraint.topology_key == _HOST:
-        return np.bincount(rows, minlength=len(codes))[chosen]
-    eligible = eligible_nodes(pod, constraint, standing)
-    return np.bincount(codes[rows[eligible[rows]]] + 1, minlength=len(codes) + 1)[codes[chosen] + 1]
+        return pods[chosen]
+    codes, counted = standing.rows.codes(constraint.topology_key), pods * eligible_nodes(pod, constraint, standing)
+    return np.bincount(codes + 1, weights=counted, minlength=len(codes) + 1).astype(np.int64)[codes[chosen] + 1]
 
 
 def _least_first(raw: Scores, counts: NDArray[np.bool_]) -> Scores:

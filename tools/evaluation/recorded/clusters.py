@@ -110,7 +110,8 @@ def _draw_series(trace: UsageTrace, random: np.random.Generator, *, count: int, 
     usable = [(np.isnan(one).mean(axis=1) < _MOST_MISSING) & (trace.request <= _LARGEST_VM) for one in stretches]
     if days < 2 or not np.any(usable):  # noqa: PLR2004  # one day of past, one to play
         raise ValueError("expected a trace with a series that covers two days, got none")
-    curves, requests = [], []
+    curves: list[Floats] = []
+    requests: list[Floats] = []
     while sum(map(len, requests)) < count:
         at = random.integers(len(stretches))
         rows = random.permutation(np.flatnonzero(usable[at]))

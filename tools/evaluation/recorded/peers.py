@@ -92,7 +92,7 @@ class Koordinator(Strategy):
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
         """Add the percentage of each node that would remain unused."""
         after = cluster.load + _KOORDINATOR_ESTIMATE * cluster.history.requests[pod, 0] / cluster.cores
-        return cluster.least_allocated(pod) + np.floor(100 * np.maximum(1 - after, 0))
+        return np.asarray(cluster.least_allocated(pod) + np.floor(100 * np.maximum(1 - after, 0)))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -107,7 +107,7 @@ class TargetLoadPacking(Strategy):
         after = recent.mean(axis=0) + cluster.load - recent[-1]
         after += _TRIMARAN_ESTIMATE * cluster.history.requests[pod, 0] / cluster.cores
         over, under = target * np.maximum(1 - after, 0) / (1 - target), (1 - target) * after / target + target
-        return np.round(100 * np.where(after > target, over, under))
+        return np.asarray(np.round(100 * np.where(after > target, over, under)))
 
 
 class LoadVariationRiskBalancing(Strategy):

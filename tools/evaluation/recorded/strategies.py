@@ -4,9 +4,8 @@ from collections.abc import Callable, Mapping
 from functools import cache, partial
 from typing import Final
 
-from bayplan.policy import preset_text
 from evaluation.recorded import peers
-from policies.model.loading import load
+from policies.model.loading import load_preset
 from policies.model.policy import Policy
 from policies.scoring.overload import RiskModel
 from simulator.estimate.buoyancy import BuoyancyStrategy
@@ -22,7 +21,7 @@ CLAIRVOYANT: Final = "clairvoyant"
 @cache
 def preset(name: str) -> Policy:
     """Return a preset's policy."""
-    return load(preset_text(name), file=name).policy
+    return load_preset(name).policy
 
 
 # Each peer at its defaults or its documentation's example, and at the settings that did best in a wider search.

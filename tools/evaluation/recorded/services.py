@@ -1,0 +1,161 @@
+"""Plays recorded use through the shipped extender and descheduler on the simulated cluster.
+
+Unlike in the fast model, samples are noisy and late, every rail applies, and a move takes time: the replacement uses
+CPU from its start, and the old pod until the end of its grace period.
+"""
+
+from collections.abc import Sequence
+from contextlib import closing
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+import numpy as np
+
+from evaluation.recorded.clusters import CORES
+from evaluation.recorded.traces import SLOTS_PER_DAY
+from policies.model.loading import dump
+from policies.model.policy import Policy
+from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.controllers.workloads import DEPLOYMENTS
+from simulator.estimate.history import ClusterHistory
+from simulator.estimate.outcome import DAY, HOT
+from simulator.kube.objects import Raw, merged
+from simulator.kube.store import StoreChange
+from simulator.kube.writes import Writer
+from simulator.loads import CPU, DemandModel, Machine, Profile
+from simulator.samples import RunningPods
+from sources.kube.custom_resources import decode_record
+
+START_UP: Final = 30  # seconds until a new pod is Ready
+_TICK: Final = 5.0
+_TICKS_PER_SAMPLE: Final = 12
+_PAST_SLOTS: Final = 12
+
+
+def busiest_day(history: ClusterHistory, *, slots: int = SLOTS_PER_DAY) -> ClusterHistory:
+    """Return the day with the most demand, or its first `slots`. All replicas of a workload use their mean."""
+    days = history.demand[history.start :].sum(axis=1).reshape(-1, SLOTS_PER_DAY).sum(axis=1)
+    start = history.start + SLOTS_PER_DAY * int(days.argmax())
+    replicas = np.bincount(history.workload)
+    means = np.array([np.bincount(history.workload, use) / replicas for use in history.demand[: start + slots]])
+    return replace(history, demand=means[:, history.workload], start=start)
+
+
+@dataclass
+class _RecordedDemand(DemandModel):
+    """Every pod demands what is recorded for its workload in the present slot."""
+
+    def play(self, cores: list[float]) -> None:
+        self.profiles = {f"w{at}": Profile(cores=use, cache=0, bandwidth=0) for at, use in enumerate(cores)}
+
+    def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:  # noqa: ARG002  # as the base class
+        """Return what the pods get. As on a real node, the samples of a full one do not show how much is lacking."""
+        demands = [self.profiles.get(app, self.idle) for _, app in pods]
+        load = sum(one.cores for one in demands) / machine.cores
+        return demands if load <= 1 else [replace(one, cores=one.cores / load) for one in demands]
+
+
+@dataclass
+class _Meter:
+    """Samples the true demand, and keeps the newest state of every eviction record."""
+
+    pods: int = 0
+    hot_pods: int = 0
+    pending_pods: int = 0
+    demand: float = 0.0
+    excess: float = 0.0
+    running: RunningPods = field(default_factory=RunningPods)
+    records: dict[str, Raw] = field(default_factory=dict)
+
+    def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # as every controller
+        if change.kind.plural == "evictionrecords":
+            self.records[change.now["metadata"]["uid"]] = change.now
+
+    def sample(self, cluster: SimulatedCluster) -> None:
+        raws = [*cluster.server.peek("pods")]
+        pods = [pod for pod in self.running.of(raws) if pod.app]
+        places = np.array([int(pod.node[1:]) for pod in pods])
+        load = np.bincount(places, [cluster.loads.profiles[pod.app].cores for pod in pods]) / CORES
+        self.pods += len(pods)
+        self.hot_pods += int((load[places] > HOT).sum())
+        self.pending_pods += sum("nodeName" not in raw["spec"] for raw in raws)
+        self.demand += float(load.sum())
+        self.excess += float(np.maximum(load - HOT, 0).sum())
+
+    def figures(self, *, pod_days: float) -> dict[str, float | None]:
+        moves = [record for record in map(decode_record, self.records.values()) if record.uses_limits]
+        landed = [one.destination == one.verification.node for one in moves if one.verification.node]
+        return {
+            "hot_pod_time": 100 * self.hot_pods / self.pods,
+            "excess": 100 * self.excess / self.demand,
+            "moves": 100 * len(moves) / pod_days,
+            "landed": 100 * float(np.mean(landed)) if landed else None,
+            "pending_pod_time": 100 * self.pending_pods / self.pods,
+        }
+
+
+def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[str, float | None]:
+    """Return percentages, and moves per 100 pods and day. Without a policy, kube-scheduler runs alone."""
+    loads, meter = _RecordedDemand(), _Meter()
+    use = history.demand[:, np.unique(history.workload, return_index=True)[1]]
+    with closing(SimulatedCluster(seed=seed, loads=loads)) as cluster:
+        _populate(cluster, history)
+        cluster.server.join(meter)
+        for slot in range(max(0, history.start - _PAST_SLOTS), history.start):
+            loads.play(use[slot].tolist())
+            cluster.clock.advance(history.step)
+        if policy is not None:
+            cluster.install(dump(_enforcing(policy)))
+        for slot in range(history.start, len(use)):
+            loads.play(use[slot].tolist())
+            for workload in history.rollouts.get(slot, ()):
+                _roll_out(cluster, history, workload, version=slot)
+            for tick in range(round(history.step / _TICK)):
+                cluster.step()
+                cluster.clock.advance(_TICK)
+                if tick % _TICKS_PER_SAMPLE == _TICKS_PER_SAMPLE // 2:
+                    meter.sample(cluster)
+    return meter.figures(pod_days=len(history.node) * (len(use) - history.start) * history.step / DAY)
+
+
+def _enforcing(policy: Policy) -> Policy:
+    """Return the policy as it acts on the default scheduler's pods, with CPU as its only resource."""
+    changes = {
+        "scope": policy.scope.model_copy(update={"scheduler_names": ("default-scheduler",), "enrolment": False}),
+        "signals": policy.signals.model_copy(update={"resources": {CPU: policy.signals.resources[CPU]}}),
+        "eviction": policy.eviction.model_copy(update={"mode": "enforce"}),
+    }
+    return policy.model_copy(update=changes)
+
+
+def _namespace(history: ClusterHistory, workload: int) -> str:
+    return f"team-{workload if history.namespace is None else history.namespace[workload]}"
+
+
+def _populate(cluster: SimulatedCluster, history: ClusterHistory) -> None:
+    """Create the nodes and Deployments, and bind each pod where the history has it."""
+    cluster.server.put(*(node(f"n{at}", cores=CORES) for at in range(len(history.cores))))
+    places = {}
+    for workload in range(history.workloads):
+        pods = np.flatnonzero(history.workload == workload)
+        places[f"w{workload}"] = history.node[pods].tolist()
+        raw = deployment(
+            f"w{workload}",
+            namespace=_namespace(history, workload),
+            replicas=len(pods),
+            cores=history.requests[pods[0], 0],
+            annotations={} if history.movable[pods[0]] else {"bayplan.dev/no-evict": "true"},
+        )
+        probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": START_UP}
+        raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
+        # With no pod unavailable, the rollout of a large pod would wait forever for room.
+        cluster.server.put(merged(raw, {"spec": {"strategy": {"rollingUpdate": {"maxUnavailable": 1}}}}))
+    for pod in cluster.server.all("pods"):
+        meta = pod["metadata"]
+        cluster.server.bind(meta["name"], f"n{places[meta['labels']['app']].pop()}", meta["namespace"])
+
+
+def _roll_out(cluster: SimulatedCluster, history: ClusterHistory, workload: int, *, version: int) -> None:
+    template = {"metadata": {"annotations": {"version": str(version)}}}
+    with cluster.server.writing() as writer:
+        writer.patch(DEPLOYMENTS, (_namespace(history, workload), f"w{workload}"), {"spec": {"template": template}})
