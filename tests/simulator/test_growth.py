@@ -73,7 +73,7 @@ def test_budgets_agree_with_a_recount_after_any_change():
         with server.writing() as writer:
             match chance.randrange(6):
                 case 0:
-                    pdb = budget(app, namespace="shop")
+                    pdb = server.find("poddisruptionbudgets", app, "shop") or budget(app, namespace="shop")
                     pdb["spec"]["selector"] = chance.choice(selectors)
                     writer.put(pdb, kind_named("poddisruptionbudgets"))
                 case 1 if server.find("poddisruptionbudgets", app, "shop"):
