@@ -13,6 +13,7 @@ from typing import Final
 import orjson
 
 from controlplane import build
+from controlplane.processes import RunSandbox
 
 MODULE: Final = "sigs.k8s.io/descheduler"
 VERSION: Final = "v0.36.0"
@@ -47,11 +48,23 @@ def ensure_peer(say: build.Say = print, *, cache: Path | None = None) -> Path:
     return binary
 
 
+def command(binary: Path, run: RunSandbox, *, policy: str, kubeconfig: Path) -> list[str]:
+    """Write a policy, and return the command line for one cycle with it. The peer listens on the port named `peer`."""
+    return [
+        str(binary),
+        f"--client-connection-kubeconfig={kubeconfig}",
+        f"--policy-config-file={run.write('peer.yaml', policy)}",
+        f"--cert-dir={run.subfolder('peer-certificates')}",
+        "--bind-address=127.0.0.1",
+        f"--secure-port={run.port('peer')}",
+    ]
+
+
 def _build(binary: Path, *, go: Path) -> None:
     with tempfile.TemporaryDirectory(prefix=".building-", dir=binary.parent) as folder:
         flags = f"-s -w -X {MODULE}/pkg/version.version={VERSION}"
-        command = build.build_command(_PROGRAM, go=go, flags=flags, into=Path(folder))
-        build.run_go(command, _download(go, cwd=folder))
+        arguments = build.build_command(_PROGRAM, go=go, flags=flags, into=Path(folder))
+        build.run_go(arguments, _download(go, cwd=folder))
         Path(folder, _PROGRAM.name).rename(binary)
 
 

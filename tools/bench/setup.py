@@ -1,6 +1,7 @@
 """Builds and launches the processes of a benchmark, and reads their memory use (Linux only) and metrics."""
 
 import math
+import os
 import re
 import shutil
 import sys
@@ -21,7 +22,7 @@ GO_MODULE: Final = Path(__file__).with_name("go")
 _PROGRAMS: Final = ("calls", "echo")
 
 _GUNICORN: Final = Path(sys.executable).with_name("gunicorn")
-_AS_IN_IMAGES: Final = {"MALLOC_ARENA_MAX": "2"}
+AS_IN_IMAGES: Final = {"MALLOC_ARENA_MAX": "2"}
 _READY_TIMEOUT: Final = 180.0
 
 _PSS: Final = re.compile(r"^Pss:\s+(\d+) kB", re.MULTILINE)
@@ -88,7 +89,7 @@ class BenchEnvironment:
         command = Command(
             name=name,
             arguments=[*map(str, arguments)],
-            environment={**DIRECT, **_AS_IN_IMAGES},
+            environment={**DIRECT, **AS_IN_IMAGES},
             ready=waiting.http_ok(self.url(name) + ready),
             within=_READY_TIMEOUT,
         )
@@ -135,7 +136,7 @@ class BenchEnvironment:
             policy=policy,
             kubeconfig=kubeconfig,
             options=options,
-            environment=_AS_IN_IMAGES,
+            environment=AS_IN_IMAGES,
             within=_READY_TIMEOUT,
         )
 
@@ -168,6 +169,12 @@ def tree_resident_bytes(pid: int) -> int:
 def tree_peak_bytes(pid: int) -> int:
     """Return the sum of the peak resident bytes in a process tree, an upper bound on its joint peak."""
     return sum(_kilobytes(_PEAK, Path(f"/proc/{one}/status")) for one in process_tree(pid)) * 1024
+
+
+def processor_time(pid: int) -> float:
+    """Return the processor seconds that a process has used so far."""
+    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
 def _kilobytes(pattern: re.Pattern[str], file: Path) -> int:

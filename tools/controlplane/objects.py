@@ -53,6 +53,11 @@ class PodShape:
     spec: Mapping[str, Any] = field(default_factory=dict)
 
 
+def starts_after(seconds: int) -> dict[str, str]:
+    """Return the annotation with which a pod becomes Ready this long after it is bound, instead of at once."""
+    return {"controlplane.test/starts-after": f"{seconds}s"}
+
+
 def collection(body: Object, namespace: str) -> str:
     """Return the API path of the collection that an object belongs to."""
     version, kind = body["apiVersion"], body["kind"]

@@ -5,7 +5,6 @@ room on all nodes in vain; those of the others are chosen in the first cycles an
 pods of these nodes also request 78% of their CPUs, so that the peer has the same nodes to relieve.
 """
 
-import os
 import random
 import sys
 import time
@@ -195,15 +194,7 @@ def _our_loop(stage: BenchEnvironment, kubeconfig: Path, costs: _Costs) -> None:
 
 
 def _peer_command(stage: BenchEnvironment, binary: Path, kubeconfig: Path) -> list[str]:
-    return [
-        str(binary),
-        "--dry-run",
-        f"--client-connection-kubeconfig={kubeconfig}",
-        f"--policy-config-file={stage.run.write('peer.yaml', _PEER_POLICY)}",
-        f"--cert-dir={stage.run.subfolder('peer-certificates')}",
-        "--bind-address=127.0.0.1",
-        f"--secure-port={stage.run.port('peer')}",
-    ]
+    return [*peer.command(binary, stage.run, policy=_PEER_POLICY, kubeconfig=kubeconfig), "--dry-run"]
 
 
 def _peer_loop(stage: BenchEnvironment, command: list[str], costs: _Costs) -> None:
@@ -236,18 +227,13 @@ def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs:
     readings = []
     for number in range(_CYCLES + 1):
         time.sleep(max(0.0, began + number * _INTERVAL - time.monotonic()))
-        readings.append((*read(), _processor_time(pid)))
+        readings.append((*read(), setup.processor_time(pid)))
     for (before, earlier, used_before), (count, steps, used) in pairwise(readings):
         if cycles := count - before:
             costs.steps.append({step: (seconds - earlier[step]) / cycles for step, seconds in steps.items()})
             costs.processor.append((used - used_before) / cycles)
     costs.resident.append(setup.tree_resident_bytes(pid) / _MIB)
     costs.peak.append(setup.tree_peak_bytes(pid) / _MIB)
-
-
-def _processor_time(pid: int) -> float:
-    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
 def _results(ours: _Costs, theirs: _Costs) -> Iterator[BenchResult]:

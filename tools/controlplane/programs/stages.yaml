@@ -1,6 +1,6 @@
 # How KWOK plays kubelets here. Its own defaults complete the pods of a Job at once, make every pod Ready and ignore
 # grace periods; tests of rails need Jobs that run, pods that are not Ready, and pods that take their time to end.
-# Annotations of a pod (controlplane/objects.py) choose: controlplane.test/unready, controlplane.test/completes.
+# Annotations of a pod (controlplane/objects.py) choose: controlplane.test/unready, /completes and /starts-after.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata: {name: pod-ready}
@@ -11,6 +11,9 @@ spec:
     - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
     - {key: .status.podIP, operator: DoesNotExist}
     - {key: '.metadata.annotations["controlplane.test/unready"]', operator: DoesNotExist}
+  delay:
+    durationMilliseconds: 0
+    durationFrom: {expressionFrom: '.metadata.annotations["controlplane.test/starts-after"]'}
   next:
     statusTemplate: |
       {{ $now := Now | Quote }}
