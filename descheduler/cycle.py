@@ -33,10 +33,11 @@ from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.replacement_health import LandingTimes
 from policies.eviction.reservations import reserve_destination
-from policies.eviction.rules.registry import RULES, Rule
+from policies.eviction.rules.registry import RULES, Rule, rules_for
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
+from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.status import State, Status
 from sources.kube import api
@@ -80,7 +81,8 @@ class CycleDependencies:
     `gate` stops single evictions and plans from running at the same time.
 
     `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
-    planner. `rejection` returns why the newest policy was rejected, if it was.
+    planner. `rejection` returns why the newest policy was rejected, if it was. `rules` run besides those
+    that the policy lists.
     """
 
     api: KubeApi
@@ -138,27 +140,28 @@ class Recheck:
         # Take the larger age: the server's clock may have been set back.
         age = max(cluster.now - self.state.cluster.now, self.deps.clock.monotonic() - self.at)
         now = replace(self.state, cluster=cluster, ledger=ledger)
-        rules = [rule for rule in self.deps.rules if rule.name == victim.candidate.rule]
-        if age > self.state.policy.signals.stale_after:
+        stale = age > self.state.policy.signals.stale_after
+        if stale:
             now = self.again(cluster, ledger)
-            if not _proposes(now, victim, rules):
-                return Refusal(
-                    NO_LONGER_PROPOSED,
-                    f"the eviction was decided {age:.0f} s ago; current signals no longer justify it",
-                )
-        elif not all(rule.needs_signals for rule in rules) and not _proposes(now, victim, rules):
-            return Refusal(NO_LONGER_PROPOSED, f"the cluster has changed; {victim.candidate.rule} no longer applies")
-        controls = self.deps.controls.read(now.policy)
-        context = replace(now.context(own_namespace=self.deps.own_namespace), victims=done, controls=controls)
+        rules = [rule for rule in rules_for(now.policy, self.deps.rules) if rule.name == victim.candidate.rule]
+        measured = all(rule.needs_signals for rule in rules)
+        context = now.context(own_namespace=self.deps.own_namespace)
+        context = replace(context, controls=self.deps.controls.read(now.policy))
+        if (stale or not measured) and not _proposes(propose(now, rules, context=context), victim):
+            return Refusal(
+                NO_LONGER_PROPOSED,
+                f"the eviction was decided {age:.0f} s ago; current signals no longer justify it"
+                if measured
+                else f"the cluster has changed; {victim.candidate.rule} no longer applies",
+            )
+        context = replace(context, victims=done)
         return choosing.recheck(victim, context, now.standings, now.troubled) or victim
 
 
-def _proposes(state: CycleState, victim: Victim, rules: Iterable[Rule]) -> bool:
+def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
     """Return whether the rule that chose the victim still proposes it."""
     chosen = victim.candidate
-    offered = (
-        candidate for proposal in propose(state, rules) if proposal.refusal is None for candidate in proposal.candidates
-    )
+    offered = (candidate for proposal in proposals if proposal.refusal is None for candidate in proposal.candidates)
     return any((candidate.pod.uid, candidate.rule) == (chosen.pod.uid, chosen.rule) for candidate in offered)
 
 
@@ -238,11 +241,12 @@ class Cycle:
     def _decide(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
         with self._timed("decide"):
-            proposals = propose(state, self._deps.rules)
+            context = state.context(own_namespace=self._deps.own_namespace)
+            proposals = propose(state, rules_for(state.policy, self._deps.rules), context=context)
         if any(proposal.candidates for proposal in proposals):
             state = self._signals.score_destinations(state, loaded)
         with self._timed("decide"):
-            return state, self._check(proposals, state)
+            return state, self._check(proposals, state, context.view)
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
@@ -283,9 +287,9 @@ class Cycle:
 
     # ------------------------------------------------------------------ check, re-validate, act
 
-    def _check(self, proposals: tuple[Proposal, ...], state: CycleState) -> tuple[Outcome, ...]:
+    def _check(self, proposals: tuple[Proposal, ...], state: CycleState, view: ClusterIndex) -> tuple[Outcome, ...]:
         context = state.context(own_namespace=self._deps.own_namespace)
-        context = replace(context, surge_obstacle=self.moves.mover.obstacle)
+        context = replace(context, view=view, surge_obstacle=self.moves.mover.obstacle)
         return choosing.choose(proposals, context, state.standings, state.troubled)
 
     def _act(

@@ -17,7 +17,7 @@ from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.rules.objectives import LiveBoundPods
-from policies.eviction.rules.registry import RULES, Rule, RuleInput
+from policies.eviction.rules.registry import Rule, RuleInput, rules_for
 from policies.model.policy import Policy, with_rate_windows
 from policies.scoring.assumed_load import LoadEstimator, PodTransition
 from policies.scoring.estimating import estimate_use_of, recent_bindings
@@ -254,9 +254,15 @@ def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistorySc
     )
 
 
-def propose(state: CycleState, rules: Iterable[Rule] = RULES) -> tuple[Proposal, ...]:
-    """Return the rules' proposals in rule order. All are refused if the signals mix several clusters."""
-    given = RuleInput(state.cluster, state.policy, state.analysis)
+def propose(
+    state: CycleState, rules: Iterable[Rule] | None = None, *, context: EvictionContext | None = None
+) -> tuple[Proposal, ...]:
+    """Return the proposals of the given rules, or of the policy's, in rule order.
+
+    All are refused if the signals mix several clusters. The rules share the indexes of `context`.
+    """
+    given = RuleInput(state.cluster, state.policy, state.analysis, context)
+    rules = rules_for(state.policy) if rules is None else rules
     proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
     if state.mixed is None:
         return proposals

@@ -41,12 +41,14 @@ class PodScope:
             scope=scope, selector=scope.pod_selector.compiled(), own_namespace=own_namespace, cluster=cluster
         )
 
-    def exemption(self, pod: Pod) -> str | None:
+    def exemption(self, pod: Pod, *, any_scheduler: bool = False) -> str | None:
         """Return why a pod is exempt from Bayplan's placement, or None.
 
         DaemonSet pods are tied to their node; system-critical pods and Bayplan's own must always be able to run.
+        With `any_scheduler`, the pod's scheduler does not matter.
         """
-        return self._always_exempt(pod) or self._outside(pod, self._scheduler(pod))
+        scheduler = self.scope.scheduler_names[0] if any_scheduler else self._scheduler(pod)
+        return self._always_exempt(pod) or self._outside(pod, scheduler)
 
     def _scheduler(self, pod: Pod) -> str:
         return pod.scheduler_name if self.cluster is None else next_scheduler(pod, self.cluster)
@@ -60,14 +62,14 @@ class PodScope:
             return "Bayplan's own namespace"
         return None
 
-    def explained(self, pod: Pod) -> str | None:
+    def explained(self, pod: Pod, *, any_scheduler: bool = False) -> str | None:
         """Return why a pod is exempt and which setting, if any, causes that. Return None if it is in scope."""
-        why = self.exemption(pod)
+        why = self.exemption(pod, any_scheduler=any_scheduler)
         if why is None or self._always_exempt(pod):
             return why
         if not self.scope.namespaces.cover(pod.namespace):
             return f"{why} (scope.namespaces)"
-        if self._scheduler(pod) not in self.scope.scheduler_names:
+        if not any_scheduler and self._scheduler(pod) not in self.scope.scheduler_names:
             names = ", ".join(self.scope.scheduler_names)
             return f"{why} (scope.schedulerNames has {names}{self._why_not_enrolled(pod)})"
         return f"{why} (scope.podSelector)"

@@ -7,7 +7,7 @@ and its workload's Ready replicas, and its requests and load are added to its de
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Final
+from typing import Final, TypeAlias
 
 from policies.eviction.bystanders import check_relief
 from policies.eviction.context import EvictionContext
@@ -19,6 +19,7 @@ from policies.eviction.destinations import (
     forecast_cluster,
     search_destinations,
 )
+from policies.eviction.gains import check_needed
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rails.order import first_refusal
@@ -27,6 +28,7 @@ from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.scope import PodScope
 from policies.values.evictions import (
     ONLY_IF,
+    Action,
     Candidate,
     EvictionRecord,
     Landing,
@@ -45,6 +47,9 @@ MAX_ALTERNATIVES: Final = 20  # destinations kept in a record; if it is full, on
 MIN_HEADROOM_GAIN: Final = 0.1  # arbitrary: several times the noise in a quiet node's headroom
 _NAMED: Final = 3
 
+_StopKey: TypeAlias = tuple[Scope, object, object]
+_Stops: TypeAlias = dict[_StopKey, Refusal]
+
 
 def choose(
     proposals: Sequence[Proposal],
@@ -54,13 +59,14 @@ def choose(
 ) -> tuple[Outcome, ...]:
     """Return the outcome of each proposal, in order, with all refusals.
 
+    A proposal that allows several victims has one outcome for each.
     `standings` are the newest node scores. The nodes in `troubled` are overloaded or have not fully recovered, and
     cannot be destinations.
     """
     proposed = frozenset(candidate.pod.uid for proposal in proposals for candidate in proposal.candidates)
     forecast = forecast_cluster(replace(context, proposed=proposed), standings, troubled)
-    stops: dict[tuple[Scope, object], Refusal] = {}
-    outcomes = tuple(_choose_victim(proposal, forecast, stops) for proposal in proposals)
+    stops: _Stops = {}
+    outcomes = tuple(outcome for proposal in proposals for outcome in _choose_victims(proposal, forecast, stops))
     if not context.observing:
         return outcomes
     # Other schedulers' pods come second, so that they never hide what enforcing would really evict.
@@ -87,19 +93,38 @@ def recheck(
     counted = tuple(each for each in context.victims if chosen.hypothetical or not each.candidate.hypothetical)
     context = replace(context, hypothetical=chosen.hypothetical, victims=counted)
     refusal = first_refusal(candidate, context)
-    if refusal is not None or (context.policy.eviction.destination == "off" and not candidate.surge):
+    if refusal is not None or candidate.action is not Action.MOVE:
         return refusal
+    forecast = forecast_cluster(context, standings, troubled)
+    return check_needed(candidate, forecast) or _recheck_destination(replace(victim, candidate=candidate), forecast)
+
+
+def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
+    candidate, context = victim.candidate, forecast.context
+    if context.policy.eviction.destination == "off" and not candidate.surge:
+        return None
+    if victim.destination is None and _waits_for_new_node(candidate, context):
+        return None
     if victim.destination is None or victim.destination not in context.cluster.nodes:
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
-    found = search_destinations(candidate, forecast_cluster(context, standings, troubled), only=victim.destination)
-    if found.ranked and found.preempts_up_to is not None and PREEMPTS not in chosen.evidence:
+    found = search_destinations(candidate, forecast, only=victim.destination)
+    if found.ranked and found.preempts_up_to is not None and PREEMPTS not in candidate.evidence:
         return Refusal(NO_DESTINATION, f"{victim.destination} no longer has enough free capacity")
     return found.refusal()
 
 
-def _choose_victim(
-    proposal: Proposal, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
-) -> Outcome:
+def _choose_victims(proposal: Proposal, forecast: ClusterForecast, stops: _Stops) -> Iterator[Outcome]:
+    """Yield an outcome for each victim of a proposal, or a single outcome if it has none."""
+    for _ in range(proposal.max_victims):
+        outcome = _choose_victim(proposal, forecast, stops)
+        yield outcome
+        if outcome.victim is None:
+            return
+        checked = {outcome.victim.candidate.pod.uid, *(each.pod.uid for each, _ in outcome.refused)}
+        proposal = replace(proposal, candidates=tuple(one for one in proposal.candidates if one.pod.uid not in checked))
+
+
+def _choose_victim(proposal: Proposal, forecast: ClusterForecast, stops: _Stops) -> Outcome:
     """Choose the first candidate of a proposal that passes every check, and add it to the forecast.
 
     There is no victim if the rule that made the proposal has already attached a refusal to it.
@@ -116,6 +141,8 @@ def _choose_victim(
     refused: list[tuple[Candidate, Refusal]] = []
     too_small: Refusal | None = None  # candidates come largest first, so it holds for all later ones
     for candidate in proposal.candidates:
+        if check_needed(candidate, forecast) is not None:
+            continue  # not reported: nothing is wrong with this pod any more
         answer = check(candidate)
         if isinstance(answer, Victim) and proposal.overload is not None:
             answer = too_small or check_relief(
@@ -130,11 +157,9 @@ def _choose_victim(
     return Outcome(proposal=proposal, refused=tuple(refused))
 
 
-def _with_other_schedulers(
-    outcome: Outcome, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
-) -> Outcome:
+def _with_other_schedulers(outcome: Outcome, forecast: ClusterForecast, stops: _Stops) -> Outcome:
     """If a proposal has no victim, retry the candidates that are out of scope only because of their scheduler."""
-    if outcome.victim is not None:
+    if outcome.victim is not None or forecast.context.policy.serves_every_scheduler(outcome.proposal.rule):
         return outcome
     scope = PodScope.of(forecast.context.policy.scope, forecast.context.own_namespace, forecast.context.cluster)
     mark = ONLY_IF + " or ".join(scope.scope.scheduler_names)
@@ -148,9 +173,7 @@ def _with_other_schedulers(
     return replace(outcome, victim=again.victim, refused=(*kept, *again.refused))
 
 
-def _check_candidate(
-    candidate: Candidate, forecast: ClusterForecast, stops: dict[tuple[Scope, object], Refusal]
-) -> Victim | Refusal:
+def _check_candidate(candidate: Candidate, forecast: ClusterForecast, stops: _Stops) -> Victim | Refusal:
     """Return the candidate as a victim, or the first reason to refuse it.
 
     Refusals that apply to a whole workload, node, namespace or cluster are cached in `stops`.
@@ -161,7 +184,7 @@ def _check_candidate(
         return stopped
     answer = (
         _surge_or_evict(candidate, forecast)
-        if context.policy.eviction.surge.enabled
+        if context.policy.eviction.surge.enabled and candidate.action is Action.MOVE
         else _check_move(candidate, forecast)
     )
     if isinstance(answer, Refusal) and answer.scope is not Scope.POD:
@@ -196,8 +219,13 @@ def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Ref
 
 
 def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    if candidate.action is not Action.MOVE:
+        return Victim(candidate=candidate, destination=None)
     found = search_destinations(candidate, forecast)
     refusal = found.refusal()
+    if refusal is not None and refusal.rail == NO_DESTINATION and _waits_for_new_node(candidate, forecast.context):
+        reason = f"{candidate.reason}; no node fits, so its replacement will wait for a new one"
+        return Victim(candidate=replace(candidate, reason=reason), destination=None)
     if refusal is not None and (candidate.surge or forecast.context.policy.eviction.destination == "required"):
         return refusal
     ranked = promising_destinations(candidate, forecast.context, found.ranked)
@@ -215,13 +243,21 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     )
 
 
-def _scopes(candidate: Candidate, context: EvictionContext) -> tuple[tuple[Scope, object], ...]:
+def _waits_for_new_node(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether the candidate's rule evicts pods that fit on no other node."""
+    settings = context.policy.rules.get(candidate.rule)
+    return settings is not None and settings.without_destination and not candidate.surge
+
+
+def _scopes(candidate: Candidate, context: EvictionContext) -> tuple[_StopKey, ...]:
     """Return the keys of cached refusals that apply to a candidate: its cluster, namespace, node and workload."""
+    # A rule's own limits, and the rails of one kind of action, say nothing about other candidates.
+    kind = candidate.rule if candidate.rule in context.policy.rules else None, candidate.action
     return (
-        (Scope.CLUSTER, None),
-        (Scope.NAMESPACE, candidate.pod.namespace),
-        (Scope.NODE, candidate.node),
-        (Scope.WORKLOAD, context.ref(candidate)),
+        (Scope.CLUSTER, None, kind),
+        (Scope.NAMESPACE, candidate.pod.namespace, kind),
+        (Scope.NODE, candidate.node, kind),
+        (Scope.WORKLOAD, context.ref(candidate), kind),
     )
 
 

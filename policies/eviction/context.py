@@ -4,6 +4,7 @@ from collections.abc import Callable, Container, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse
 
+from policies.enrolment import next_scheduler
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
 from policies.scoring.expected_use import ExpectedUse
@@ -72,6 +73,11 @@ class EvictionContext:
     def ref(self, candidate: Candidate) -> WorkloadRef | None:
         """Return a reference to the candidate's workload, or None for a bare pod or an unknown workload."""
         return candidate.workload or self.cluster.workload_of.get(candidate.pod.uid)
+
+    def is_steered(self, pod: Pod) -> bool:
+        """Return whether a live extender would steer the pod's replacement."""
+        scheduler = next_scheduler(pod, self.cluster)
+        return scheduler in self.policy.scope.scheduler_names and scheduler in (self.controls.schedulers or ())
 
     def workload(self, candidate: Candidate) -> Workload | None:
         """Return the candidate's workload, or None if it is not in the snapshot."""

@@ -4,7 +4,7 @@ The move must also give a net gain, meaning that the busier of the two nodes end
 
 The search excludes the source node, nodes that are overloaded or not fully measured, and nodes that the workload was
 just evicted from. The rest are ranked by remaining headroom. Capacity that this cycle's victims would free is not
-counted. A rule with a `PlacementGain` uses that test instead of the net gain, and may use nodes that are not measured.
+counted. A rule with a gain of its own uses that test instead of the net gain, and may use nodes that are not measured.
 """
 
 from collections import Counter
@@ -17,6 +17,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.gains import ForecastGain
 from policies.eviction.placeholders import find_placeholders
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rules import buoyancy
@@ -31,7 +32,7 @@ from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_eff
 from policies.scoring.node_scores import Standings
 from policies.scoring.resource_scores import Anchors, amount, below, capacity
 from policies.values.cluster import newly_ready
-from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
+from policies.values.evictions import Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.signals import Confidence, Floats, NodeStanding
@@ -87,6 +88,20 @@ class ClusterForecast:
             measured = table.full & ~np.isnan(table.filter_buoyancy)
             return self.occupancy.rows.named(compress(table.nodes, measured.tolist()))
         return self.occupancy.rows.named(self.measured)
+
+    @cached_property
+    def departing(self) -> frozenset[str]:
+        """The UIDs of the pods whose eviction or surge is in flight. While observing, also those already observed."""
+        context = self.context
+        return frozenset(
+            record.pod_uid
+            for record in context.records
+            if is_in_flight(record, context) or (record.state is RecordState.OBSERVED and context.counts(record))
+        )
+
+    def stays(self, pod: Pod) -> bool:
+        """Return whether a pod will still be on its node after the moves that are chosen or in flight."""
+        return self.occupancy.stays(pod) and pod.detached is None and pod.uid not in self.departing
 
     def standing_of(self, node: str) -> NodeStanding | None:
         """Return the scores of a measured node, or None for any other node."""
@@ -330,13 +345,17 @@ def _search(
         can_take.open = beside.open
         can_take.reasons.update({f"{why} while the old pod runs": count for why, count in beside.reasons.items()})
     useful = RemainingNodes.over(can_take.open)
+    gains = None
+    if isinstance(gain := candidate.gain, ForecastGain) and useful.open.any():
+        gains = np.asarray(gain.by_node(candidate, forecast, useful.open.copy()), np.float64)
+        useful.close(~(gains > 0), gain.otherwise)
     for closure in _unfit(candidate, forecast):
         useful.close(closure.rows, closure.reason)
     measured, headroom = useful.open & forecast.whole, np.full(len(rows.nodes), np.nan)
     if measured.any():
         headroom = _reject_unhelpful(candidate, forecast, useful)
     return DestinationSearch(
-        ranked=_ranked(useful.open, headroom, forecast),
+        ranked=_ranked(useful.open, headroom, forecast, gains=gains),
         closed=can_take.reasons,
         useless=useful.reasons,
         afterwards=_ranked(measured & ~useful.open, headroom, forecast, most=_NAMED),
@@ -346,11 +365,11 @@ def _search(
 def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     """Yield the nodes that cannot be destinations regardless of the pod's load."""
     rows, context = forecast.occupancy.rows, forecast.context
-    if (gain := candidate.gain) is not None:
+    if isinstance(gain := candidate.gain, PlacementGain):
         yield RejectedNodes(gain.otherwise, ~rows.where(lambda node: gain.holds(candidate.pod, node)))
-    elif forecast.standing_of(candidate.node) is None:
+    elif gain is None and forecast.standing_of(candidate.node) is None:
         yield RejectedNodes("source not fully measured", rows.where(lambda _node: True))
-    else:
+    elif gain is None:
         yield RejectedNodes("not fully measured", ~forecast.whole)
     yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
     yield RejectedNodes("in trouble", rows.named(forecast.troubled))
@@ -401,11 +420,13 @@ def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForec
 
 
 def _ranked(
-    mask: Mask, headroom: Floats, forecast: ClusterForecast, *, most: int | None = None
+    mask: Mask, headroom: Floats, forecast: ClusterForecast, *, most: int | None = None, gains: Floats | None = None
 ) -> tuple[Destination, ...]:
-    """Return the destinations, most headroom first. Ties are broken by node name."""
+    """Return the destinations, highest gain first, then most headroom. Ties are broken by node name."""
     rows = np.flatnonzero(mask)
     order = rows[np.argsort(-headroom[rows], kind="stable")]
+    if gains is not None:
+        order = order[np.argsort(-gains[order], kind="stable")]
     nodes = forecast.occupancy.rows.nodes
     return tuple(Destination(nodes[row].name, float(headroom[row])) for row in order[:most].tolist())
 

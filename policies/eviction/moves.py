@@ -10,10 +10,10 @@ from typing import Any, Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import cluster as cluster_rails
-from policies.eviction.rails import failed_starts, history, limits, resting
+from policies.eviction.rails import failed_starts, history, limits, resting, window
 from policies.eviction.rails import surge as surge_rails
 from policies.eviction.rails import workload as workload_rails
-from policies.eviction.rails.order import RAILS
+from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import VETOES, check_vetoes
 from policies.eviction.replacement_health import CLOCKS_APART
 from policies.eviction.surge import why_opted_out, why_unavailable
@@ -43,6 +43,7 @@ _ONLY_AT_START: Final = frozenset(
         resting.RESTING,
         failed_starts.FAILED_REPLACEMENT,
         limits.PER_CYCLE,
+        window.WINDOW,
     }
 )
 EVICTION_API: Final = "eviction-api"
@@ -157,7 +158,7 @@ def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | No
     if pod is None or pod.detached is None:
         return Refusal(cluster_rails.READABLE, f"the cluster does not show {candidate.pod} as detached")
     candidate = replace(candidate, pod=pod, surge=False, needs_extender=False)
-    refusals = (rail.check(candidate, context) for rail in RAILS if rail.name not in _ONLY_AT_START)
+    refusals = (rail.check(candidate, context) for rail in rails_for(candidate) if rail.name not in _ONLY_AT_START)
     vetoes = (
         Refusal(VETOES, f"PDB {pdb} never allows an eviction") for pdb in context.view.pdbs_of(pod) if pdb.never_allows
     )

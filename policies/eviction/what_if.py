@@ -18,11 +18,11 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, check_failed_replacement
 from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import evictions_in_window
-from policies.eviction.rails.order import RAILS
+from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
-from policies.eviction.rules.registry import RULES, RuleInput
+from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.model.fields import duration_text
 from policies.model.scratch import MountMatch
@@ -72,8 +72,8 @@ class EvictionCase:
     @cached_property
     def proposals(self) -> tuple[Proposal, ...]:
         """The proposals of all rules."""
-        given = RuleInput(self.context.cluster, self.context.policy, self.analysis)
-        return tuple(proposal for rule in RULES for proposal in rule.proposals(given))
+        given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
+        return tuple(proposal for rule in rules_for(given.policy) for proposal in rule.proposals(given))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -136,7 +136,9 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
     enabled, why = context.policy.eviction.surge.enabled, _why_no_surge(candidate, context)
     candidate = replace(candidate, surge=why is None)
-    refusals = filter(None, (rail.check(candidate, context) for rail in RAILS if rail.name not in skipped))
+    refusals = filter(
+        None, (rail.check(candidate, context) for rail in rails_for(candidate) if rail.name not in skipped)
+    )
     return (explain_no_surge(refusal, why) if enabled and why else refusal for refusal in refusals)
 
 

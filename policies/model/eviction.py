@@ -43,6 +43,18 @@ class Limit(Section):
     window: Seconds = Field(
         gt=0, description="The rolling window, measured by the API server's clock.", examples=["10m"]
     )
+    or_share: Share | None = Field(
+        default=None,
+        description="Raises `max` to this share, rounded down, of the workload's replicas or of the pods in the "
+        "namespace, node or cluster. Default none.",
+    )
+
+    def for_size(self, pods: int) -> "Limit":
+        """Return the limit as a plain `max`, for a workload, namespace, node or cluster with this many pods."""
+        if self.or_share is None or not self.max:
+            return self
+        allowed = max(self.max, int(self.or_share * pods + 1e-9))  # 29% of 100 is 28.999…
+        return self.model_copy(update={"max": allowed, "or_share": None})
 
 
 def duplicate_limits(limits: Sequence[Limit]) -> Iterator[Remark]:

@@ -31,6 +31,8 @@ from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warn
 from policies.model.merging import PRESET, MergedPolicy
 from policies.model.policy import Policy
 from policies.model.presets import preset_text
+from policies.model.rules.base import RuleSettings
+from policies.model.rules.catalog import settings_class
 from policies.values.formatting import format_count
 
 _EXPECTED_TYPES: Final[Mapping[str, str]] = {
@@ -77,17 +79,22 @@ def fields_by_yaml_key(section: type[Section]) -> dict[str, FieldInfo]:
     return {field.alias or name: field for name, field in section.model_fields.items()}
 
 
-def section_at(at: Location, root: type[Section] = Policy) -> type[Section] | None:
-    """Return the section class at a location, or None if the location is not a section."""
+def section_at(at: Location, root: type[Section] = Policy, *, data: object = None) -> type[Section] | None:
+    """Return the section class at a location, or None if the location is not a section.
+
+    `data` is the document, in which a rule's `type` is looked up.
+    """
     kind: Any = root
-    for part in at:
+    for end, part in enumerate(at, 1):
         kind = _bare(_inner(kind, part))
+        if kind is RuleSettings:
+            kind = settings_class(part, value_at(data, at[:end]))
     return kind if isinstance(kind, type) and issubclass(kind, Section) else None
 
 
-def field_at(at: Location, root: type[Section] = Policy) -> FieldInfo | None:
+def field_at(at: Location, root: type[Section] = Policy, *, data: object = None) -> FieldInfo | None:
     """Return the field at a location, or None for an unknown location or an item of a list or mapping."""
-    section = section_at(at[:-1], root) if at else None
+    section = section_at(at[:-1], root, data=data) if at else None
     return fields_by_yaml_key(section).get(str(at[-1])) if section is not None else None
 
 
@@ -113,12 +120,14 @@ def _bare(kind: Any) -> Any:  # noqa: ANN401  # types as typing gives them
     return kind
 
 
-def describe_validation_error(error: ErrorDetails, *, written: object, root: type[Section] = Policy) -> str:
+def describe_validation_error(
+    error: ErrorDetails, *, written: object, root: type[Section] = Policy, data: object = None
+) -> str:
     """Describe a pydantic error for an operator; `written` is the value in the YAML text."""
     kind, context = error["type"], error.get("ctx", {})
     match kind:
         case "extra_forbidden":
-            return _unknown_key(tuple(error["loc"]), root)
+            return _unknown_key(tuple(error["loc"]), root, data)
         case "missing":
             return "required field is missing"
         case "conflict":
@@ -150,16 +159,16 @@ def _seen(value: object) -> str:
     return f"{shown(value)} ({word})" if word else shown(value)
 
 
-def _unknown_key(at: Location, root: type[Section]) -> str:
-    known = _keys_at(at[:-1], root)
+def _unknown_key(at: Location, root: type[Section], data: object) -> str:
+    known = _keys_at(at[:-1], root, data)
     near = _nearest(str(at[-1]), known)
     hint = f"did you mean {near}? " if near else ""
     return f"unknown key; {hint}valid keys: {', '.join(known)}"
 
 
-def _keys_at(at: Location, root: type[Section] = Policy) -> list[str]:
+def _keys_at(at: Location, root: type[Section] = Policy, data: object = None) -> list[str]:
     """Return the keys that the section at a location may have, or none if there is no section."""
-    section = section_at(at, root)
+    section = section_at(at, root, data=data)
     keys = list(fields_by_yaml_key(section)) if section is not None else []
     return [*keys, PRESET] if section is Policy else keys
 
@@ -268,7 +277,7 @@ def _validated(document: YamlDocument, root: type[_Root]) -> tuple[_Root | None,
 
 def _problem(error: ErrorDetails, document: YamlDocument, root: type[Section]) -> PolicyProblem:
     at = _place(error)
-    message = describe_validation_error(error, written=value_at(document.data, at), root=root)
+    message = describe_validation_error(error, written=value_at(document.data, at), root=root, data=document.data)
     return document.problem(at, message, about=_causes(error))
 
 
@@ -324,7 +333,7 @@ class _RepairedCopy:
         if not at or at in self._places:
             return
         self._places.add(at)
-        above, field = value_at(self.data, at[:-1]), field_at(at, self._root)  # None: already removed
+        above, field = value_at(self.data, at[:-1]), field_at(at, self._root, data=self.data)  # None: removed
         if isinstance(above, list):
             self._mend_item(above, at)
         elif isinstance(above, dict) and field is not None and field.examples:
@@ -333,7 +342,7 @@ class _RepairedCopy:
             above.pop(str(at[-1]), None)
 
     def _mend_item(self, items: list[Any], at: Location) -> None:
-        if section_at(at, self._root) is not None:
+        if section_at(at, self._root, data=self.data) is not None:
             items[int(at[-1])] = {}  # the next pass fills in its required fields
         else:
             self.mend(at[:-1])
@@ -365,6 +374,12 @@ def content_hash(policy: Policy) -> str:
         field = type(values).model_fields[name]
         if getattr(values, name) == field.default:
             del settings[section][field.alias]
+    settings["rules"] = {
+        name: one.model_dump(mode="json", by_alias=True, exclude_defaults=True) | {"type": one.type}
+        for name, one in policy.rules.items()
+    }
+    if not policy.rules:
+        del settings["rules"]
     if not policy.scheduler.profiles:
         del settings["scheduler"]["profiles"]
     if not policy.scope.exclude_nodes:

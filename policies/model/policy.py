@@ -15,6 +15,7 @@ from policies.model.eviction import Eviction, Steering
 from policies.model.fields import Location, Remark, Section, duration_text, seconds
 from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
+from policies.model.rules.catalog import Rules, name_conflicts
 from policies.model.scope import Scheduler, Scope
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, window_text
 from policies.model.slos import Slo, samples_wanted
@@ -51,6 +52,11 @@ class Policy(Section):
         description="Objectives whose sustained breach makes a pod a candidate. Default none; buoyancy needs no SLO.",
     )
     buoyancy: Buoyancy = Field(default_factory=Buoyancy, description="Thresholds for placing and descheduling.")
+    rules: Rules = Field(
+        default_factory=dict,
+        description="The rules that propose evictions, by name. Default: only `soft-slo` and `buoyancy`, "
+        "which run unless disabled here.",
+    )
     eviction: Eviction = Field(default_factory=Eviction, description="Safeguards for every eviction.")
     steering: Steering = Field(
         default_factory=Steering, description="Keeps replacement pods off the node they were evicted from."
@@ -76,8 +82,14 @@ class Policy(Section):
         """Whether plans are executed, which needs `enforce` in both `eviction.mode` and `plan.mode`."""
         return self.eviction.mode == self.plan.mode == "enforce"
 
+    def serves_every_scheduler(self, rule: str) -> bool:
+        """Return whether the named rule needs no extender, so that `scope.schedulerNames` does not restrict it."""
+        settings = self.rules.get(rule)
+        return settings is not None and not settings.needs_steering
+
     def conflicts(self) -> Iterator[Remark]:
-        """Reject duplicate SLO names, SLOs that cannot be measured, and ranges too long for Prometheus."""
+        """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""
+        yield from name_conflicts(self.rules)
         seen: dict[str, int] = {}
         for index, slo in enumerate(self.slos):
             first = seen.setdefault(slo.name, index)

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Final
+from typing import Final, Protocol
 
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.pods import Pod
@@ -41,6 +41,23 @@ class Refusal:
         return f"{self.rail}: {self.message}"
 
 
+class Action(StrEnum):
+    """What a rule wants an eviction to achieve. It selects the rails."""
+
+    MOVE = "move"  # the replacement runs on a better node
+    RESTART = "restart"  # the replacement runs on any node, the same one included
+    CLEAN_UP = "clean-up"  # a pod that has ended is removed, and nothing replaces it
+
+
+class Gain(Protocol):
+    """A rule's own test of destinations: a `PlacementGain` or a `ForecastGain`."""
+
+    @property
+    def otherwise(self) -> str:
+        """The reason reported for nodes that fail the test."""
+        ...
+
+
 @dataclass(frozen=True, slots=True)
 class PlacementGain:
     """A test of whether another node would suit a pod better, for rules that use no signals.
@@ -54,7 +71,7 @@ class PlacementGain:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Candidate:
-    """A running pod that a rule proposes to move.
+    """A bound pod that a rule proposes to evict.
 
     `rule` is the rule's name (`soft-slo`, `buoyancy`). `reason` is one sentence with the deciding numbers, and
     `evidence` holds those numbers by name. `scores` holds the pod's usage of each measured additive resource, relative
@@ -74,8 +91,9 @@ class Candidate:
     evidence: Mapping[str, float] = field(default_factory=dict)
     scores: Mapping[str, float] = field(default_factory=dict)
     hypothetical: bool = False
-    gain: PlacementGain | None = None  # the rule's gain; None means measured headroom
+    gain: Gain | None = None  # the rule's gain; None means measured headroom
     needs_extender: bool = True
+    action: Action = Action.MOVE
     surge: bool = False
     replacement: str | None = None
 
@@ -120,7 +138,7 @@ class Proposal:
     The first pod to pass every rail becomes the victim. `trouble` names the problem: a node's most contended resource,
     or a workload's SLO. `refusal` is set if the rule itself found that no eviction would help. Such a refusal is
     reported on `node` or `workload`, both of which are None for a bare pod. `overload` is set if the victim must remove
-    a minimum amount of load.
+    a minimum amount of load. If `max_victims` is above 1, later candidates are checked too.
     """
 
     rule: str
@@ -130,6 +148,7 @@ class Proposal:
     candidates: tuple[Candidate, ...] = ()
     refusal: Refusal | None = None
     overload: Overload | None = None
+    max_victims: int = 1
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,5 +1,7 @@
 """Rails that enforce a budget: victims per node, rolling limits and PodDisruptionBudgets."""
 
+from collections import Counter
+from collections.abc import Iterator
 from itertools import takewhile
 from typing import Final
 
@@ -9,6 +11,7 @@ from policies.model.eviction import Limit
 from policies.values.cluster import Pdb
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
+from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 
 PER_CYCLE: Final = "victims-per-node"
@@ -25,11 +28,13 @@ def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal |
     return Refusal(PER_CYCLE, message, Scope.NODE)
 
 
-def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionContext) -> list[float]:
+def evictions_in_window(
+    candidate: Candidate, limit: Limit, context: EvictionContext, *, rule: str | None = None
+) -> list[float]:
     """Return the times of the evictions within a limit's window and scope, oldest first.
 
     This includes every record that `EvictionContext.counts` accepts, whichever process wrote it. Victims of this cycle
-    that have no record yet count as evicted now.
+    that have no record yet count as evicted now. If `rule` is given, only that rule's evictions count.
     """
     records = _records(candidate, limit.scope, context)
     if not records and not context.victims:
@@ -37,8 +42,9 @@ def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionCon
     key = limit_key_of(candidate, limit, context)
     begin = context.now - limit.window
     recent = takewhile(lambda record: record.at > begin, reversed(records))
-    at = limit_usage(limit, filter(context.uses_limits, recent), now=context.now).get(key, [])
-    chosen = (victim.candidate for victim in context.unrecorded_victims())
+    counted = (record for record in recent if context.uses_limits(record) and rule in {None, record.rule})
+    at = limit_usage(limit, counted, now=context.now).get(key, [])
+    chosen = (victim.candidate for victim in context.unrecorded_victims() if rule in {None, victim.candidate.rule})
     at += [context.now for other in chosen if limit_key_of(other, limit, context) == key]
     return sorted(at)
 
@@ -46,6 +52,30 @@ def evictions_in_window(candidate: Candidate, limit: Limit, context: EvictionCon
 def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -> LimitKey:
     """Return the key under which a limit counts a candidate's eviction."""
     return limit_key(limit, workload=context.ref(candidate), namespace=candidate.pod.namespace, node=candidate.node)
+
+
+def sized_limit(limit: Limit, candidate: Candidate, context: EvictionContext) -> Limit:
+    """Return a limit with its `orShare` turned into a `max` for the candidate's workload, namespace or node."""
+    if limit.or_share is None:
+        return limit
+    if limit.scope == "workload":
+        workload = context.workload(candidate)
+        return limit.for_size(0 if workload is None else workload.wanted or 0)
+    return limit.for_size(count_pods(limit, context.view)[limit_key_of(candidate, limit, context)])
+
+
+def count_pods(limit: Limit, view: ClusterIndex) -> Counter[LimitKey]:
+    """Count the live, bound pods under each key of a limit."""
+
+    def count() -> Counter[LimitKey]:
+        refs = view.cluster.workload_of
+        return Counter(
+            limit_key(limit, workload=refs.get(pod.uid), namespace=pod.namespace, node=pod.node)
+            for pod in view.cluster.pods.values()
+            if pod.node is not None and not pod.ended
+        )
+
+    return view.memo((count_pods, limit.scope), count)
 
 
 def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tuple[EvictionRecord, ...]:
@@ -68,23 +98,33 @@ _WIDTH: Final = {"cluster": 0, "namespace": 1, "node": 2, "workload": 3}
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
+    A rule's own `limits` count only that rule's evictions.
     All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
     Evictions with an unknown outcome count; observed ones count only while observing.
     The refusal names the exhausted limit and when it allows the next eviction.
     """
-    widest_first = sorted(context.policy.eviction.limits, key=lambda limit: _WIDTH[limit.scope])
-    for limit in widest_first:
-        refusal = _check_limit(limit, candidate, context)
+    for limit, rule in sorted(limits_for(candidate, context), key=lambda pair: _WIDTH[pair[0].scope]):
+        refusal = _check_limit(limit, candidate, context, rule=rule)
         if refusal is not None:
             return refusal
     return None
 
 
-def _check_limit(limit: Limit, candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    used = evictions_in_window(candidate, limit, context)
+def limits_for(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[Limit, str | None]]:
+    """Yield each limit on a candidate as a plain `max`, with the rule that it belongs to, if any."""
+    for limit in context.policy.eviction.limits:
+        yield sized_limit(limit, candidate, context), None
+    settings = context.policy.rules.get(candidate.rule)
+    for limit in () if settings is None else settings.limits:
+        yield sized_limit(limit, candidate, context), candidate.rule
+
+
+def _check_limit(limit: Limit, candidate: Candidate, context: EvictionContext, *, rule: str | None) -> Refusal | None:
+    used = evictions_in_window(candidate, limit, context, rule=rule)
     if len(used) < limit.max:
         return None
-    window = f"{limit.max} per {format_duration(limit.window)} in {context.section}.limits"
+    section = context.section if rule is None else f"rules.{rule}"
+    window = f"{limit.max} per {format_duration(limit.window)} in {section}.limits"
     frees = frees_at(limit, used)
     if frees is None:
         return Refusal(LIMITS, f"{limit.scope} limit of {window}: no evictions allowed", Scope(limit.scope))

@@ -99,6 +99,7 @@ from policies.eviction.rails.surge import (
     check_no_surge,
 )
 from policies.eviction.rails.template import TEMPLATE, check_template
+from policies.eviction.rails.window import WINDOW, check_window
 from policies.eviction.rails.workload import (
     MIN_AGE,
     READY_FLOOR,
@@ -115,7 +116,7 @@ from policies.eviction.rails.workload import (
 )
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Candidate, Refusal
+from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.formatting import format_duration
 
 
@@ -190,15 +191,31 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(JUST_MOVED, check_just_moved),
     _rail(RESTING, check_resting),
     # Budgets.
+    _rail(WINDOW, check_window),
     _rail(PER_CYCLE, check_per_cycle),
     _rail(LIMITS, check_limits),
     _rail(PDB, check_pdb),
 )
 
+# The rails that do not apply to each kind of action. A new rail applies to all of them.
+WAIVED: Final[Mapping[Action, frozenset[str]]] = {
+    Action.MOVE: frozenset(),
+    Action.RESTART: frozenset({PENDING}),
+    Action.CLEAN_UP: frozenset({PENDING, COMPLETED}),
+}
+_RAILS_BY_ACTION: Final = {
+    action: tuple(rail for rail in RAILS if rail.name not in waived) for action, waived in WAIVED.items()
+}
+
+
+def rails_for(candidate: Candidate) -> tuple[Rail, ...]:
+    """Return the rails that apply to a candidate's kind of action, in order."""
+    return _RAILS_BY_ACTION[candidate.action]
+
 
 def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Return the refusal of the first rail that protects the candidate, or None if no rail does."""
-    for rail in RAILS:
+    for rail in rails_for(candidate):
         if (refusal := rail.check(candidate, context)) is not None:
             return refusal
     return None

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope
 from policies.values import pods
 from policies.values.evictions import Candidate, Refusal, Scope
@@ -78,19 +79,22 @@ SCOPE: Final = "scope"
 
 
 def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Pods outside the policy's `scope` (namespace, labels, scheduler name) are left alone.
+    """Pods outside the policy's `scope` (namespace, labels, scheduler name) or their rule's `scope` are left alone.
 
-    Nothing would keep another scheduler's replacement off the node it left. With `scope.enrolment`, the replacement's
+    The scheduler matters only for plans and rules that need the extender. With `scope.enrolment`, the replacement's
     scheduler counts, as long as admission is known to work.
 
     With `eviction.mode: observe`, another scheduler's pod is still evaluated if no pod in scope would be evicted for
     the same problem; its reason begins with "only if placed by". These observations do not count against the limits of
     pods in scope, steer nothing and trigger no plan.
     """
+    settings = context.policy.rules.get(candidate.rule)
+    if settings and (field := CompiledRuleScope.of(settings.scope, context.view).excluded_by(candidate.pod)):
+        return Refusal(SCOPE, f"{candidate.pod}: out of scope (rules.{candidate.rule}.scope.{field})")
     scope = PodScope.of(context.policy.scope, context.own_namespace, context.cluster)
     if context.observing and context.hypothetical and scope.only_scheduler_differs(candidate.pod):
         return None
-    why = scope.explained(candidate.pod)
+    why = scope.explained(candidate.pod, any_scheduler=context.policy.serves_every_scheduler(candidate.rule))
     return None if why is None else Refusal(SCOPE, f"{candidate.pod}: {why}")
 
 

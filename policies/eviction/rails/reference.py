@@ -27,6 +27,7 @@ A candidate also needs a destination, and is checked again on fresh state just b
 destination, changed requests, or `eviction.coolDown.max` to pass |
 | `bystander` | evicting the pod, even with others evictable within an hour, would remove less than \
 `eviction.minRelief` of the excess load; the message names the pods that cause it |
+| `resolved` | other moves already solve the problem |
 | `gone` | the pod no longer exists |
 """
 _PLANS: Final = """\

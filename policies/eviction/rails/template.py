@@ -24,9 +24,10 @@ def check_template(candidate: Candidate, context: EvictionContext) -> Refusal | 
         return None
     enrolled = scheduler_by_enrolment(pod, context.cluster) is not None  # then the rail `scope` judges the scheduler
     scheduler, why = pod.scheduler_name if enrolled else replacement_scheduler(pod, template), None
+    steered = not context.policy.serves_every_scheduler(candidate.rule)
     if template.node is not None:
         why = f"sets nodeName, so the replacement can only run on {template.node}"
-    elif scheduler != pod.scheduler_name and scheduler not in scope.scheduler_names:
+    elif steered and scheduler != pod.scheduler_name and scheduler not in scope.scheduler_names:
         why = f"names the scheduler {scheduler}, which is not in scope.schedulerNames"
     elif template.labels != pod.labels and _leaves_pod_selector(pod, template, context):
         why = "has labels that scope.podSelector does not match"

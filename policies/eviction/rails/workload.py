@@ -109,8 +109,11 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     """An eviction must leave `eviction.minReadyReplicas` Ready replicas, excluding terminating pods and victims.
 
     The default of 2 protects single replicas and pairs.
-    A surge always passes, because it does not reduce the number of Ready replicas.
+    A surge always passes, because it does not reduce the number of Ready replicas. Nor does evicting an unready pod,
+    which passes unless it would be moved for load or by a plan.
     """
+    if not candidate.pod.ready and context.policy.serves_every_scheduler(candidate.rule):
+        return None
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
     if left >= floor or candidate.surge:

@@ -10,8 +10,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from pydantic import TypeAdapter
+
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
+from policies.model.rules.catalog import Rules
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster, Node, Pdb, Taint, Workload
 from policies.values.controls import Controls, Pause
@@ -25,6 +28,7 @@ from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.manifests import documents
 from tests.policies.situations import make_candidate, make_policy, make_record, make_situation
 
+_RULES = TypeAdapter(Rules)
 FOLDER = Path(__file__).parents[3] / "cases" / "rails"
 KEYS = frozenset(
     [
@@ -38,6 +42,7 @@ KEYS = frozenset(
         "unread",
         "policy",
         "prometheus",
+        "rules",
         "observing",
         "records",
         "victims",
@@ -126,6 +131,8 @@ def _controls(data: Mapping[str, Any]) -> Controls:
 
 def _policy(given: Mapping[str, Any]) -> Policy:
     policy = make_policy(**_snake(given.get("policy", {})))
+    if "rules" in given:
+        policy = policy.model_copy(update={"rules": _RULES.validate_python(given["rules"])})
     if "prometheus" not in given:
         return policy
     signals = policy.signals.model_copy(update={"prometheus": Prometheus(url=given["prometheus"])})

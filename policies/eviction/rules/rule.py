@@ -1,0 +1,121 @@
+"""What a rule is given, and what it declares."""
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rule_scope import CompiledRuleScope
+from policies.eviction.rules.analysis import SignalAnalysis
+from policies.feasibility.node_filters import ignored_resources
+from policies.feasibility.occupancy import Occupancy
+from policies.model.policy import Policy
+from policies.model.rules.base import RuleSettings
+from policies.scope import PodScope
+from policies.values.cluster import Cluster
+from policies.values.evictions import Action, Candidate, Gain, Proposal
+from policies.values.pods import Pod
+
+
+@dataclass(frozen=True, slots=True)
+class RuleInput:
+    """The input to an eviction rule.
+
+    `analysis` is None if there is no signal history. Even when it is present, individual values may be missing.
+    `shared` is the cycle's context, whose indexes all rules and rails share. `settings` are those of the running rule.
+    """
+
+    cluster: Cluster
+    policy: Policy
+    analysis: SignalAnalysis | None
+    shared: EvictionContext | None = field(default=None, repr=False, compare=False)
+    settings: RuleSettings | None = None
+
+    @property
+    def signals(self) -> SignalAnalysis:
+        """The signal analysis. Only a rule that sets `needs_signals` may rely on it."""
+        if self.analysis is None:
+            raise LookupError("no signals available: a rule that reads them must declare needs_signals")
+        return self.analysis
+
+    @property
+    def context(self) -> EvictionContext:
+        """The cluster and the ledger with their indexes (`context.view`). Without `shared`, the ledger is empty."""
+        context = self.shared or EvictionContext(cluster=self.cluster, policy=self.policy, observing=True)
+        object.__setattr__(self, "shared", context)
+        return context
+
+    @property
+    def occupancy(self) -> Occupancy:
+        """What occupies each node now. All rules share it, so it must not be changed."""
+        view = self.context.view
+        return view.memo(
+            Occupancy, lambda: Occupancy(view, ignored=ignored_resources(self.cluster, self.policy.scheduler))
+        )
+
+    def covers(self, pod: Pod) -> bool:
+        """Return whether a pod is within the running rule's scope.
+
+        A rule that serves every scheduler also skips the pods outside the policy's scope, such as those of DaemonSets.
+        For other rules, the rails report such pods.
+        """
+        settings, context = self.settings, self.context
+        if settings is None:
+            return True
+        if not settings.needs_steering:
+            scope = context.view.memo(
+                (PodScope, id(self.policy.scope)), lambda: PodScope.of(self.policy.scope, context.own_namespace)
+            )
+            if scope.exemption(pod, any_scheduler=True) is not None:
+                return False
+        return CompiledRuleScope.of(settings.scope, context.view).excluded_by(pod) is None
+
+    def candidate(self, pod: Pod, reason: str, *, gain: Gain | None = None, **evidence: float) -> Candidate:
+        """Return a candidate for a bound pod. `gain` takes the place of the rule's own for this pod."""
+        workload = self.cluster.workload_of.get(pod.uid)
+        return Candidate(
+            pod=pod, node=pod.node or "", rule="", reason=reason, workload=workload, evidence=evidence, gain=gain
+        )
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Rule:
+    """An eviction rule, which proposes pods to evict.
+
+    Rails, limits and feasibility checks apply to the candidates of every rule; `action` selects the rails. A rule with
+    `needs_signals` is skipped if there is no signal history. `gain` tests whether a destination is an improvement. If
+    it is None, measured headroom decides, and both the source and the destination must be fully measured.
+
+    `rules_for` sets `name` and `settings` from the policy.
+    """
+
+    name: str = ""
+    propose: Callable[[RuleInput], Iterable[Proposal]]
+    needs_signals: bool = True
+    gain: Gain | None = None
+    action: Action = Action.MOVE
+    settings: RuleSettings | None = None
+
+    def proposals(self, given: RuleInput) -> tuple[Proposal, ...]:
+        """Return the rule's proposals, marked with its name, action and gain, without the pods outside its scope."""
+        if self.needs_signals and given.analysis is None:
+            return ()
+        if self.settings is not None:
+            given = replace(given, shared=given.context, settings=self.settings)
+        return tuple(self._marked(given))
+
+    def _marked(self, given: RuleInput) -> Iterator[Proposal]:
+        for proposal in self.propose(given):
+            candidates = tuple(self.mark(one) for one in proposal.candidates if given.covers(one.pod))
+            if candidates or not proposal.candidates:
+                yield replace(proposal, rule=self.name, candidates=candidates)
+
+    def mark(self, candidate: Candidate) -> Candidate:
+        """Return a candidate with the rule's name, action and gain."""
+        return replace(
+            candidate,
+            rule=self.name,
+            gain=candidate.gain or self.gain,
+            needs_extender=self.needs_signals if self.settings is None else self.settings.needs_steering,
+            # A pod that has ended cannot be restarted.
+            action=Action.CLEAN_UP if self.action is Action.RESTART and candidate.pod.ended else self.action,
+        )

@@ -1,0 +1,75 @@
+"""The settings that every rule has: a scope, limits and time windows."""
+
+from collections.abc import Iterator
+from typing import Annotated, ClassVar
+
+from pydantic import Field, Strict
+
+from policies.model.eviction import Limit, duplicate_limits
+from policies.model.fields import Count, Flag, KindName, Namespace, Remark, Seconds, Section
+from policies.model.rules.windows import TimeWindow
+from policies.model.scope import Selector
+
+
+class RuleNamespaces(Section):
+    """Namespaces, by name."""
+
+    include: tuple[Namespace, ...] = Field(default=(), description="Only these. Default: all.")
+    exclude: tuple[Namespace, ...] = Field(default=(), description="Not these. Default none.")
+
+
+class OwnerKinds(Section):
+    """Kinds of a pod's controller or workload, such as `ReplicaSet` or `Deployment`."""
+
+    include: tuple[KindName, ...] = Field(default=(), description="Only these. Default: all.")
+    exclude: tuple[KindName, ...] = Field(default=(), description="Not these. Default none.")
+
+
+class RuleScope(Section):
+    """Narrows the policy's `scope` for one rule. A pod must match every field."""
+
+    namespaces: RuleNamespaces = Field(default_factory=RuleNamespaces, description="Its namespace.")
+    namespace_selector: Selector = Field(default_factory=Selector, description="Its namespace's labels.")
+    pod_selector: Selector = Field(default_factory=Selector, description="Its labels.")
+    node_selector: Selector = Field(default_factory=Selector, description="Its node's labels.")
+    owner_kinds: OwnerKinds = Field(default_factory=OwnerKinds, description="Its owners.")
+    priority_below: Annotated[int, Strict()] | None = Field(
+        default=None, description="Only lower priorities. Default: all."
+    )
+    min_replicas: Count = Field(default=0, description="Only workloads with this many pods, Ready or not. Default 0.")
+    min_pod_age: Seconds = Field(default=0.0, description="Only pods that started this long ago. Default 0s.")
+    only_with_pdb: Flag = Field(default=False, description="Only pods with a PodDisruptionBudget. Default false.")
+    exclude_storage_classes: tuple[str, ...] = Field(
+        default=(), description="No pods with claims of these classes; `*` means any. Default none."
+    )
+
+
+class RuleSettings(Section):
+    """The settings that every rule has."""
+
+    # True if only the extender can bring the replacement to a better node. Other rules serve every scheduler's pods.
+    needs_steering: ClassVar[bool] = False
+    # True if the type runs even when the policy does not list it. It then cannot be listed under another name.
+    built_in: ClassVar[bool] = False
+
+    type: str = Field(default="", description="Which rule it is. Default: the rule's name.")
+    enabled: Flag = Field(default=True, description="Whether the rule runs. Default true.")
+    scope: RuleScope = Field(default_factory=RuleScope, description="Which pods it may evict.")
+    limits: tuple[Limit, ...] = Field(
+        default=(), description="Limits on this rule's evictions, besides `eviction.limits`. Default none."
+    )
+    windows: tuple[TimeWindow, ...] = Field(default=(), description="When it may evict. Default: always.")
+    without_destination: Flag = Field(
+        default=False,
+        description="Evict a pod that fits no other node, so that an autoscaler adds one. Default false: the "
+        "replacement may stay Pending.",
+    )
+
+    @classmethod
+    def __pydantic_init_subclass__(cls, **kwargs: object) -> None:
+        """Keep the description of `type`, which each subclass declares again."""
+        cls.model_fields["type"].description = RuleSettings.model_fields["type"].description
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Reject duplicate limits."""
+        yield from duplicate_limits(self.limits)
