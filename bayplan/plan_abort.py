@@ -7,7 +7,8 @@ import click
 from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
 from descheduler.plans.store import PlanStore, SlotKeeper
-from policies.values.plans import KEEP_ROOM, Plan
+from policies.plans.purposes.registry import purpose_of
+from policies.values.plans import Plan
 from sources.kube.api import KubeApi, NotFound
 from sources.runtime import SystemClock
 
@@ -29,10 +30,11 @@ def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: 
     """
     with cluster_connection(kubeconfig) as api:
         plan = request_plan_abort(api, namespace, name=name, reason=reason)
+    switch_off = purpose_of(plan.trigger).switch_off
     click.echo(
         f"abort requested: plan {plan.name} ({plan.phase}) will evict no more pods. A new plan may start in 5 min; "
         'to prevent that, set plan.trigger: "off" and plan.relief: false in the policy'
-        + (", and plan.room.maxMoves: 0" if plan.trigger == KEEP_ROOM else "")
+        + (f", and {switch_off}" if switch_off else "")
     )
 
 

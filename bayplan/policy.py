@@ -19,6 +19,7 @@ from policies.model.policy import Policy
 from policies.model.presets import preset_names, preset_text
 from policies.model.reference import default_text, json_schema
 from policies.model.signals import Prometheus
+from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
 from sources.policy_file import read_policy
 
 _LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
@@ -200,12 +201,11 @@ def _value_text(value: object) -> str:
 
 
 def _plans(policy_: Policy) -> str:
-    plan = policy_.plan
-    if not plan.active:
-        return "none"
-    causes = {plan.trigger: plan.trigger != "off", "relief": plan.relief, "keep-room": bool(plan.keep_room)}
-    wanted = ", ".join(cause for cause, asks in causes.items() if asks)
-    return f"{wanted}; {'carried out' if policy_.carries_out_plans else 'shown only'}"
+    by_mode: dict[str, list[str]] = {}
+    for purpose in enabled_purposes(policy_):
+        mode = "carried out" if purpose.is_enforced(policy_) else "shown only"
+        by_mode.setdefault(mode, []).append(policy_.plan.trigger if purpose is PENDING_PODS else purpose.name)
+    return ". ".join(f"{', '.join(names)}; {mode}" for mode, names in by_mode.items()) or "none"
 
 
 def _overview(policy_: Policy) -> Table:

@@ -26,20 +26,23 @@ from sources.runtime import Clock
 class ControlsReader:
     """Reads the `Controls`, such as a pause, from the Leases in Bayplan's namespace.
 
-    `rejection` returns why the newest policy was rejected, if it was.
+    `rejection` returns why the newest policy was rejected, if it was. `schedulers` returns the schedulers that live
+    extender replicas serve, for a caller that tracks the replicas itself, as plans do.
     """
 
     api: KubeApi
     namespace: str
     clock: Clock
     rejection: Callable[[], str | None] = lambda: None
+    schedulers: Callable[[], frozenset[str] | None] | None = None
 
     def read(self, policy: Policy) -> Controls:
         """Return the controls as they are now."""
         controls = read_controls(
             self.api, self.namespace, schedulers=policy.scope.scheduler_names, now=self.clock.now()
         )
-        return replace(controls, rejection=self.rejection())
+        served = controls.schedulers if self.schedulers is None else self.schedulers()
+        return replace(controls, schedulers=served, rejection=self.rejection())
 
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""

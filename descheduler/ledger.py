@@ -16,8 +16,8 @@ from policies.eviction.benefit import unjudged
 from policies.eviction.rails.history import RECORDED
 from policies.eviction.rails.resting import REMEMBER_FOR
 from policies.eviction.replacement_health import LandingTimes, can_judge, has_failed
-from policies.model.plan import DAY
 from policies.model.policy import Policy
+from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
@@ -87,8 +87,7 @@ def retention(policy: Policy) -> float:
     limits = (*eviction.limits, *plans.limits) if policy.plan.active else eviction.limits
     longest = max(eviction.cool_down.max, plans.cool_down.max) if policy.plan.active else eviction.cool_down.max
     windows = [limit.window for limit in limits]
-    if policy.plan.keep_room:
-        windows.append(DAY)
+    windows += [purpose.looks_back for purpose in enabled_purposes(policy)]
     if eviction.rest_after:
         windows.append(REMEMBER_FOR)
     return max(*windows, 2 * longest, policy.steering.avoid_source, eviction.landing_timeout, 0.0)

@@ -145,7 +145,13 @@ class PlanDependencies:
     @property
     def controls(self) -> ControlsReader:
         """A reader for the operator's controls over evictions, such as pausing them."""
-        return ControlsReader(api=self.api, namespace=self.namespace, clock=self.clock, rejection=self.rejection)
+        return ControlsReader(
+            api=self.api,
+            namespace=self.namespace,
+            clock=self.clock,
+            rejection=self.rejection,
+            schedulers=self.replicas.schedulers,
+        )
 
     def mover(self) -> Mover:
         """Return a `Mover` that carries out surges and writes their records on behalf of plans."""

@@ -5,14 +5,16 @@ from dataclasses import dataclass, replace
 from typing import Final, Literal
 
 from descheduler.plans.measurements import LoadMeasurements
-from descheduler.plans.solving import ComputedPlan, PendingExplanation, PlanSolver, SolveInput
+from descheduler.plans.posing import ComputedPlan, SolveInput
+from descheduler.plans.solving import PendingExplanation, PlanSolver
 from descheduler.plans.why_not import explain
 from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
+from policies.plans.purposes.registry import KEPT_ROOM
 from policies.plans.room import KeptRoom, kept_room, moves_left, why_not_quiet
-from policies.values.plans import KEEP_ROOM, Plan
+from policies.values.plans import Plan
 from sources.runtime import Clock
 from sources.snapshots.snapshot import Snapshot
 
@@ -76,8 +78,8 @@ class DryRunner:
         """
         if not self.policy.plan.keep_room:
             return None
-        question = replace(self._question(self.policy), for_room=True, only_if_quiet=False)
-        computed = self._solver.compute(question, replace(_TEMPLATE, trigger=KEEP_ROOM), stop)
+        question = replace(self._question(self.policy), purpose=KEPT_ROOM, only_if_quiet=False)
+        computed = self._solver.compute(question, replace(_TEMPLATE, trigger=KEPT_ROOM.name), stop)
         context, plan = question.context, computed.plan
         now = kept_room(context)
         return RoomDryRun(

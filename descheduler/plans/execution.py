@@ -168,7 +168,9 @@ class PlanExecutor:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster
         context = self._context(cluster, ledger.records)
-        refusal = validation.validate_plan(self._guard.plan, context, resting=self._resting)
+        refusal = validation.validate_plan(
+            self._guard.plan, context, resting=self._resting, purpose=self._guard.purpose
+        )
         if refusal is None:
             return None
         unread = refusal.rail in {validation.UNREADABLE, READABLE}

@@ -26,9 +26,11 @@ from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.rails.workload import ROLLOUT
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, gains, validation
+from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
-from policies.values.plans import KEEP_ROOM, RELIEF, RULE, Plan, PlanEntry
+from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 from sources.kube import api
 from sources.kube.decode_fields import MalformedObject
@@ -41,9 +43,7 @@ _TRANSIENT_PAUSE: Final = 1.0
 _RETRY_FOR: Final = 5.0  # short, because the plan's reservations keep other pods waiting
 _GONE: Final = "gone"
 EVICTION_REFUSED: Final = "eviction-refused"
-_OVERTAKEN: Final = frozenset(
-    {OVERTAKEN, validation.DRIFT, validation.PENDING_FIRST, validation.ROOM_GAIN, end_state.NO_ROOM, end_state.NO_NODE}
-)
+_OVERTAKEN: Final = frozenset({OVERTAKEN, validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE})
 # A controller briefly reports that it is scaling, until it has replaced the previous victim.
 _TRANSIENT_RAILS: Final = frozenset(
     {evicting.LEDGER, READABLE, NO_EXTENDER, PDB, ROLLOUT, NO_SURGE, gains.ABSENT, validation.DOOMED}
@@ -56,7 +56,7 @@ class PlanGuard:
 
     `policy_hash` identifies the policy the plan was made under. `good_until` (monotonic seconds) is when the
     measurements behind the plan become stale. `confirmed_until` returns a later deadline if newer measurements call for
-    the same relief.
+    the same relief. `requested_for` is the purpose of the plan's request, which may know more than its trigger says.
     """
 
     deps: PlanDependencies
@@ -64,6 +64,12 @@ class PlanGuard:
     policy_hash: str
     good_until: float = math.inf
     confirmed_until: Callable[[], float] = lambda: -math.inf
+    requested_for: PlanPurpose | None = None
+
+    @property
+    def purpose(self) -> PlanPurpose:
+        """What the plan is for."""
+        return self.requested_for or purpose_of(self.plan.trigger)
 
     def check_all(self) -> StopReason | None:
         """Run all checks, after renewing the slot and rereading the replicas' Leases and the plan."""
@@ -236,7 +242,7 @@ class GuardedEvictor:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
         refusal = deps.controls.check(candidate, deps.policy().policy)
         if refusal is not None:
-            self.stop_reason = self.guard.check_cached() or StopReason(
+            self.stop_reason = StopReason(
                 word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT_RAILS
             )
         return refusal
@@ -254,7 +260,7 @@ class PlanEvictions:
     it: the surge's record is stored in `detached` under the pod's UID.
     """
 
-    def __init__(
+    def __init__(  # its collaborators
         self,
         deps: PlanDependencies,
         plan: Plan,
@@ -262,7 +268,9 @@ class PlanEvictions:
         *,
         guard: PlanGuard | None,
         overtaken: Callable[[], StopReason | None] = lambda: None,
+        purpose: PlanPurpose | None = None,
     ) -> None:
+        self._purpose = purpose or (purpose_of(plan.trigger) if guard is None else guard.purpose)
         self._deps = deps
         self._plan = plan
         self._loaded = loaded
@@ -278,7 +286,7 @@ class PlanEvictions:
         deps = self._deps
         if pod is None:
             return StopReason(word=_GONE, reason=f"{step} not evicted: it is gone")
-        victim = victim_of(step, pod, rule=rule_of(self._plan))
+        victim = Victim(candidate=self._purpose.candidate(step, pod), destination=step.target)
         guarded = self._guarded = None if self._guard is None else GuardedEvictor(self._guard)
         options = EvictionOptions(
             observing=self._guard is None,
@@ -310,7 +318,8 @@ class PlanEvictions:
         if refusal is not None:
             passing = refusal.rail in _TRANSIENT_RAILS and attempt.record is None
             reason = f"{step} not evicted: {refusal}"
-            return StopReason(word=refusal.rail, reason=reason, passing=passing, overtaken=refusal.rail in _OVERTAKEN)
+            overtaken = refusal.rail in _OVERTAKEN | self._purpose.overtaken_by
+            return StopReason(word=refusal.rail, reason=reason, passing=passing, overtaken=overtaken)
         if answer is not None and answer.kind is AnswerKind.DETACHED and attempt.record is not None:
             self.detached[step.uid] = attempt.record
         elif answer is None or not attempt.happened:
@@ -337,12 +346,10 @@ class PlanEvictions:
         step = self._steps[victim.candidate.pod.uid]
         context = self._context(cluster, ledger)
         refusal = (
-            validation.validate_step(self._plan, step, context)
+            validation.validate_step(self._plan, step, context, purpose=self._purpose)
             or gains.check_absent_pods(self._plan, cluster)
-            or validation.validate_later_steps(self._plan, step, context)
+            or validation.validate_later_steps(self._plan, step, context, purpose=self._purpose)
         )
-        if refusal is not None and refusal.rail == NO_EXTENDER:
-            return self._lost_replica() or refusal
         pod = cluster.pods.get(victim.candidate.pod.uid)
         if refusal is not None or pod is None:
             return refusal or Refusal(_GONE, f"{victim.candidate.pod} is gone")
@@ -356,17 +363,6 @@ class PlanEvictions:
         if stop_reason is None:
             return None
         return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
-
-    def _lost_replica(self) -> Refusal | None:
-        """Return a refusal that stops the plan when no extender replica is alive, or None if waiting may help.
-
-        A rail has already refused the eviction, but only `PlanGuard` knows which replica had acknowledged the plan.
-        """
-        stop_reason = None if self._guarded is None else self._guarded.guard.check_all()
-        if self._guarded is None or stop_reason is None or stop_reason.passing:
-            return None
-        self._guarded.stop_reason = stop_reason
-        return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)
 
     def _context(self, cluster: Cluster, ledger: Ledger) -> EvictionContext:
         return EvictionContext(
@@ -383,12 +379,9 @@ class PlanEvictions:
 
 def victim_of(step: PlanEntry, pod: Pod, *, rule: str) -> Victim:
     """Convert a plan entry to a `Victim` for `descheduler.evicting`."""
-    candidate = Candidate(
-        pod=pod, node=step.source or "", rule=rule, reason=step.reason, workload=step.workload, surge=step.surge
-    )
-    return Victim(candidate=candidate, destination=step.target)
+    return Victim(candidate=replace(purpose_of(rule).candidate(step, pod), rule=rule), destination=step.target)
 
 
 def rule_of(plan: Plan) -> str:
     """Return the rule name under which a plan's evictions appear in records, logs and metrics."""
-    return plan.trigger if plan.trigger in {RELIEF, KEEP_ROOM} else RULE
+    return purpose_of(plan.trigger).name

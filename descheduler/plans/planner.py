@@ -15,19 +15,18 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.execution import PlanExecutor
 from descheduler.plans.guard import AbortWatcher, BlockingSolveStop, PlanEvictions, PlanGuard
 from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
+from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue, StopOnRequest
 from descheduler.plans.solving import (
     BUSY,
     CANCELLED,
-    NOTHING_PENDING,
     OBSERVED,
     OUTDATED,
     RESTING,
     STANDBY,
     UNREADABLE,
     UNWANTED,
-    ComputedPlan,
     PlannerState,
     PlanningResult,
     PlanSolver,
@@ -40,7 +39,7 @@ from descheduler.solver.solution import Proof
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.values.plans import KEEP_ROOM, RELIEF, Plan, PlanPhase
+from policies.values.plans import Plan, PlanPhase
 from policies.values.pods import Pod
 from sources.kube import api
 
@@ -157,18 +156,17 @@ class PlanRun:
 
     def _template(self, *, revision: int, phase: PlanPhase) -> Plan:
         deps, section = self.deps, self.loaded.policy.plan
-        at = deps.reader.now()
-        may_hold = self.request.trigger != KEEP_ROOM  # kept room never justifies holding pods
+        at, purpose = deps.reader.now(), self.request.purpose
         stamp = datetime.fromtimestamp(at, UTC).strftime("%Y%m%d-%H%M%S")
         return Plan(
             name=f"plan-{stamp}-{deps.rng.randrange(16**4):04x}",
             revision=revision,
             phase=phase,
             trigger=self.request.trigger,
-            hold=section.hold if may_hold else "reservations",
-            blocking=section.blocking and may_hold,
+            hold=section.hold if purpose.may_hold else "reservations",
+            blocking=section.blocking and purpose.may_hold,
             block_for=section.block_for,
-            observing=not self.loaded.policy.carries_out_plans,
+            observing=not purpose.is_enforced(self.loaded.policy),
             writer=deps.slot.holder,
             policy_hash=self.loaded.hash,
             started_at=at,
@@ -188,7 +186,7 @@ class PlanRun:
             except api.ApiError as error:
                 _LOG.warning("failed to write observed plan %s: %s", plan.name, error)
         seen = deps.reader.snapshot()
-        evictions = PlanEvictions(deps, plan, self.loaded, guard=None)
+        evictions = PlanEvictions(deps, plan, self.loaded, guard=None, purpose=self.request.purpose)
         for step in plan.disruptions:
             stop_reason = evictions.evict(step, seen.pods.get(step.uid))
             if stop_reason is not None:
@@ -221,9 +219,8 @@ class PlanRun:
         deps.events.tell(outcome.start_events(plan, deps.namespace))
         resting = memory.recovery.resting(self.loaded, deps.reader.now())
         memory.recovery.schedule_scan()  # an exception below would leave the plan open
-        # A plan for room needs a quiet cluster, so it is not repaired.
         first = computed.question
-        repair = None if first is None or first.for_room else partial(self.inquiry.repair, first)
+        repair = partial(self.inquiry.repair, first) if first is not None and first.purpose.may_repair else None
         carrier = PlanExecutor(self._guard(plan), self.loaded, resting=resting, repair=repair)
         try:
             carrier.run()
@@ -271,18 +268,24 @@ class PlanRun:
         return PlanningResult(outcome=UNREADABLE, detail=detail)
 
     def _guard(self, plan: Plan) -> PlanGuard:
-        """Return the `PlanGuard` for a plan. Only a relief plan expires when its measurements become stale."""
-        until = good_until(self.request, self.loaded.policy) if self.request.trigger == RELIEF else math.inf
+        """Return the `PlanGuard` for a plan."""
+        purpose = self.request.purpose
+        until = good_until(self.request, self.loaded.policy) if purpose.expires else math.inf
         return PlanGuard(
-            self.deps, plan, self.loaded.hash, good_until=until, confirmed_until=partial(self._confirmed_until, plan)
+            self.deps,
+            plan,
+            self.loaded.hash,
+            good_until=until,
+            confirmed_until=partial(self._confirmed_until, plan),
+            requested_for=purpose,
         )
 
     def _confirmed_until(self, plan: Plan) -> float:
-        """Return the time until which newer measurements confirm a relief plan that uses surges.
+        """Return the time until which newer measurements confirm a plan that uses surges.
 
         Such a plan may run for longer than its original measurements stay fresh.
         """
-        newer = self.inquiry.queue.peek(RELIEF)
+        newer = self.inquiry.queue.peek(self.request.trigger)
         if newer is None or not any(entry.surge for entry in plan.entries):
             return -math.inf
         asked = self.request.relief.union(*self.request.otherwise)
@@ -329,7 +332,8 @@ class Planner:
         return result if verdict is None else replace(result, detail=str(verdict), verdict=verdict)
 
     def _attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
-        observing = not loaded.policy.carries_out_plans
+        purpose = request.purpose
+        observing = not purpose.is_enforced(loaded.policy)
         # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
@@ -337,8 +341,9 @@ class Planner:
             return halted
         if not observing and self.memory.recovery.stopped_by_hand(self.deps.reader.now()):
             return PlanningResult(outcome=RESTING, detail="an operator aborted a plan less than five minutes ago")
-        if request.trigger == KEEP_ROOM and self.memory.recovery.room_plan_failed(self.deps.reader.now()):
-            return PlanningResult(outcome=RESTING, detail="a plan for plan.keepRoom failed less than five minutes ago")
+        if purpose.background and self.memory.recovery.failed_lately(self.deps.reader.now(), request.trigger):
+            detail = f"a plan for {purpose.setting} failed less than five minutes ago"
+            return PlanningResult(outcome=RESTING, detail=detail)
         ledger = self._ledger()
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
@@ -352,7 +357,7 @@ class Planner:
             queue=queue,
         )
         attempt = PlanRun(inquiry)
-        blocks = loaded.policy.plan.blocking and not observing and request.trigger != KEEP_ROOM
+        blocks = loaded.policy.plan.blocking and not observing and purpose.may_hold
         return attempt.blocking() if blocks else attempt.plain()
 
     def _check_controls(self, policy: Policy) -> PlanningResult | None:
@@ -368,11 +373,10 @@ class Planner:
         return None
 
     def _too_late(self, request: PlanRequest, policy: Policy) -> PlanningResult | None:
-        """Reject a queued request whose trigger is now off or whose relief measurements are stale."""
-        switches = {RELIEF: policy.plan.relief, KEEP_ROOM: bool(policy.plan.keep_room)}
-        if not switches.get(request.trigger, policy.plan.trigger != "off"):
+        """Reject a queued request whose trigger is now off or whose own measurements are stale."""
+        if not request.purpose.is_enabled(policy):
             return PlanningResult(outcome=UNWANTED, detail=f"trigger {request.trigger} has been switched off")
-        if request.trigger == RELIEF and self.deps.clock.monotonic() > good_until(request, policy):
+        if request.purpose.expires and self.deps.clock.monotonic() > good_until(request, policy):
             return PlanningResult(outcome=OUTDATED, detail="the measurements of the contended nodes are too old")
         return None
 
@@ -404,7 +408,7 @@ class Planner:
         words = f": {result.detail}" if result.detail else ""
         told = result.plan is not None or result.verdict is not None
         _PLANNER_LOG.log(logging.INFO if told else logging.DEBUG, "plan attempt: %s%s", result.outcome, words)
-        if request.trigger != KEEP_ROOM:
+        if not request.purpose.background:
             self._report_no_plan(result, request)
         return result
 

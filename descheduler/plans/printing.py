@@ -12,12 +12,14 @@ from rich.text import Text
 
 from descheduler.plans.dry_run import PricePoint, RoomDryRun, price_point
 from descheduler.plans.layout import NOT_PLACED
+from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
 from descheduler.plans.problem import BuiltProblem
-from descheduler.plans.solving import NOTHING_PENDING, ComputedPlan, PendingExplanation
+from descheduler.plans.solving import PendingExplanation
 from descheduler.plans.why_not import as_fields, waiting
 from descheduler.solver.solution import Proof, Solution
+from policies.plans.purposes.registry import purpose_of
 from policies.values.evictions import Refusal
-from policies.values.plans import KEEP_ROOM, Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from sources.kube.custom_resources import encode_plan_status
 
 PROOFS: Final[Mapping[Proof, str]] = {
@@ -339,7 +341,8 @@ def print_plans(plans: Collection[Plan], console: Console) -> None:
     for plan in plans:
         status = encode_plan_status(plan)
         phase = "Observed" if plan.observing else str(plan.phase)
-        reason = f"for plan.keepRoom: {plan.reason}".rstrip(": ") if plan.trigger == KEEP_ROOM else plan.reason
+        setting = purpose_of(plan.trigger).setting
+        reason = f"for {setting}: {plan.reason}".rstrip(": ") if setting else plan.reason
         cells = (plan.name, phase, status["placed"], status["moved"], status["evicted"], reason)
         table.add_row(*(Text(cell) for cell in cells), style=_STYLES.get(plan.phase, "bold"))
     if table.row_count:

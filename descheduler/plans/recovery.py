@@ -22,7 +22,7 @@ _LOG: Final = logging.getLogger("descheduler.planning.succession")
 # Arbitrary. A paused predecessor's create call may arrive at any time and leave an abandoned plan.
 _RESCAN_SECONDS: Final = 60.0
 _PAUSE_AFTER_ABORT: Final = 300.0  # after a manual abort, time for the operator to change the policy
-_PAUSE_AFTER_ROOM_FAILURE: Final = 300.0  # the longest back-off of other plans, as no pod waits for this one
+_PAUSE_AFTER_FAILURE: Final = 300.0  # for background plans: the longest back-off of others, as no pod waits
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -90,12 +90,12 @@ class PlanRecovery:
             for plan in self._recent
         )
 
-    def room_plan_failed(self, now: float) -> bool:
-        """Return whether a `plan.keepRoom` plan failed recently, including under a previous leader."""
+    def failed_lately(self, now: float, trigger: str = KEEP_ROOM) -> bool:
+        """Return whether a plan with this trigger failed recently, including under a previous leader."""
         return any(
-            plan.trigger == KEEP_ROOM
+            plan.trigger == trigger
             and plan.phase in {PlanPhase.ABORTED, PlanPhase.TIMED_OUT}
-            and abs(now - (plan.finished_at or 0)) < _PAUSE_AFTER_ROOM_FAILURE
+            and abs(now - (plan.finished_at or 0)) < _PAUSE_AFTER_FAILURE
             for plan in self._recent
         )
 

@@ -14,7 +14,7 @@ from typing import Any, Final
 
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
-from sources.kube.leases import REPLICA_PREFIX, leases_path
+from sources.kube.leases import REPLICA_PREFIX, leases_path, served_schedulers
 from sources.runtime import Clock
 
 LIVES_FOR: Final = 6.0
@@ -28,7 +28,7 @@ class ObservedLease:
     """The last seen state of one extender replica's Lease, and the interval in which it last changed.
 
     `left_out` names a planned pod's target node if the node had room but kube-scheduler omitted it from the candidate
-    nodes that it sent to the extender.
+    nodes that it sent to the extender. `schedulers` is None if the replica is too old to name those that it serves.
     """
 
     name: str
@@ -39,6 +39,7 @@ class ObservedLease:
     changed_after: float
     changed_at: float
     left_out: str = ""
+    schedulers: tuple[str, ...] | None = None
 
     @property
     def changed(self) -> bool:
@@ -89,6 +90,14 @@ class Replicas:
         with self._lock:
             seen = sorted(self._seen.values(), key=lambda one: one.name)
         return tuple(one for one in seen if now - max(one.changed_at, one.watched_since) < LIVES_FOR)
+
+    def schedulers(self) -> frozenset[str] | None:
+        """Return the schedulers that the live replicas serve, or None if that is unknown.
+
+        It is also None if no replica is alive and synced: `silent` reports that, and names the replica.
+        """
+        served = [one.schedulers for one in self.live()]
+        return None if None in served else frozenset(name for names in served for name in names or ()) or None
 
     def unsure(self) -> bool:
         """Return whether any replica is presumed alive without having been seen to renew its Lease recently.
@@ -162,6 +171,7 @@ class Replicas:
             changed_after=now,
             changed_at=now,
             left_out=str(notes.get(LEFT_OUT) or ""),
+            schedulers=served_schedulers(raw),
         )
         if before is None:
             return seen

@@ -1,4 +1,4 @@
-"""Plan requests: their queue, and the periodic, stable-queue, scheduling-failure and keep-room triggers."""
+"""Plan requests: their queue, and the triggers that do not come from a cycle."""
 
 import logging
 import math
@@ -9,8 +9,10 @@ from typing import Final
 
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.model.loading import LoadedPolicy
+from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes, purpose_of
 from policies.values import cluster
-from policies.values.plans import KEEP_ROOM, RELIEF
+from policies.values.plans import RELIEF
 from policies.values.pods import Pod
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
@@ -33,8 +35,8 @@ class PlanRequest:
 
     `relief` has the UIDs of pods that must leave their nodes. `otherwise` has alternative sets of pods on the same
     nodes, which are tried in turn if no plan is found. `measured` is the load, and `at` is when it was measured
-    (monotonic seconds). A relief request brings its own values for both. Other requests get the latest values when they
-    are dequeued, since they may wait a long time.
+    (monotonic seconds). A request whose purpose `expires` brings its own values for both. Others get the latest values
+    when they are dequeued, since they may wait a long time. `purpose` defaults to that of the trigger.
     """
 
     trigger: str
@@ -42,6 +44,12 @@ class PlanRequest:
     otherwise: tuple[frozenset[str], ...] = ()
     measured: LoadMeasurements = NOTHING_MEASURED
     at: float = -math.inf
+    purpose: PlanPurpose = PENDING_PODS
+
+    def __post_init__(self) -> None:
+        """Look up the trigger's purpose unless one was given."""
+        if self.purpose is PENDING_PODS:
+            object.__setattr__(self, "purpose", purpose_of(self.trigger))
 
 
 @dataclass(slots=True)
@@ -73,7 +81,7 @@ class PlanRequestQueue:
         return self._computing
 
     def tell(self, measured: LoadMeasurements, *, at: float) -> None:
-        """Store the latest measurements, used for all requests except relief, which brings its own."""
+        """Store the latest measurements, for the requests that do not bring their own."""
         self._measured, self._measured_nodes = (measured, at), measured.standings
 
     def measured_nodes(self) -> Container[str]:
@@ -84,11 +92,10 @@ class PlanRequestQueue:
         """Queue a request, replacing any earlier request with the same trigger."""
         with self._lock:
             self._waiting[request.trigger] = request
-            if request.trigger == RELIEF:
+            if request.purpose.expires:
                 self._measured_nodes = request.measured.standings
             self._requested.set()
-            if self._computing == KEEP_ROOM:
-                self.cancel()
+            self.cancel_background()
 
     def peek(self, trigger: str) -> PlanRequest | None:
         """Return the waiting request of a trigger, and leave it in the queue."""
@@ -102,13 +109,12 @@ class PlanRequestQueue:
             self._requested.clear()
             if not self._waiting or stop.is_set():
                 return None
-            # Relief first: a node is in trouble, while the pending pods wait anyway. Kept room comes last.
-            trigger = min(self._waiting, key=lambda one: (one != RELIEF, one == KEEP_ROOM))
+            trigger = min(self._waiting, key=lambda one: self._waiting[one].purpose.rank)
             self._cancelled.clear()
             self._busy = True
             request = self._waiting.pop(trigger)
         measured, at = self._measured
-        return request if trigger == RELIEF else replace(request, measured=measured, at=at)
+        return request if request.purpose.expires else replace(request, measured=measured, at=at)
 
     def done(self) -> None:
         """Mark the current attempt as finished."""
@@ -122,6 +128,11 @@ class PlanRequestQueue:
     def cancel(self) -> None:
         """Cancel the running solve."""
         self._cancelled.set()
+
+    def cancel_background(self) -> None:
+        """Cancel the running solve if no pod waits for its plan."""
+        if purpose_of(self._computing).background:
+            self.cancel()
 
     def wake(self) -> None:
         """Make `take` return immediately, for shutdown."""
@@ -189,7 +200,7 @@ class Triggers:
     _waiting: frozenset[str] = frozenset()
     _stable_since: float | None = None
     _searched_at: float | None = None
-    _room_asked_at: float | None = None
+    _recurred_at: dict[str, float] = field(default_factory=dict)
 
     def run(self, stop: threading.Event) -> None:
         """Check the triggers until `stop` is set. Run this under `supervise()`."""
@@ -217,8 +228,7 @@ class Triggers:
         if before is not None and before.unschedulable_since == pod.unschedulable_since:
             self._failed_again.set()
             return
-        if self.queue.computing == KEEP_ROOM:
-            self.queue.cancel()
+        self.queue.cancel_background()
         self._failed.set()
         self.nudged.set()
 
@@ -236,21 +246,19 @@ class Triggers:
                 self._look_at_failures()
             case _:
                 self._failed.clear()
-        self._look_at_room()
+        self._look_at_periods()
 
-    def _look_at_room(self) -> None:
-        """Request a `plan.keepRoom` plan about once a minute while the queue is idle.
-
-        If `plan.room.quietFor` is less than a minute, the requests are more frequent.
-        """
-        section, now = self.policy().policy.plan, self.clock.monotonic()
-        if not section.keep_room or self.queue.busy:
-            return
-        if self._room_asked_at is None:
-            self._room_asked_at = now  # not at once: the first cycle has yet to measure the nodes
-        if now - self._room_asked_at >= max(section.interval, min(_ASKS_AGAIN, section.room.quiet_for)):
-            self._room_asked_at = now
-            self.queue.ask(PlanRequest(trigger=KEEP_ROOM))
+    def _look_at_periods(self) -> None:
+        """Request a plan for each purpose whose period has passed, while the queue is idle."""
+        policy, now = self.policy().policy, self.clock.monotonic()
+        for purpose in enabled_purposes(policy):
+            period = purpose.period(policy)
+            if period is None or self.queue.busy:
+                continue
+            # Not at once: the first cycle has yet to measure the nodes.
+            if now - self._recurred_at.setdefault(purpose.name, now) >= period:
+                self._recurred_at[purpose.name] = now
+                self.queue.ask(PlanRequest(trigger=purpose.name))
 
     def _look_at_clock(self) -> None:
         now, pace = self.clock.monotonic(), self.policy().policy.plan.interval

@@ -24,7 +24,8 @@ from descheduler.solver.solution import Solver
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.plan import Plan
-from policies.values.plans import KEEP_ROOM, PlanPhase
+from policies.plans.purposes.registry import enabled_purposes
+from policies.values.plans import PlanPhase
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
 from sources.kube.informers import ObjectChange
@@ -84,7 +85,7 @@ class PlanLoop:
             self.queue.done()
             if request.trigger == FAILURE and (result is None or result.outcome in _FAILED | _NOT_MADE):
                 self.queue.ask(request)  # the pods are still pending, and no new event may come
-        if request.trigger != KEEP_ROOM:  # the planner spaces those out; their failure must delay no other plan
+        if not request.purpose.background:  # the planner spaces those out; their failure must delay no other plan
             self._rest(result)
         return result
 
@@ -220,17 +221,20 @@ class PlanService:
     def once(self) -> PlanningResult | None:
         """Make at most one plan for a `--once` run. Return None if no planning was requested.
 
-        Relieving nodes comes first, then placing pending pods, then `plan.keepRoom`.
+        The cycle's request comes first, then placing pending pods, then the purposes that have a period.
         """
-        section = self._setting.policy().policy.plan
-        if section.trigger != "off":
+        policy = self._setting.policy().policy
+        if policy.plan.trigger != "off":
             self.queue.ask(PlanRequest(trigger=ONCE))
-        first = self._attempt_next()
-        if not section.keep_room or self.queue.waits or (first is not None and first.plan is not None):
-            return first
-        self.queue.ask(PlanRequest(trigger=KEEP_ROOM))
-        room = self._attempt_next()
-        return room if first is None or (room is not None and room.plan is not None) else first
+        result = self._attempt_next()
+        for purpose in enabled_purposes(policy):
+            if self.queue.waits or (result is not None and result.plan is not None):
+                break
+            if purpose.period(policy) is not None:
+                self.queue.ask(PlanRequest(trigger=purpose.name))
+                later = self._attempt_next()
+                result = later if result is None or (later is not None and later.plan is not None) else result
+        return result
 
     def _attempt_next(self) -> PlanningResult | None:
         request = self.queue.take(0.0, stop=self._setting.stop)

@@ -1,10 +1,10 @@
-"""The solving stage of a planning attempt: build the problem, run the solver and convert its solution to a plan.
+"""The solving stage of a planning attempt: run the solver on the posed problem and convert its solution to a plan.
 
 Also defines the result of an attempt and the state kept between attempts.
 """
 
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -13,36 +13,28 @@ from descheduler.observing import on_one_clock
 from descheduler.plans import outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.from_solution import to_plan
-from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.outcome import ExecutionResult
-from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan, SolveInput, problem_to_solve
+from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
-from descheduler.plans.room import build_for_room
 from descheduler.plans.surge_limits import NARROWINGS
 from descheduler.solver.opening import options_of
 from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import WorkloadOnNode, under_plan
 from policies.eviction.rails.surge import NO_SURGE
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.barriers import Barrier
-from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
-from policies.plans.room import kept_room, moves_left, why_not_quiet
+from policies.plans.lifecycle import SolvedStates
 from policies.plans.surges import order_surges
-from policies.plans.validation import ROOM_LIMITS, check_room_gain
-from policies.values.cluster import NODES, PODS, newly_ready
+from policies.values.cluster import NODES, PODS
 from policies.values.evictions import Refusal
-from policies.values.plans import KEEP_ROOM, Plan
+from policies.values.plans import Plan
 from sources.kube import api
 from sources.runtime import Clock
 
-NOTHING_PENDING: Final = "nothing-pending"
-SAME_STATE: Final = "same-state"
-ROOM_KEPT: Final = "room-kept"
-NOT_QUIET: Final = "not-quiet"
-NO_SUITABLE_NODE: Final = "no-suitable-node"
 MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building the problem used up the limit
 # Enough for the heuristic at 1,000 nodes; a longer repair is more likely to be invalidated in turn.
 REPAIR_SECONDS: Final = 0.25
@@ -60,52 +52,6 @@ UNREADABLE: Final = "unreadable"
 REFUSED: Final = "refused"
 UNWANTED: Final = "unwanted"
 OUTDATED: Final = "outdated"
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class SolveInput:
-    """The input of one solver run. `time_limit` is in seconds.
-
-    `relief` has the pods that must leave their nodes, and `resting` the (workload, node) pairs in cool-down. `solved`
-    tracks the cluster states that need not be solved again. `for_room` plans for `plan.keepRoom` instead of pending
-    pods; with `only_if_quiet`, such a plan waits while there is recent scheduling activity. `start` is a plan to
-    repair.
-    """
-
-    context: EvictionContext
-    time_limit: float
-    policy_hash: str = ""
-    solved: SolvedStates = field(default_factory=SolvedStates)
-    relief: frozenset[str] = frozenset()
-    measured: LoadMeasurements = NOTHING_MEASURED
-    resting: Mapping[WorkloadOnNode, float] = field(default_factory=dict)
-    for_room: bool = False
-    only_if_quiet: bool = True
-    start: Plan | None = None
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ComputedPlan:
-    """The result of a solve: a plan with entries, or the reason why there is none.
-
-    `solution` and `question` are None if there was nothing to solve.
-    """
-
-    plan: Plan | None = None
-    why_none: str = ""
-    refusal: Refusal | None = None
-    built: BuiltProblem | None = None
-    solution: Solution | None = None
-    state: str = ""
-    seconds: float = 0.0
-    question: SolveInput | None = None
-
-    @property
-    def proven(self) -> bool:
-        """Whether solving the same state again could not give anything better."""
-        if self.solution is None:
-            return self.built is not None
-        return self.solution.proof in {Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -131,8 +77,8 @@ class PlanSolver:
         built, solution, answer = self._solve(built, replace(options, time_limit=left), template, stop)
         took = self.clock.monotonic() - began
         found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
-        if question.for_room and isinstance(answer, Plan) and answer.entries:
-            answer = check_room_gain(answer, question.context) or answer
+        if isinstance(answer, Plan) and answer.entries:
+            answer = question.purpose.check_solution(answer, question.context) or answer
         if isinstance(answer, Refusal):
             return replace(found, why_none=answer.rail, refusal=answer)
         relieves_none = question.relief and all(entry.uid not in question.relief for entry in answer.entries)
@@ -186,55 +132,6 @@ def _hot_node_lost_pod(first: SolveInput, context: EvictionContext) -> bool:
     hot = {before[uid].node for uid in first.relief if uid in before}
     running = (pod.uid for pod in before.values() if pod.node in hot and not (pod.ended or pod.terminating))
     return any(pod is None or pod.ended or pod.terminating for pod in map(now.get, running))
-
-
-def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | ComputedPlan:
-    """Return the problem and its state hash, or a result that says why there is nothing to solve."""
-    if question.for_room:
-        return _room_problem(question)
-    built = build(
-        under_plan(question.context),
-        measured=question.measured,
-        relief=question.relief,
-        resting=question.resting,
-    )
-    if all(item.node is not None and not item.must_leave for item in built.problem.items):
-        return ComputedPlan(built=built, why_none=NOTHING_PENDING)
-    state = _state(built, question)
-    return (built, state) if question.solved.due(state) else ComputedPlan(built=built, why_none=SAME_STATE)
-
-
-def _room_problem(question: SolveInput) -> tuple[BuiltProblem, str] | ComputedPlan:
-    context = question.context
-    room = kept_room(context)
-    if room.complete:
-        return ComputedPlan(why_none=ROOM_KEPT)
-    if not moves_left(context):
-        return ComputedPlan(why_none=ROOM_LIMITS)
-    if question.only_if_quiet and why_not_quiet(context, room) is not None:
-        return ComputedPlan(why_none=NOT_QUIET)
-    built = build_for_room(context, room, measured=question.measured, resting=question.resting)
-    if all(item.node is not None for item in built.problem.items):
-        return ComputedPlan(built=built, why_none=NO_SUITABLE_NODE)
-    state = f"{KEEP_ROOM} {_state(built, question)}"
-    return (built, state) if question.solved.due(state) else ComputedPlan(built=built, why_none=SAME_STATE)
-
-
-def _state(built: BuiltProblem, question: SolveInput) -> str:
-    problem = built.problem
-    allowed = {budget.name: budget.allowed for budget in problem.budgets}
-    allowed |= {gang.name: gang.least for gang in problem.gangs}
-    closed = (site.name for site in problem.sites if not site.accepts)
-    return state_hash(
-        built.context.cluster,
-        SolveConditions(
-            policy_hash=question.policy_hash,
-            hot={*question.relief, *closed, *built.context.view.left_out},
-            fixed={*built.fixed, *built.left_out},
-            young=newly_ready(built.context.cluster, built.context.policy.eviction.min_pod_age),
-            allowed=allowed | {"max": -1 if problem.max_disruptions is None else problem.max_disruptions},
-        ),
-    )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -435,7 +332,7 @@ class RequestSolver:
             relief=relief,
             measured=self.request.measured if self._fresh else NOTHING_MEASURED,
             resting=self.memory.recovery.resting(self.loaded, cluster.now),
-            for_room=self.request.trigger == KEEP_ROOM,
+            purpose=self.request.purpose,
         )
 
     def plan_of(self, computed: ComputedPlan) -> Plan | PlanningResult:

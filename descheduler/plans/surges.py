@@ -12,7 +12,6 @@ from descheduler.plans.outcome import StopReason
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import last_refusal, surge_of
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.order import under_plan
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.plans import PlanEntry
 from policies.values.surges import Cause, SurgePhase
@@ -95,4 +94,4 @@ class PlanSurges:
             measured=deps.measured_nodes(),
             controls=deps.controls.read(policy),
         )
-        return last_refusal(candidate, under_plan(context))
+        return last_refusal(candidate, self._guard.purpose.with_limits(context))

@@ -9,7 +9,8 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from descheduler.plans.solving import MIN_SOLVE_SECONDS, ComputedPlan, PendingExplanation, PlanSolver, SolveInput
+from descheduler.plans.posing import ComputedPlan, SolveInput
+from descheduler.plans.solving import MIN_SOLVE_SECONDS, PendingExplanation, PlanSolver
 from descheduler.solver.solution import Proof, Stop
 from policies.plans.barriers import Barrier, BarrierKind, barriers, lift
 from policies.plans.lifecycle import SolvedStates
@@ -32,7 +33,7 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
     The search takes at most `plan.timeLimit`.
     """
     question, solution = computed.question, computed.solution
-    if question is not None and question.for_room:
+    if question is not None and question.purpose.background:
         return None
     if question is None or solution is None or computed.refusal is not None or not any(waiting(computed)):
         return None

@@ -23,10 +23,9 @@ from policies.plans.tallies import ControllerTally, tallies
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
-from policies.values.plans import Headcount, Plan, PlanEntry, Quota
+from policies.values.plans import RELIEF, Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import Group, Pod
 
-_RELIEF: Final = "relief"
 NOBODY: Final = "the pods that the plan makes room for are no longer waiting"
 
 ABSENT: Final = "plan-absent"
@@ -343,7 +342,7 @@ def _dropped(
     gains = [entry for entry in plan.entries if entry.source is None]
     if not gains:
         return ()
-    if plan.trigger != _RELIEF:
+    if plan.trigger != RELIEF:
         return tuple(entry for entry in ways.standing if entry.source not in cleared)
     placed = Counter(entry.controller for entry in gains)
     left = any(

@@ -10,10 +10,12 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import only_placeholders_up_to
-from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, under_plan
+from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
 from policies.feasibility.replacement import Replacements
-from policies.plans.end_state import NO_NODE, check_end_state, end_state
+from policies.plans.end_state import NO_NODE, check_end_state
 from policies.plans.gains import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
+from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.registry import purpose_of
 from policies.plans.reservations import (
     KindOnNode,
     PlanKinds,
@@ -25,13 +27,12 @@ from policies.plans.reservations import (
     remaining_counts,
     wanted_counts,
 )
-from policies.plans.room import kept_room, moved_lately, moves_left, newly_unschedulable
 from policies.plans.surges import check_target_is_free, why_order_fails
 from policies.values import cluster
 from policies.values.cluster import Cluster, ready_for
-from policies.values.evictions import Candidate, Refusal, Scope, Victim
+from policies.values.evictions import Refusal, Scope, Victim
 from policies.values.formatting import format_count, format_duration
-from policies.values.plans import KEEP_ROOM, RULE, Plan, PlanAction, PlanEntry
+from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 
 DRIFT: Final = "plan-drift"
@@ -39,23 +40,26 @@ NO_GAIN: Final = "no-gain"
 WORTH: Final = "plan-worth"
 DOOMED: Final = "plan-doomed"
 PLAN_SIZE: Final = "plan-size"
-PENDING_FIRST: Final = "pending-first"
-ROOM_GAIN: Final = "room-gain"
-ROOM_LIMITS: Final = "room-limits"
 UNREADABLE: Final = "unreadable"
 _NEEDED: Final = (cluster.NODES, cluster.PODS)
 
 
 def validate_plan(
-    plan: Plan, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] | None = None
+    plan: Plan,
+    context: EvictionContext,
+    *,
+    resting: Mapping[WorkloadOnNode, float] | None = None,
+    purpose: PlanPurpose | None = None,
 ) -> Refusal | None:
     """Return the first reason why a plan must not be carried out, or None if it may be.
 
     `context` is read after every extender replica has acknowledged the plan. Changes in the cluster since the plan was
     solved are checked first, as they cause other failures. Next comes the predicted end state. The rails come last, and
-    check each disruption as if the earlier ones had already happened.
+    check each disruption as if the earlier ones had already happened. `purpose` defaults to that of the plan's
+    trigger, here and in the other checks.
     """
-    context = under_plan(context)
+    purpose = purpose or purpose_of(plan.trigger)
+    context = purpose.with_limits(context)
     return (
         _unreadable(context.cluster)
         or _drifted(plan, context.cluster)
@@ -63,47 +67,55 @@ def validate_plan(
         or _placeholders_changed(plan, context)
         or check_end_state(plan, context.cluster, scheduler=context.policy.scheduler)
         or _order_overtaken(plan, context)
-        or check_room_plan(plan, context)
+        or purpose.check_plan(plan, context)
         or _closed_target(plan.disruptions, context)
-        or _refused(plan, context, resting or {})
+        or _refused(plan, context, resting or {}, purpose)
     )
 
 
-def validate_step(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
+def validate_step(
+    plan: Plan, entry: PlanEntry, context: EvictionContext, *, purpose: PlanPurpose | None = None
+) -> Refusal | None:
     """Return why a disruption must no longer be carried out, or None if it still may be.
 
     `context` is read after the previous step, so its records, pods and PDBs reflect the plan's evictions so far. A
     NO_GAIN refusal means that the plan continues without this step.
     """
-    context = under_plan(context)
+    purpose = purpose or purpose_of(plan.trigger)
+    context = purpose.with_limits(context)
     return (
         _unreadable(context.cluster)
         or _scaled_away(plan, entry, context.cluster)
         or _moved_on(entry, context.cluster)
         or _placeholders_changed(plan, context)
         or _still_possible(plan, entry, context)
-        or _room_still_wanted(plan, context)
+        or purpose.check_step(plan, context)
         or _closed_target((entry,), context)
         or _still_worth(plan, entry, context)
-        or first_plan_refusal(_candidate(entry, context.cluster), context)
+        or first_plan_refusal(purpose.candidate(entry, context.cluster.pods[entry.uid]), context)
         or check_target_is_free(plan, entry, context)
     )
 
 
-def validate_later_steps(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refusal | None:
+def validate_later_steps(
+    plan: Plan, entry: PlanEntry, context: EvictionContext, *, purpose: PlanPurpose | None = None
+) -> Refusal | None:
     """Return a refusal if a later step would be refused, which makes this step pointless; otherwise None.
 
     This is a prediction: the obstacle may be gone by the time the later step is due.
     """
-    context = under_plan(context)
+    purpose = purpose or purpose_of(plan.trigger)
+    context = purpose.with_limits(context)
     cluster = context.cluster
     # A pod whose eviction proceeds in the background (a virtual machine's) is still running.
     taken = {entry.uid, *(victim.candidate.pod.uid for victim in context.victims)}
     left = still_wanted(plan, cluster).disruptions
     later = [step for step in left if step.uid not in taken and victim_is_running(step, cluster)]
-    context = context.plus(Victim(candidate=_candidate(entry, cluster), destination=entry.target))
+    context = context.plus(
+        Victim(candidate=purpose.candidate(entry, cluster.pods[entry.uid]), destination=entry.target)
+    )
     for step in later:
-        candidate = _candidate(step, cluster)
+        candidate = purpose.candidate(step, cluster.pods[step.uid])
         refusal = first_plan_refusal(candidate, context) or _closed_target((step,), context)
         if refusal is not None:
             return Refusal(DOOMED, f"a later step, evicting {step}, would be refused: {refusal}", refusal.scope)
@@ -120,7 +132,7 @@ def _closed_target(steps: tuple[PlanEntry, ...], context: EvictionContext) -> Re
             return Refusal(NO_NODE, f"{node.name}, the target of {step}, is left out ({why})", Scope.NODE)
         if node is not None and (age := ready_for(node, context.now)) < least:
             problem = f"{node.name}, the target of {step}, has been Ready for {format_duration(age)}"
-            return Refusal(NO_NODE, f"{problem}, plan.eviction.minPodAge is {format_duration(least)}", Scope.NODE)
+            return Refusal(NO_NODE, f"{problem}, {context.section}.minPodAge is {format_duration(least)}", Scope.NODE)
     return None
 
 
@@ -323,66 +335,16 @@ def _still_worth(plan: Plan, entry: PlanEntry, context: EvictionContext) -> Refu
     return None if refusal is None else replace(refusal, rail=WORTH)
 
 
-def _refused(plan: Plan, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
+def _refused(
+    plan: Plan, context: EvictionContext, resting: Mapping[WorkloadOnNode, float], purpose: PlanPurpose
+) -> Refusal | None:
     """Check each disruption against every rail, in order, as if the earlier ones had already happened."""
     proposed = frozenset(entry.uid for entry in plan.disruptions)
     context = replace(context, proposed=proposed)
     for entry in plan.disruptions:
-        candidate = _candidate(entry, context.cluster)
+        candidate = purpose.candidate(entry, context.cluster.pods[entry.uid])
         refusal = first_plan_refusal(candidate, context, resting=resting)
         if refusal is not None:
             return refusal
         context = context.plus(Victim(candidate=candidate, destination=entry.target))
     return None
-
-
-def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
-    """Refuse a `keepRoom` plan that exceeds `plan.room`, adds no room, or delays a pending pod."""
-    if plan.trigger != KEEP_ROOM:
-        return None
-    if len(plan.entries) > (left := moves_left(context)):
-        moves = format_count(len(plan.entries), "move")
-        return Refusal(ROOM_LIMITS, f"the plan has {moves}, but plan.room currently allows {left}", Scope.CLUSTER)
-    for entry in plan.entries:
-        if entry.action is not PlanAction.MOVE:
-            return Refusal(ROOM_LIMITS, f"a keepRoom plan may only move pods, but would {entry.action} {entry}")
-        if moved_lately(context.cluster.pods[entry.uid], context):
-            return Refusal(ROOM_LIMITS, f"a pod of {entry.workload} was moved to {entry.source} in the last day")
-    return _room_still_wanted(plan, context)
-
-
-def _room_still_wanted(plan: Plan, context: EvictionContext) -> Refusal | None:
-    if plan.trigger != KEEP_ROOM:
-        return None
-    evicted = {entry.workload for entry in plan.entries if not victim_is_running(entry, context.cluster)}
-    return check_room_gain(plan, context, waiting=newly_unschedulable(context, besides=evicted))
-
-
-def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:
-    """Refuse a `keepRoom` plan's remaining moves if they add no room, or if a `waiting` pod takes precedence.
-
-    The moves always continue while an evicted pod waits for a node that they clear: it may no longer fit elsewhere.
-    """
-    cluster = context.cluster
-    outstanding = [entry for entry in plan.entries if victim_is_running(entry, cluster)]
-    state, names = end_state(plan, cluster), set(map(str, outstanding))
-    replacements = [pod for pod in state.coming if str(pod) not in names]
-    if {pod.node for pod in replacements} & {entry.source for entry in outstanding}:
-        return None
-    if waiting is not None:
-        return Refusal(PENDING_FIRST, f"{waiting} is pending and takes precedence over plan.keepRoom", Scope.CLUSTER)
-    stopped = kept_room(context, (*cluster.pods.values(), *replacements))
-    if kept_room(context, state.cluster.pods.values()).counts > stopped.counts:
-        return None
-    return Refusal(ROOM_GAIN, "the moves would not free any of the room that plan.keepRoom needs", Scope.CLUSTER)
-
-
-def _candidate(entry: PlanEntry, cluster: Cluster) -> Candidate:
-    return Candidate(
-        pod=cluster.pods[entry.uid],
-        node=entry.source or "",
-        rule=RULE,
-        reason=entry.reason,
-        workload=entry.workload,
-        surge=entry.surge,
-    )

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from policies.model.policy import Policy
+from policies.plans.purposes.registry import PURPOSES
 from policies.values.evictions import EvictionRecord, RecordState
-from policies.values.plans import KEEP_ROOM, RELIEF, RULE
 from simulator.trials.outcome import PodWait, TrialOutcome
 
 _SAME_TIME = 5.0  # seconds within which two events count as the same
@@ -76,7 +76,7 @@ def _why_not(outcome: TrialOutcome, record: EvictionRecord) -> str:
     """Explain why a trial did not make an eviction that the other one made."""
     if outcome.policy is None:
         return "no descheduler is running"
-    if record.rule in {RULE, RELIEF, KEEP_ROOM}:
+    if any(record.rule == purpose.name for purpose in PURPOSES):
         return _why_no_plan(outcome, outcome.policy)
     at, step = outcome.elapsed(record.at), outcome.policy.signals.step
     for subject in (f"{record.namespace}/{record.pod}", str(record.workload), record.node):

@@ -92,5 +92,11 @@ def _is_live(raw: Mapping[str, Any], now: float) -> bool:
 
 
 def _served(raw: Mapping[str, Any], default: Collection[str]) -> Collection[str]:
+    names = served_schedulers(raw)
+    return default if names is None else names
+
+
+def served_schedulers(raw: Mapping[str, Any]) -> tuple[str, ...] | None:
+    """Return the schedulers that a replica's heartbeat names, or None if it is of a release that names none."""
     names = (raw["metadata"].get("annotations") or {}).get(SCHEDULERS)
-    return default if names is None else [name for name in names.split(",") if name]
+    return None if names is None else tuple(name for name in names.split(",") if name)

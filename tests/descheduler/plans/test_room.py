@@ -10,8 +10,9 @@ from click.testing import CliRunner
 from pydantic import ValidationError
 
 from bayplan.cli import main
+from descheduler.plans.posing import SolveInput
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue
-from descheduler.plans.solving import PlanSolver, SolveInput
+from descheduler.plans.solving import PlanSolver
 from descheduler.solver.opening import in_process
 from policies.eviction.context import EvictionContext
 from policies.model.loading import dump, load

@@ -7,7 +7,8 @@ from typing import Any
 import pytest
 
 from descheduler.plans.dry_run import DryRunner
-from descheduler.plans.solving import ComputedPlan, PlanSolver
+from descheduler.plans.posing import ComputedPlan
+from descheduler.plans.solving import PlanSolver
 from descheduler.plans.why_not import explain
 from descheduler.solver.opening import in_process
 from descheduler.solver.solution import Proof

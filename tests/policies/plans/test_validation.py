@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from policies.model.scope import Scope, Selector
-from policies.plans.validation import check_room_plan
+from policies.plans.purposes.kept_room import check_room_plan
 from policies.values.cluster import Cluster
 from policies.values.plans import KEEP_ROOM
 from policies.values.pods import Phase

@@ -14,13 +14,15 @@ import numpy as np
 from bench.placements import datasets
 from bench.placements.lab import Lab, Scale, solver
 from bench.results import BenchResult
-from descheduler.plans.solving import PlanSolver, SolveInput
+from descheduler.plans.posing import SolveInput
+from descheduler.plans.solving import PlanSolver
 from policies.eviction.context import EvictionContext
 from policies.model.loading import load
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.placement.filter import PlacementView, decide_filter
 from policies.plans.lifecycle import SolvedStates
+from policies.plans.purposes.registry import KEPT_ROOM
 from policies.plans.room import RoomIndex
 from policies.plans.validation import validate_plan
 from policies.scope import PodScope
@@ -138,7 +140,7 @@ class RoomReplay:
             return
         situation = self._situation()
         limit = self._policy.plan.time_limit
-        question = SolveInput(context=situation, time_limit=limit, solved=self._solved, for_room=True)
+        question = SolveInput(context=situation, time_limit=limit, solved=self._solved, purpose=KEPT_ROOM)
         computed = self._planner.compute(question, Plan(name="room", trigger=KEEP_ROOM), threading.Event())
         if computed.solution is not None:
             self._solved = self._solved.after(computed.state, proven=computed.proven)

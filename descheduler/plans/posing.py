@@ -1,0 +1,141 @@
+"""The input and result of a solve, and the problem that is posed for each purpose of a plan."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Final, TypeAlias
+
+from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.problem import BuiltProblem, build
+from descheduler.plans.room import build_for_room
+from descheduler.solver.solution import Proof, Solution
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import WorkloadOnNode
+from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
+from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.kept_room import ROOM_LIMITS
+from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS
+from policies.plans.room import kept_room, moves_left, why_not_quiet
+from policies.values.cluster import newly_ready
+from policies.values.evictions import Refusal
+from policies.values.plans import KEEP_ROOM, RELIEF, RULE, Plan
+
+NOTHING_PENDING: Final = "nothing-pending"
+SAME_STATE: Final = "same-state"
+ROOM_KEPT: Final = "room-kept"
+NOT_QUIET: Final = "not-quiet"
+NO_SUITABLE_NODE: Final = "no-suitable-node"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SolveInput:
+    """The input of one solver run. `time_limit` is in seconds.
+
+    `relief` has the pods that must leave their nodes, and `resting` the (workload, node) pairs in cool-down. `solved`
+    tracks the cluster states that need not be solved again. With `only_if_quiet`, a plan for kept room waits while
+    there is recent scheduling activity. `start` is a plan to repair.
+    """
+
+    context: EvictionContext
+    time_limit: float
+    policy_hash: str = ""
+    solved: SolvedStates = field(default_factory=SolvedStates)
+    relief: frozenset[str] = frozenset()
+    measured: LoadMeasurements = NOTHING_MEASURED
+    resting: Mapping[WorkloadOnNode, float] = field(default_factory=dict)
+    purpose: PlanPurpose = PENDING_PODS
+    for_room: bool = False  # the released way to say `purpose=KEPT_ROOM`
+    only_if_quiet: bool = True
+    start: Plan | None = None
+
+    def __post_init__(self) -> None:
+        """Translate `for_room`."""
+        if self.for_room:
+            object.__setattr__(self, "purpose", KEPT_ROOM)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ComputedPlan:
+    """The result of a solve: a plan with entries, or the reason why there is none.
+
+    `solution` and `question` are None if there was nothing to solve.
+    """
+
+    plan: Plan | None = None
+    why_none: str = ""
+    refusal: Refusal | None = None
+    built: BuiltProblem | None = None
+    solution: Solution | None = None
+    state: str = ""
+    seconds: float = 0.0
+    question: SolveInput | None = None
+
+    @property
+    def proven(self) -> bool:
+        """Whether solving the same state again could not give anything better."""
+        if self.solution is None:
+            return self.built is not None
+        return self.solution.proof in {Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER}
+
+
+Posed: TypeAlias = BuiltProblem | ComputedPlan
+"""A problem, or a result that says why there is nothing to solve."""
+
+
+def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | ComputedPlan:
+    """Return the problem and its state hash, or a result that says why there is nothing to solve."""
+    built = _PROBLEMS[question.purpose.name](question)
+    if isinstance(built, ComputedPlan):
+        return built
+    state = f"{question.purpose.name} {_state(built, question)}"
+    return (built, state) if question.solved.due(state) else ComputedPlan(built=built, why_none=SAME_STATE)
+
+
+def _placement_problem(question: SolveInput) -> Posed:
+    """Return the problem of finding nodes for the pending pods and for those that must leave theirs."""
+    built = build(
+        question.purpose.with_limits(question.context),
+        measured=question.measured,
+        relief=question.relief,
+        resting=question.resting,
+    )
+    settled = all(item.node is not None and not item.must_leave for item in built.problem.items)
+    return ComputedPlan(built=built, why_none=NOTHING_PENDING) if settled else built
+
+
+def _room_problem(question: SolveInput) -> Posed:
+    context = question.context
+    room = kept_room(context)
+    if room.complete:
+        return ComputedPlan(why_none=ROOM_KEPT)
+    if not moves_left(context):
+        return ComputedPlan(why_none=ROOM_LIMITS)
+    if question.only_if_quiet and why_not_quiet(context, room) is not None:
+        return ComputedPlan(why_none=NOT_QUIET)
+    built = build_for_room(context, room, measured=question.measured, resting=question.resting)
+    settled = all(item.node is not None for item in built.problem.items)
+    return ComputedPlan(built=built, why_none=NO_SUITABLE_NODE) if settled else built
+
+
+# By `PlanPurpose.name`.
+_PROBLEMS: Final[Mapping[str, Callable[[SolveInput], Posed]]] = {
+    RULE: _placement_problem,
+    RELIEF: _placement_problem,
+    KEEP_ROOM: _room_problem,
+}
+
+
+def _state(built: BuiltProblem, question: SolveInput) -> str:
+    problem = built.problem
+    allowed = {budget.name: budget.allowed for budget in problem.budgets}
+    allowed |= {gang.name: gang.least for gang in problem.gangs}
+    closed = (site.name for site in problem.sites if not site.accepts)
+    return state_hash(
+        built.context.cluster,
+        SolveConditions(
+            policy_hash=question.policy_hash,
+            hot={*question.relief, *closed, *built.context.view.left_out},
+            fixed={*built.fixed, *built.left_out},
+            young=newly_ready(built.context.cluster, built.context.policy.eviction.min_pod_age),
+            allowed=allowed | {"max": -1 if problem.max_disruptions is None else problem.max_disruptions},
+        ),
+    )

@@ -1,0 +1,106 @@
+"""The type for what a plan is for, and the two purposes that need no check of their own."""
+
+# ruff: noqa: ARG002  # the default methods ignore arguments that their overrides use
+
+from typing import ClassVar
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import under_plan
+from policies.model.policy import Policy
+from policies.values.evictions import Candidate, Refusal
+from policies.values.plans import RELIEF, RULE, Plan, PlanEntry
+from policies.values.pods import Pod
+
+
+class PlanPurpose:
+    """What a plan is for: when it is made, which rails apply to it, and how its gain is checked.
+
+    The planner and the executor ask a plan's purpose instead of looking at its trigger. The problem to solve for each
+    purpose is built in `descheduler/plans/posing.py`.
+    """
+
+    # The plan's trigger, and the rule in its eviction records.
+    name: ClassVar[str]
+    # Requests of a lower rank are served first.
+    rank: ClassVar[int] = 1
+    # Whether other pods may be kept waiting, by `plan.blocking` or `plan.hold: all`.
+    may_hold: ClassVar[bool] = False
+    # Whether a plan is solved again if the cluster changes before its first eviction.
+    may_repair: ClassVar[bool] = False
+    # Whether the request brings measurements of its own, and ends when they are older than `signals.staleAfter`.
+    expires: ClassVar[bool] = False
+    # Whether no pod waits for the plan. Any other request then cancels its solve, and finding none is not reported.
+    # A failure delays only plans of the same purpose.
+    background: ClassVar[bool] = False
+    # The refusals of its checks that mean that the cluster has changed, rather than that the plan has failed.
+    overtaken_by: ClassVar[frozenset[str]] = frozenset()
+    # For how many seconds its checks need eviction records, beyond the windows of the limits.
+    looks_back: ClassVar[float] = 0.0
+    # For messages: the setting that asks for these plans if it is not obvious, and the change that stops them.
+    setting: ClassVar[str] = ""
+    switch_off: ClassVar[str] = ""
+
+    def is_enabled(self, policy: Policy) -> bool:
+        """Return whether the policy asks for these plans."""
+        raise NotImplementedError
+
+    def is_enforced(self, policy: Policy) -> bool:
+        """Return whether these plans are carried out, rather than only shown."""
+        return policy.carries_out_plans
+
+    def period(self, policy: Policy) -> float | None:
+        """Return the seconds between requests while the planner is idle, or None if something else makes them."""
+        return None
+
+    def with_limits(self, context: EvictionContext) -> EvictionContext:
+        """Return the context with the limits, floor and cool-downs that apply to the plan's disruptions."""
+        return under_plan(context)
+
+    def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
+        """Return a step as the rails see it, and as its eviction record describes it."""
+        return Candidate(
+            pod=pod,
+            node=step.source or "",
+            rule=self.name,
+            reason=step.reason,
+            workload=step.workload,
+            surge=step.surge,
+        )
+
+    def check_solution(self, plan: Plan, context: EvictionContext) -> Refusal | None:
+        """Return why a plan that was just computed gains nothing, or None."""
+        return None
+
+    def check_plan(self, plan: Plan, context: EvictionContext) -> Refusal | None:
+        """Return why a plan is no longer worth starting, or None. Called on fresh state, before the first step."""
+        return self.check_step(plan, context)
+
+    def check_step(self, plan: Plan, context: EvictionContext) -> Refusal | None:
+        """Return why the rest of a plan is no longer worth its disruptions, or None. Called before each step."""
+        return None
+
+
+class PlacePendingPods(PlanPurpose):
+    """Makes room for pending pods. Its plans are named after `plan.trigger`, not after this purpose."""
+
+    name = RULE
+    may_hold = True
+    may_repair = True
+
+    def is_enabled(self, policy: Policy) -> bool:
+        """Return whether `plan.trigger` is set."""
+        return policy.plan.trigger != "off"
+
+
+class RelieveNodes(PlanPurpose):
+    """Makes room for pods that should leave a congested node but fit nowhere else."""
+
+    name = RELIEF
+    rank = 0  # a node is in trouble, while pending pods wait anyway
+    may_hold = True
+    may_repair = True
+    expires = True
+
+    def is_enabled(self, policy: Policy) -> bool:
+        """Return whether `plan.relief` is set."""
+        return policy.plan.relief

@@ -1,0 +1,21 @@
+"""The purposes of plans, by the trigger that is stored in a plan."""
+
+from typing import Final
+
+from policies.model.policy import Policy
+from policies.plans.purposes.base import PlacePendingPods, PlanPurpose, RelieveNodes
+from policies.plans.purposes.kept_room import KeepRoomFree
+
+PENDING_PODS: Final = PlacePendingPods()
+KEPT_ROOM: Final = KeepRoomFree()
+PURPOSES: Final[tuple[PlanPurpose, ...]] = (PENDING_PODS, RelieveNodes(), KEPT_ROOM)
+
+
+def purpose_of(trigger: str) -> PlanPurpose:
+    """Return the purpose of the plans with this trigger. Plans for pending pods have several triggers."""
+    return next((purpose for purpose in PURPOSES if purpose.name == trigger), PENDING_PODS)
+
+
+def enabled_purposes(policy: Policy) -> list[PlanPurpose]:
+    """Return the purposes for which the policy asks for plans."""
+    return [purpose for purpose in PURPOSES if purpose.is_enabled(policy)]
