@@ -122,6 +122,7 @@ imports: $(INSTALLED) ## check the package layering with import-linter
 docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (unit tests fail if they are stale)
 	$(BIN)/python -m bayplan.reference
 	$(BIN)/python -m bayplan.doctor.crds
+	$(BIN)/python -m bayplan.chart_schema
 	deploy/refresh-policies
 	deploy/refresh-chart
 

@@ -13,11 +13,11 @@ jobs:
     env:
       REGISTRY: ${{ vars.REGISTRY }}
     steps:
-    - uses: actions/checkout@v4
+    - uses: actions/checkout@v6
       with: {persist-credentials: false}
-    - uses: actions/setup-python@v5
+    - uses: actions/setup-python@v6
       with: {python-version: "3.11"}
-    - uses: actions/setup-go@v5  # builds Helm
+    - uses: actions/setup-go@v6  # builds Helm
       with: {go-version: stable, cache: false}
     - name: Check tag and registry
       run: |

@@ -21,6 +21,7 @@ from bayplan.doctor import (
     signals,
     state,
     surge,
+    versions,
 )
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
@@ -34,7 +35,7 @@ Step: TypeAlias = Callable[[InstallationReader], Iterator[Finding]]
 # Causes come before their effects: a missing right stops a service, a wrong clock makes samples look old, and
 # almost any fault makes the CronJob fail. A step that lacks an input does not stop the others.
 CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
-    "installation": (installation.check_installed,),
+    "installation": (installation.check_installed, versions.check_scheduler_version),
     "crds": (crds.check_crds,),
     "policy": (installation.check_policy,),
     "rights": tuple(partial(rights.check_rights, service=name) for name in (SCHEDULER, EXTENDER, DESCHEDULER)),
@@ -121,7 +122,8 @@ def doctor(
         installation = InstallationReader(
             api, namespace, get_page=partial(get_page, api), scheduler_config=scheduler_config, prometheus_url=url
         )
-        installation.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each check
+        # Asked first, so that an unreachable cluster is one error, not one for each check.
+        installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         diagnosis = diagnose(installation, skip=skip)
     click.echo(json.dumps(diagnosis.as_json(), indent=2) if output == "json" else "\n".join(diagnosis.lines()))
     raise click.exceptions.Exit(diagnosis.exit_code)

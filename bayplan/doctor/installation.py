@@ -123,6 +123,7 @@ class InstallationReader:
         self.kubectl = f"kubectl -n {namespace}"
         self.scheduler_config = scheduler_config
         self.prometheus_url = prometheus_url
+        self.server_version = ""  # the API server's `gitVersion`, once the command has asked for it
 
     def items(self, api_version: str, resource: str) -> list[dict[str, Any]]:
         """List a resource in Bayplan's namespace."""

@@ -7,7 +7,8 @@ image:
   tag: ""  # default: the chart's appVersion
   pullSecrets: []  # names of Secrets
 
-# The policy is `policyText`, or else the preset, with `policy` merged over it. RBAC is derived from the result.
+# The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace, and null
+# drops an entry. RBAC is derived from the result.
 preset: kubelet-psi  # begin with recommended, which also installs `surge` and `enrolment`; `bayplan policy preset` lists all
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
@@ -18,7 +19,7 @@ policy: {}
 # Each `resources` is merged over the shipped requests and limits.
 scheduler:  # layout base
   repository: registry.k8s.io/kube-scheduler
-  tag: ""  # default: the cluster's version
+  tag: ""  # default: the cluster's version, which `helm template` needs as --kube-version
   resources: {}
 
 extender:  # in layout base these also apply to the scheduler's pod
@@ -27,6 +28,8 @@ extender:  # in layout base these also apply to the scheduler's pod
   resources: {}
   nodeSelector: {}
   tolerations: []
+  affinity: {}
+  priorityClassName: ""  # default: a system class, since scheduling depends on these pods
 
 descheduler:
   kind: CronJob  # or Deployment, which runs continuously
@@ -35,11 +38,19 @@ descheduler:
   resources: {}
   nodeSelector: {}
   tolerations: []
+  affinity: {}
+  priorityClassName: ""
 
 # For extender and descheduler, for example to mount Prometheus' token or CA certificate.
 extraVolumes: []
 extraVolumeMounts: []
+extraEnv: []  # as {name: HTTPS_PROXY, value: ...}
+sidecars: []  # containers, such as a proxy that signs requests to a managed Prometheus
 podAnnotations: {}
+podLabels: {}
+serviceAccount:
+  annotations: {}  # for a cloud's workload identity
+commonLabels: {}  # on every object
 
 fixedUser: true  # false lets the cluster assign user and group IDs (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
@@ -59,7 +70,7 @@ diagnosticsAccess: loopback  # users who may forward a port; `any` opens them to
 
 networkPolicy:
   enabled: true
-  extraEgressPorts: []  # as {port: 5353, protocol: UDP}; DNS, 443, 6443, 9090 and the port of Prometheus' URL are open
+  extraEgressPorts: []  # as {port: 5353, protocol: UDP}; DNS, the API server and the port of Prometheus' URL are open
 
 monitoring:  # set `labels` to match the selectors of your Prometheus Operator or Grafana
   podMonitor: {enabled: false, labels: {}}

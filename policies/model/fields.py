@@ -5,7 +5,7 @@ unknown keys. Each checks only its own fields; checks that span sections belong 
 """
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Annotated, Final, Literal, Self, TypeAlias
@@ -184,15 +184,20 @@ def matchers(value: str) -> str:
     return value.strip().rstrip(",")
 
 
-def _matching(pattern: str, kind: str, allowed: str, *, longest: int = 10_000) -> Callable[[str], str]:
-    shape = re.compile(pattern)
+@dataclass(frozen=True, slots=True)
+class Matching:
+    """A validator of strings. The chart's schema is generated from its `pattern`."""
 
-    def check(value: str) -> str:
-        if not shape.fullmatch(value) or len(value) > longest:
-            raise ValueError(f"invalid {kind} {shown(value)}: expected {allowed}")
+    pattern: str
+    kind: str
+    allowed: str
+    longest: int = 10_000
+
+    def __call__(self, value: str) -> str:
+        """Return the value if the whole of it matches."""
+        if not re.fullmatch(self.pattern, value) or len(value) > self.longest:
+            raise ValueError(f"invalid {self.kind} {shown(value)}: expected {self.allowed}")
         return value
-
-    return check
 
 
 _DNS_LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
@@ -234,28 +239,28 @@ Quantity = Annotated[
 Url = Annotated[str, AfterValidator(url)]
 Query = Annotated[
     str,
-    AfterValidator(_matching(r"(?s).*\S.*", "query", "a PromQL expression")),
+    AfterValidator(Matching(r"(?s).*\S.*", "query", "a PromQL expression")),
     WithJsonSchema({"type": "string", "format": "query"}),
 ]
 Matchers = Annotated[str, AfterValidator(matchers), WithJsonSchema({"type": "string", "format": "label matchers"})]
-FilePath = Annotated[str, AfterValidator(_matching(r"/.+", "file", "an absolute path, such as /etc/bayplan/token"))]
-Name = Annotated[str, AfterValidator(_matching(_DNS_LABEL, "name", _DNS_WORDS, longest=63))]
-Namespace = Annotated[str, AfterValidator(_matching(_DNS_LABEL, "namespace", _DNS_WORDS, longest=63))]
+FilePath = Annotated[str, AfterValidator(Matching(r"/.+", "file", "an absolute path, such as /etc/bayplan/token"))]
+Name = Annotated[str, AfterValidator(Matching(_DNS_LABEL, "name", _DNS_WORDS, longest=63))]
+Namespace = Annotated[str, AfterValidator(Matching(_DNS_LABEL, "namespace", _DNS_WORDS, longest=63))]
 SchedulerName = Annotated[
-    str, AfterValidator(_matching(rf"{_DNS_LABEL}(\.{_DNS_LABEL})*", "scheduler name", _DNS_WORDS, longest=253))
+    str, AfterValidator(Matching(rf"{_DNS_LABEL}(\.{_DNS_LABEL})*", "scheduler name", _DNS_WORDS, longest=253))
 ]
 ApiVersion = Annotated[
     str,
-    AfterValidator(_matching(rf"v1|{_DNS_LABEL}(\.{_DNS_LABEL})*/{_DNS_LABEL}", "API version", "group/version, or v1")),
+    AfterValidator(Matching(rf"v1|{_DNS_LABEL}(\.{_DNS_LABEL})*/{_DNS_LABEL}", "API version", "group/version, or v1")),
 ]
-KindName = Annotated[str, AfterValidator(_matching(r"[A-Z][A-Za-z0-9]*", "kind", "a name such as CloneSet"))]
+KindName = Annotated[str, AfterValidator(Matching(r"[A-Z][A-Za-z0-9]*", "kind", "a name such as CloneSet"))]
 SeriesLabel = Annotated[
-    str, AfterValidator(_matching(r"[A-Za-z_][A-Za-z0-9_.]*", "series label", "letters, digits, _ and dots"))
+    str, AfterValidator(Matching(r"[A-Za-z_][A-Za-z0-9_.]*", "series label", "letters, digits, _ and dots"))
 ]
 LabelKey = Annotated[
     str,
     AfterValidator(
-        _matching(
+        Matching(
             rf"({_DNS_LABEL}(\.{_DNS_LABEL})*/)?{_QUALIFIED}",
             "label key",
             f"[domain/]name, where name is {_LABEL_WORDS}",
@@ -265,7 +270,7 @@ LabelKey = Annotated[
 ExtendedResource = Annotated[
     str,
     AfterValidator(
-        _matching(
+        Matching(
             rf"(?!.*kubernetes\.io/){_DNS_LABEL}(\.{_DNS_LABEL})*/{_QUALIFIED}",
             "extended resource",
             "domain/name outside kubernetes.io, such as nvidia.com/gpumem",
@@ -275,7 +280,7 @@ ExtendedResource = Annotated[
 ResourceGroup = Annotated[
     str,
     AfterValidator(
-        _matching(
+        Matching(
             rf"(?!.*kubernetes\.io$){_DNS_LABEL}(\.{_DNS_LABEL})*",
             "resource group",
             "a domain outside kubernetes.io, such as nvidia.com",
@@ -283,14 +288,12 @@ ResourceGroup = Annotated[
     ),
 ]
 LabelValue = Annotated[
-    str, AfterValidator(_matching(rf"({_QUALIFIED})?", "label value", f"an empty string, or {_LABEL_WORDS}"))
+    str, AfterValidator(Matching(rf"({_QUALIFIED})?", "label value", f"an empty string, or {_LABEL_WORDS}"))
 ]
 HeaderName = Annotated[
-    str, AfterValidator(_matching(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+", "header name", "letters, digits and -"))
+    str, AfterValidator(Matching(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+", "header name", "letters, digits and -"))
 ]
-HeaderValue = Annotated[
-    str, AfterValidator(_matching(r"[\x20-\x7e\t]*", "header value", "one line of printable ASCII"))
-]
+HeaderValue = Annotated[str, AfterValidator(Matching(r"[\x20-\x7e\t]*", "header value", "one line of printable ASCII"))]
 
 Location: TypeAlias = tuple[str | int, ...]
 

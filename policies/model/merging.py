@@ -13,6 +13,7 @@ from policies.model.document import (
     YamlDocument,
     parse_yaml_document,
     parse_yaml_documents,
+    value_at,
 )
 from policies.model.fields import Location, shown
 from policies.model.presets import preset_names, preset_text
@@ -46,7 +47,7 @@ class MergedPolicy:
         self.document = first
         self.preset = _take_preset(first)
         if self.preset is not None:
-            base = parse_yaml_document(preset_text(self.preset), file=self.preset).data
+            base = _preset_settings(self.preset, [first, *patches])
             self.document = YamlDocument(file=file, data=base, lines={(): first.line((PRESET,))}, merged=True)
             self._apply(first)
             self.patched.clear()
@@ -86,6 +87,25 @@ class MergedPolicy:
             base.pop(key, None)
         else:
             self.warnings.append(patch.problem(at, f"nothing to drop; the entries are: {', '.join(base) or 'none'}"))
+
+
+def _preset_settings(name: str, documents: list[YamlDocument]) -> dict[str, Any]:
+    """Return a preset's settings for the source of signals that the documents choose.
+
+    Resources and objectives suit one source only. For another, they are those of the preset named after it, or none.
+    """
+    settings = _read_preset(name)
+    chosen = [source for one in documents if (source := value_at(one.data, ("signals", "source"))) is not None]
+    if chosen and chosen[-1] != settings["signals"]["source"]:
+        other = _read_preset(chosen[-1]) if chosen[-1] in preset_names() else {}
+        settings["signals"]["resources"] = value_at(other, ("signals", "resources")) or {}
+        settings["slos"] = []
+    return settings
+
+
+def _read_preset(name: str) -> dict[str, Any]:
+    settings: dict[str, Any] = parse_yaml_document(preset_text(name), file=name).data
+    return settings
 
 
 def _take_preset(document: YamlDocument) -> str | None:

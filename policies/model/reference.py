@@ -66,7 +66,8 @@ eviction: {{mode: enforce}}
 ```
 
 Mappings merge, lists replace, and `null` drops an entry or restores a default. Further documents of `kind: PolicyPatch`
-merge in the same way; the chart passes its values so. A released preset gains corrections only, never new powers.
+merge in the same way; the chart passes its values so. Another `signals.source` replaces the preset's resources and
+objectives. A released preset gains corrections only, never new powers.
 
 `bayplan policy check FILE` validates a policy and shows the differences; `--effective` prints the whole result.
 `bayplan policy preset NAME` prints a preset, and `bayplan policy schema` the JSON schema.

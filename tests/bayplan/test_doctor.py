@@ -99,6 +99,30 @@ class FakeInstallation:
         return "\n".join(diagnose(site, skip=set(CHECKS) - set(checks)).lines())
 
 
+@pytest.mark.parametrize(
+    ("tag", "found"),
+    [
+        ("v1.37.0", ""),
+        ("v1.36.9@sha256:0", ""),
+        ("patched", ""),
+        ("v1.38.0", "newer than the API server (v1.37.2)"),
+        ("v1.37", "the image cannot be pulled"),
+        ("v1.35.1", "2 minor versions behind"),
+    ],
+)
+def test_schedulers_version_is_compared_with_the_api_servers(tag, found):
+    fake = FakeInstallation()
+    scheduler = fake.named("Deployment", "bayplan-scheduler")["spec"]["template"]["spec"]["containers"][0]
+    scheduler["image"] = f"registry.k8s.io/kube-scheduler:{tag}"
+    installation = InstallationReader(fake, NAMESPACE, get_page=None)
+    installation.server_version = "v1.37.2-gke.1"
+
+    report = "\n".join(diagnose(installation, skip=set(CHECKS) - {"installation"}).lines())
+
+    assert found in report
+    assert ("set the image's tag to v1.37.2" in report) == bool(found)
+
+
 def test_crd_outlines_are_current():
     assert crds.OUTLINES.read_text() == crds.render(DEPLOY / "common/crds"), "run `make docs`"
 

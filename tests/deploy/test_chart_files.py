@@ -1,9 +1,16 @@
 """What the chart repeats is current. Tests that need Helm are in tests/e2e/test_chart.py."""
 
-import re
 import subprocess
 import tomllib
 
+import pytest
+from pydantic import ValidationError
+
+from bayplan import chart_schema
+from policies.model.buoyancy import Buoyancy
+from policies.model.eviction import CoolDown
+from policies.model.signals import Signals
+from policies.model.slos import Slo
 from tests.manifests import DEPLOY, documents
 
 CHART = DEPLOY / "chart"
@@ -26,9 +33,16 @@ def test_chart_has_the_version_of_the_package():
     assert chart["version"] == chart["appVersion"] == project["version"]
 
 
-def test_chart_knows_every_policy_field_that_can_be_off():
-    reference = (DEPLOY.parent / "docs/reference/policy.md").read_text()
-    (fields,) = re.findall(r'\$fields := "(.*)"', (CHART / "templates/_policy.tpl").read_text())
-    can_be_off = re.findall(r"^\* \*\*`(\w+)`\*\* \((?:[^)]*\boff\b|.*Default:? off\b)", reference, re.MULTILINE)
+def test_schemas_are_current():
+    for path, text in chart_schema.render(DEPLOY).items():
+        assert path.read_text() == text, "run make docs"
 
-    assert set(fields.split("|")) == set(can_be_off)
+
+def test_chart_compares_the_settings_that_the_model_compares():
+    sections = {one.__name__: one for one in (Buoyancy, CoolDown, Signals, Slo)}
+    required = {"Slo": {"name": "web", "selector": {}, "indicator": "q", "atMost": 1}}
+
+    for name, pairs in chart_schema.NOT_BELOW.items():
+        for high, low in pairs.items():
+            with pytest.raises(ValidationError, match=f"{high}\n  expected at least {low}"):
+                sections[name].model_validate(required.get(name, {}) | {high: 0.1, low: 0.2})

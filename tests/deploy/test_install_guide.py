@@ -7,10 +7,10 @@ import pytest
 import yaml
 
 from bayplan.cli import COMMANDS
-from bayplan.policy import preset_text
 from descheduler import decisions
 from descheduler.metrics import Metrics
 from extender.service import ExtenderService
+from policies.model.loading import load, load_preset
 from simulator.kube.server import ApiServer
 from tests.manifests import DEPLOY, LAYOUTS, documents
 
@@ -68,13 +68,13 @@ def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_rea
     enforcing = enforcing.replace("prometheus.monitoring:9090", "thanos.metrics:10902")  # as step 3 asks
 
     edited = subprocess.run(["/bin/sed", script], check=True, input=enforcing, text=True, capture_output=True).stdout
-    made = yaml.safe_load(edited)
+    made = load(edited, file="desk.yaml").policy
 
-    assert (made["eviction"]["mode"], made["plan"]["mode"]) == ("observe", "observe")
-    assert made["signals"]["prometheus"]["url"] == "http://127.0.0.1:9090"
+    assert (made.eviction.mode, made.plan.mode) == ("observe", "observe")
+    assert made.signals.prometheus.url == "http://127.0.0.1:9090"
 
 
 def test_guide_installs_the_preset_recommended() -> None:
     (copied,) = re.findall(r"cp (deploy/\S+) \.", GUIDE)
 
-    assert (ROOT / copied).read_text() == preset_text("recommended"), "run make docs"
+    assert load((ROOT / copied).read_text(), file=copied).hash == load_preset("recommended").hash

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import subprocess
 
 import pytest
@@ -28,6 +29,7 @@ pytestmark = pytest.mark.together
 
 OURS = {"app.kubernetes.io/name": "bayplan"}
 MONITORING = {name: {"enabled": True} for name in ("podMonitor", "prometheusRule", "dashboard")}
+API_SERVER = {"metadata": {"name": "kubernetes"}, "addressType": "IPv4", "endpoints": [], "ports": [{"port": 7443}]}
 EVERY_RIGHT = {"signals": {"source": "metrics-server"}, "eviction": {"mode": "enforce"}}
 
 
@@ -151,6 +153,107 @@ def test_false_and_zero_override_too(policy_of):
     assert (policy.eviction.paused, policy.plan.price) == (False, 0)
 
 
+def with_flags(*flags):
+    return by_identity(helm("template", "bayplan", CHART, *flags))
+
+
+def test_what_helm_does_to_values_is_undone(policy_of, tmp_path):
+    values = tmp_path / "values.yaml"
+    values.write_text("policy: {plan: {trigger: off}, eviction: {onlyIfNodeBelow: off}}")
+    settings = ("buoyancy.filterBelow=0.2", "signals.resources.io=null", "scope.podSelector.matchLabels.bayplan=on")
+
+    policy = policy_of(with_flags("-f", values, *(f"--set=policy.{one}" for one in settings)))
+
+    assert (policy.buoyancy.filter_below, policy.eviction.only_if_node_below) == (0.2, "off")
+    assert (list(policy.signals.resources), policy.scope.pod_selector.match_labels) == (
+        ["cpu", "memory"],
+        {"bayplan": "on"},
+    )
+
+
+def test_policy_text_is_deployed_as_written_and_may_name_a_preset(policy_of):
+    text = "# ours\npreset: recommended\nscope: {podSelector: {matchLabels: {bayplan: on}}, schedulerNames: [ours]}\n"
+
+    found = render(policyText=text, layout="service", policy={"eviction": {"paused": True}})
+
+    policy = policy_of(found)
+    assert found["ConfigMap", NAMESPACE, "bayplan-policy"]["data"]["policy.yaml"].startswith(text)
+    assert (policy.eviction.paused, policy.scope.pod_selector.match_labels) == (True, {"bayplan": "on"})
+    assert (policy.scope.scheduler_names, policy.scope.enrolment) == (("ours",), False)
+    assert ("ClusterRole", None, "bayplan-surge") in found
+
+
+def test_another_source_needs_one_value(policy_of):
+    assert policy_of(render(policy=EVERY_RIGHT)).signals.source == "metrics-server"
+
+
+@pytest.mark.parametrize(
+    ("setting", "message"),
+    [
+        ("buoyancy.filterBelo=0.2", "filterBelo"),
+        ("buoyancy.filterBelow=1.5", "filterBelow: expected at most 1"),
+        ("buoyancy.descheduleBelow=0.2", "expected at least descheduleBelow"),
+        ("signals.step=0s", "step: expected more than 0"),
+        ("signals.step=15", "step"),
+        ("signals.step=2m", "staleAfter: expected at least step"),
+        ("signals.minCoverage=1", "minCoverage"),
+        ("signals.resources.cpus.full=0.3", "resources.cpus"),
+        ("scope.podSelector.matchLabels.version=2", "want null or string"),
+        ("scope.namespaces.include={monitoring}", "also in exclude"),
+        ("eviction.limits[0].max=3", "limits.0..(scope|window): required field is missing"),
+        ("eviction=null", "want object"),
+    ],
+)
+def test_helm_refuses_what_the_services_would(setting, message):
+    with pytest.raises(RuntimeError, match=message):
+        with_flags(f"--set=policy.{setting}")
+
+
+@pytest.mark.parametrize(("version", "tag"), [("1.35", "v1.35.0"), ("v1.36.4+k3s1", "v1.36.4")])
+def test_schedulers_tag_has_three_parts(version, tag):
+    pod = pod_spec(with_flags(f"--kube-version={version}")["Deployment", NAMESPACE, "bayplan-scheduler"])
+
+    assert pod["containers"][0]["image"] == f"registry.k8s.io/kube-scheduler:{tag}"
+
+
+def test_chart_is_a_dependency_with_a_condition(policy_of, tmp_path):
+    parent = tmp_path / "platform"
+    shutil.copytree(CHART, parent / "charts/bayplan")
+    needs = [{"name": "bayplan", "version": "*", "condition": "bayplan.enabled"}]
+    chart = {"apiVersion": "v2", "name": "platform", "version": "1.0.0", "dependencies": needs}
+    (parent / "Chart.yaml").write_text(yaml.safe_dump(chart))
+    values = {"enabled": True, "policy": {"signals": {"resources": {"io": None}}}}
+
+    found = by_identity(helm("template", "platform", parent, values={"bayplan": values}))
+
+    assert list(policy_of(found).signals.resources) == ["cpu", "memory"]
+    assert not by_identity(helm("template", "platform", parent, values={"bayplan": {"enabled": False}}))
+
+
+def test_usual_values_reach_the_pods_and_accounts():
+    affinity, proxy = {"nodeAffinity": {}}, {"name": "proxy", "image": "proxy:1"}
+    found = render(
+        preset="recommended",
+        commonLabels={"team": "sre"},
+        podLabels={"identity": "use"},
+        serviceAccount={"annotations": {"role": "reader"}},
+        descheduler={"affinity": affinity, "priorityClassName": "high"},
+        extraEnv=[{"name": "NODE_NAME", "value": "n"}],
+        sidecars=[proxy],
+    )
+
+    cron_job = found["CronJob", NAMESPACE, "bayplan-descheduler"]
+    pod, scheduler = pod_spec(cron_job), found["Deployment", NAMESPACE, "bayplan-scheduler"]
+    assert {raw["metadata"]["labels"]["team"] for raw in found.values()} == {"sre"}
+    assert scheduler["spec"]["template"]["metadata"]["labels"].items() >= {("team", "sre"), ("identity", "use")}
+    assert found["ServiceAccount", NAMESPACE, "bayplan-scheduler"]["metadata"]["annotations"] == {"role": "reader"}
+    assert (pod["affinity"], pod["priorityClassName"]) == (affinity, "high")
+    assert [one.get("value") for one in pod["containers"][0]["env"] if one["name"] == "NODE_NAME"] == ["n"]
+    assert pod["initContainers"] == [proxy | {"restartPolicy": "Always"}]
+    assert pod_spec(scheduler)["containers"][-1] == proxy
+    assert "proxy" not in str(found["Job", NAMESPACE, "bayplan-give-back"])
+
+
 def test_values_reach_the_objects():
     found = render(
         "ops",
@@ -181,6 +284,8 @@ def test_values_reach_the_objects():
         ({"descheduler": {"replica": 1}}, "replica"),
         ({"preset": "psi"}, 'no preset "psi"'),
         ({"policyText": "policy.yaml"}, "--set-file"),
+        ({"policyText": "preset: cautious\neviction: {mod: enforce}"}, "policy.eviction.mod: unknown key"),
+        ({"podLabels": {"app.kubernetes.io/component": "mine"}}, "app.kubernetes.io/component"),
         ({"policy": {"scope": {"namespaces": ["shop"]}}}, "namespaces"),
         ({"layout": "control-plane-host", "monitoring": MONITORING}, "cannot reach the extender"),
     ],
@@ -219,7 +324,9 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
     released = str(DEPLOY.parent / "tests/released/inputs/base-layout.yaml")
     cluster.kubectl("apply", "-f", released)
     assert not crds_are_current()
+    cluster.admin.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", API_SERVER)
     notes = upgrade("--take-ownership", "--server-side=false")
+    assert "7443" in cluster.kubectl("-n", NAMESPACE, "get", "networkpolicy/bayplan-egress", "-o", "jsonpath={..port}")
     assert crds_are_current()
     assert not may_evict("default")
     check_with_doctor(cluster)

@@ -1,8 +1,20 @@
-{{/* Prints an object as a document, with Bayplan's label. */}}
+{{/* Prints .object as a document, with Bayplan's label and the user's. */}}
 {{- define "bayplan.print" }}
 ---
-{{ merge . (dict "metadata" (dict "labels" (dict "app.kubernetes.io/name" "bayplan"))) | toYaml }}
+{{ merge .object (include "bayplan.labels" .root | fromJson) | toYaml }}
 {{ end -}}
+
+{{/* The labels of every object, as JSON that can be merged into one. */}}
+{{- define "bayplan.labels" -}}
+  {{- $labels := merge (dict "app.kubernetes.io/name" "bayplan") (.Values.commonLabels | default dict) -}}
+  {{- dict "metadata" (dict "labels" $labels) | toJson -}}
+{{- end -}}
+
+{{/* The tag of the second kube-scheduler. Distributions append to the version, and Argo CD before 3.4 drops the patch. */}}
+{{- define "bayplan.schedulerTag" -}}
+  {{- $version := regexFind "[0-9]+([.][0-9]+)+" .Capabilities.KubeVersion.Version | semver -}}
+  {{- .Values.scheduler.tag | default (printf "v%d.%d.%d" $version.Major $version.Minor $version.Patch) -}}
+{{- end -}}
 
 {{/* The name changes with the content, because kube-scheduler reads its configuration only at start. */}}
 {{- define "bayplan.schedulerConfigMap" -}}
@@ -13,19 +25,21 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
 {{- define "bayplan.workload" -}}
   {{- $values := .root.Values -}}
   {{- $own := ternary $values.descheduler $values.extender (eq .object.metadata.name "bayplan-descheduler") -}}
-  {{- $label := dict "metadata" (dict "labels" (dict "app.kubernetes.io/name" "bayplan")) -}}
   {{- $spec := .object.spec -}}
   {{- if eq .object.kind "CronJob" -}}
     {{- $_ := set $spec "schedule" $own.schedule -}}
-    {{- $spec = (merge $spec.jobTemplate $label).spec -}}
+    {{- $spec = (merge $spec.jobTemplate (include "bayplan.labels" .root | fromJson)).spec -}}
   {{- else if eq .object.kind "Deployment" -}}
     {{- $_ := set $spec "replicas" $own.replicas -}}
   {{- end -}}
 
-  {{- $pod := (merge $spec.template $label).spec -}}
+  {{- $pod := (merge $spec.template (include "bayplan.labels" .root | fromJson)).spec -}}
+  {{- with $values.podLabels }}{{ $_ := mergeOverwrite $spec.template.metadata.labels . }}{{ end -}}
   {{- with $values.podAnnotations }}{{ $_ := set $spec.template.metadata "annotations" . }}{{ end -}}
   {{- with $own.nodeSelector }}{{ $_ := mergeOverwrite $pod (dict "nodeSelector" .) }}{{ end -}}
   {{- with $own.tolerations }}{{ $_ := set $pod "tolerations" (concat (default list $pod.tolerations) .) }}{{ end -}}
+  {{- with $own.affinity }}{{ $_ := set $pod "affinity" . }}{{ end -}}
+  {{- with $own.priorityClassName }}{{ $_ := set $pod "priorityClassName" . }}{{ end -}}
   {{- range $values.image.pullSecrets -}}
     {{- $_ := set $pod "imagePullSecrets" (append (default list $pod.imagePullSecrets) (dict "name" .)) -}}
   {{- end -}}
@@ -41,9 +55,7 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
 
   {{- range $pod.containers -}}
     {{- if eq .name "kube-scheduler" -}}
-      {{- /* Distributions append to the version, as in v1.37.2+k3s1. */ -}}
-      {{- $tag := $values.scheduler.tag | default (regexFind "^v[0-9.]+" $.root.Capabilities.KubeVersion.Version) -}}
-      {{- $_ := set . "image" (printf "%s:%s" $values.scheduler.repository $tag) -}}
+      {{- $_ := set . "image" (printf "%s:%s" $values.scheduler.repository (include "bayplan.schedulerTag" $.root)) -}}
       {{- $_ := mergeOverwrite .resources $values.scheduler.resources -}}
     {{- else -}}
       {{- $name := list (trimSuffix "/" $values.image.registry) .image | compact | join "/" -}}
@@ -58,8 +70,27 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
       {{- if and ($values.page).enabled (eq .name "extender") -}}
         {{- $_ := set . "env" (append .env (dict "name" "BAYPLAN_PAGE" "value" "true")) -}}
       {{- end -}}
+      {{- $_ := set . "env" (include "bayplan.env" (dict "own" .env "extra" $values.extraEnv) | fromJsonArray) -}}
     {{- end -}}
   {{- end -}}
+
+  {{- /* A Job ends only if its sidecars are native ones. Elsewhere those would keep kube-scheduler from starting. */ -}}
+  {{- range $values.sidecars -}}
+    {{- if eq $.object.kind "CronJob" -}}
+      {{- $_ := set $pod "initContainers" (append (default list $pod.initContainers) (merge (dict "restartPolicy" "Always") .)) -}}
+    {{- else -}}
+      {{- $_ := set $pod "containers" (append $pod.containers (omit . "restartPolicy")) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* The variables .own followed by .extra, as JSON. A name occurs once, as server-side apply demands. */}}
+{{- define "bayplan.env" -}}
+  {{- $names := list -}}
+  {{- range .extra }}{{ $names = append $names .name }}{{ end -}}
+  {{- $kept := list -}}
+  {{- range .own }}{{ if not (has .name $names) }}{{ $kept = append $kept . }}{{ end }}{{ end -}}
+  {{- concat $kept (.extra | default list) | toJson -}}
 {{- end -}}
 
 {{/* Prints a Job that runs the descheduler's image with .args as a hook. With an .account of its own, it mounts nothing. */}}
@@ -71,13 +102,14 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
   {{- $_ := set $spec "backoffLimit" 2 -}}
   {{- $_ := set $spec.template.metadata.labels "app.kubernetes.io/component" "uninstall" -}}
   {{- $_ := set $container "args" .args -}}
+  {{- $_ := unset $spec.template.spec "initContainers" -}}
   {{- with .account -}}
     {{- $_ := set $spec.template.spec "serviceAccountName" . -}}
     {{- $_ := unset $spec.template.spec "volumes" -}}
     {{- $_ := unset $container "volumeMounts" -}}
   {{- end -}}
   {{- $metadata := dict "name" .name "namespace" .root.Release.Namespace "annotations" .annotations -}}
-  {{- include "bayplan.print" (dict "apiVersion" "batch/v1" "kind" "Job" "metadata" $metadata "spec" $spec) -}}
+  {{- include "bayplan.print" (dict "root" .root "object" (dict "apiVersion" "batch/v1" "kind" "Job" "metadata" $metadata "spec" $spec)) -}}
 {{- end -}}
 
 {{/* Applies the values to .object, a NetworkPolicy, in place. */}}
@@ -86,6 +118,10 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
   {{- $_ := merge .object.spec (dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/name" "bayplan"))) -}}
   {{- range .object.spec.egress -}}
     {{- $ports := concat .ports $.root.Values.networkPolicy.extraEgressPorts -}}
+    {{- /* Most network plugins see the port behind the Service `kubernetes`. Renderers without a cluster find none. */ -}}
+    {{- range (lookup "discovery.k8s.io/v1" "EndpointSlice" "default" "kubernetes").ports -}}
+      {{- $ports = append $ports (dict "port" (float64 .port) "protocol" "TCP") -}}
+    {{- end -}}
     {{- with dig "signals" "prometheus" "url" "" $.policy -}}
       {{- $url := urlParse (ternary . (print "http://" .) (contains "://" .)) -}}
       {{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary 443 80 (eq $url.scheme "https")) -}}

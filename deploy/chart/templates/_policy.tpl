@@ -1,37 +1,112 @@
-{{/* The text of the policy. Without overrides it keeps its comments. */}}
+{{/*
+The text of the policy: `policyText` as written, or else the preset's name, followed by patches. The services merge
+them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in which `on` and `no` are booleans.
+*/}}
 {{- define "bayplan.policy" -}}
-  {{- $text := .Values.policyText -}}
-  {{- if not $text -}}
-    {{- $text = .Files.Get (printf "files/presets/%s.yaml" .Values.preset)
-      | required (printf "no preset %q: `bayplan policy preset` lists them" .Values.preset)
-      | replace "bayplan-system" .Release.Namespace -}}
-    {{- if ne .Values.layout "base" -}}
-      {{- $text = regexReplaceAll "schedulerNames: .*" $text "schedulerNames: [default-scheduler]" -}}
-      {{- $text = regexReplaceAll "  enrolment: true.*\n" $text "" -}}
+  {{- .Values.policyText | default (printf "preset: %s" (include "bayplan.preset" .)) | trimSuffix "\n" -}}
+  {{- range list (include "bayplan.layoutPatch" . | fromJson) (omit (.Values.policy | default dict) "kind") -}}
+    {{- with . }}{{ printf "\n---\nkind: PolicyPatch\n%s" (toYaml .) }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* The documents of `policyText`, as a JSON list. */}}
+{{- define "bayplan.policyDocuments" -}}
+  {{- $documents := list -}}
+  {{- range regexSplit "(?m)^---([ \t].*)?\r?$" (.Values.policyText | default "") -1 -}}
+    {{- $document := fromYaml . -}}
+    {{- with $document.Error -}}
+      {{- fail (printf "policyText is not a policy; pass a file with --set-file policyText=FILE (%s)" .) -}}
+    {{- end -}}
+    {{- if and $document $documents (ne (toString $document.kind) "PolicyPatch") -}}
+      {{- fail "policyText: expected one policy, got a second document" -}}
+    {{- end -}}
+    {{- with $document }}{{ $documents = append $documents (omit . "kind") }}{{ end -}}
+  {{- end -}}
+  {{- toJson $documents -}}
+{{- end -}}
+
+{{/* The name of the preset that the policy is based on. It is empty if `policyText` is a whole policy. */}}
+{{- define "bayplan.preset" -}}
+  {{- $name := .Values.preset -}}
+  {{- if .Values.policyText -}}
+    {{- $name = (include "bayplan.policyDocuments" . | fromJsonArray | first | default dict).preset | default "" | toString -}}
+  {{- end -}}
+  {{- if and (or $name (not .Values.policyText)) (not (.Files.Get (printf "files/presets/%s.yaml" $name))) -}}
+    {{- fail (printf "no preset %q: `bayplan policy preset` lists them" $name) -}}
+  {{- end -}}
+  {{- $name -}}
+{{- end -}}
+
+{{/* What adapts a preset to the release's namespace and layout, as JSON. Settings in `policyText` are left alone. */}}
+{{- define "bayplan.layoutPatch" -}}
+  {{- $patch := dict -}}
+  {{- with include "bayplan.preset" . -}}
+    {{- $preset := $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
+    {{- $own := dict -}}
+    {{- range include "bayplan.policyDocuments" $ | fromJsonArray -}}
+      {{- include "bayplan.merge" (dict "into" $own "patch" .) -}}
+    {{- end -}}
+    {{- $scope := dict -}}
+    {{- if and (ne $.Release.Namespace "bayplan-system") (not (hasKey (dig "scope" "namespaces" dict $own) "exclude")) -}}
+      {{- $excluded := toJson $preset.scope.namespaces.exclude | replace "bayplan-system" $.Release.Namespace -}}
+      {{- $_ := set $scope "namespaces" (dict "exclude" (fromJsonArray $excluded)) -}}
+    {{- end -}}
+    {{- if ne $.Values.layout "base" -}}
+      {{- $_ := set $scope "schedulerNames" (list "default-scheduler") -}}
+      {{- if $preset.scope.enrolment }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
+    {{- end -}}
+    {{- range list "schedulerNames" "enrolment" -}}
+      {{- if hasKey ($own.scope | default dict) . }}{{ $_ := unset $scope . }}{{ end -}}
+    {{- end -}}
+    {{- with $scope }}{{ $_ := set $patch "scope" . }}{{ end -}}
+  {{- end -}}
+  {{- toJson $patch -}}
+{{- end -}}
+
+{{/*
+The policy as the services will see it, as JSON. The chart only reads this, to derive rights and ports and to refuse
+mistakes; it is never deployed.
+*/}}
+{{- define "bayplan.effectivePolicy" -}}
+  {{- $policy := dict -}}
+  {{- with include "bayplan.preset" . -}}
+    {{- $policy = $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
+  {{- end -}}
+  {{- $patches := list (include "bayplan.layoutPatch" . | fromJson) (.Values.policy | default dict) -}}
+  {{- range concat (include "bayplan.policyDocuments" . | fromJsonArray) $patches -}}
+    {{- include "bayplan.merge" (dict "into" $policy "patch" .) -}}
+  {{- end -}}
+  {{- omit $policy "preset" | toJson -}}
+{{- end -}}
+
+{{/* Merges .patch into .into, in place: mappings merge, lists replace, null drops. */}}
+{{- define "bayplan.merge" -}}
+  {{- range $key, $value := .patch -}}
+    {{- if kindIs "invalid" $value -}}
+      {{- $_ := unset $.into $key -}}
+    {{- else if kindIs "map" $value -}}
+      {{- if not (kindIs "map" (get $.into $key)) }}{{ $_ := set $.into $key dict }}{{ end -}}
+      {{- include "bayplan.merge" (dict "into" (get $.into $key) "patch" $value) -}}
+    {{- else -}}
+      {{- $_ := set $.into $key $value -}}
     {{- end -}}
   {{- end -}}
-  {{- $policy := fromYaml $text -}}
-  {{- with $policy.Error -}}
-    {{- fail (printf "policyText is not a policy; pass a file with --set-file policyText=FILE (%s)" .) -}}
-  {{- end -}}
-  {{- if .Values.policy -}}
-    {{- $text = mergeOverwrite $policy (deepCopy .Values.policy) | toYaml -}}
-    {{- /* Helm reads YAML 1.1, in which the word off means false. */ -}}
-    {{- $fields := "includeSlack|onlyIfNodeBelow|destination|netGain|maxSizeLimit|trigger" -}}
-    {{- $text = regexReplaceAll (printf "(?m)^( +(?:%s)): false$" $fields) $text "${1}: 'off'" -}}
-  {{- end -}}
-  {{- $text -}}
+{{- end -}}
+
+{{/* "true" if the preset is recommended, by `policyText` or else by `preset`. */}}
+{{- define "bayplan.recommended" -}}
+  {{- if eq (include "bayplan.preset" . | default .Values.preset) "recommended" }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if the component surge is installed. Unless it is set, it comes with the preset recommended. */}}
 {{- define "bayplan.surge" -}}
   {{- $set := (.Values.surge).enabled -}}
-  {{- if ternary $set (eq .Values.preset "recommended") (kindIs "bool" $set) }}true{{ end -}}
+  {{- if ternary $set (include "bayplan.recommended" .) (kindIs "bool" $set) }}true{{ end -}}
 {{- end -}}
 
 {{/* The same for the component enrolment, which the preset brings only where it can work. */}}
 {{- define "bayplan.enrolment" -}}
   {{- $set := (.Values.enrolment).enabled -}}
   {{- $works := and (eq .Values.layout "base") (semverCompare ">=1.36-0" .Capabilities.KubeVersion.Version) -}}
-  {{- if ternary $set (and $works (eq .Values.preset "recommended")) (kindIs "bool" $set) }}true{{ end -}}
+  {{- if ternary $set (and $works (include "bayplan.recommended" .)) (kindIs "bool" $set) }}true{{ end -}}
 {{- end -}}

@@ -11,8 +11,8 @@ A hook gives its own .account and .annotations.
     {{- with . }}{{ $_ := set $head.metadata "namespace" . }}{{ end -}}
     {{- with $.annotations }}{{ $_ := set $head.metadata "annotations" . }}{{ end -}}
     {{- $role := dict "apiGroup" $group "kind" $kind "name" $.name -}}
-    {{- include "bayplan.print" (merge (dict "kind" $kind "rules" $.rules) $head) -}}
-    {{- include "bayplan.print" (merge (dict "kind" (print $kind "Binding") "roleRef" $role "subjects" (list $account)) $head) -}}
+    {{- include "bayplan.print" (dict "root" $.root "object" (merge (dict "kind" $kind "rules" $.rules) $head)) -}}
+    {{- include "bayplan.print" (dict "root" $.root "object" (merge (dict "kind" (print $kind "Binding") "roleRef" $role "subjects" (list $account)) $head)) -}}
   {{- end -}}
 {{- end -}}
 

@@ -1,21 +1,9 @@
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: bayplan-policy
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/name: bayplan}
-data:
-  policy.yaml: |
-    {{- include "bayplan.policy" . | trimSuffix "\n" | nindent 4 }}
-{{- if eq .Values.layout "base" }}
----
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ include "bayplan.schedulerConfigMap" . }}
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/name: bayplan}
-data:
-  config.yaml: |
-    {{- .Files.Get "files/kube-scheduler.yaml" | replace "bayplan-system" .Release.Namespace | trim | nindent 4 }}
-{{- end }}
+{{- $files := dict "bayplan-policy" (dict "policy.yaml" (print (include "bayplan.policy" .) "\n")) -}}
+{{- if eq .Values.layout "base" -}}
+  {{- $configuration := .Files.Get "files/kube-scheduler.yaml" | replace "bayplan-system" .Release.Namespace -}}
+  {{- $_ := set $files (include "bayplan.schedulerConfigMap" .) (dict "config.yaml" $configuration) -}}
+{{- end -}}
+{{- range $name, $data := $files -}}
+  {{- $metadata := dict "name" $name "namespace" $.Release.Namespace -}}
+  {{- include "bayplan.print" (dict "root" $ "object" (dict "apiVersion" "v1" "kind" "ConfigMap" "metadata" $metadata "data" $data)) -}}
+{{- end -}}

@@ -10,11 +10,11 @@ when the descheduler has lost the right to detach another pod, so it brings its 
 
   {{- range .Files.Get "files/components/surge/fence.yaml" | replace "bayplan-surge" $name | splitList "\n---\n" -}}
     {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook -}}
-    {{- include "bayplan.print" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first))) -}}
+    {{- include "bayplan.print" (dict "root" $ "object" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first)))) -}}
   {{- end -}}
 
   {{- $metadata := dict "name" $name "namespace" .Release.Namespace "annotations" $hook -}}
-  {{- include "bayplan.print" (dict "apiVersion" "v1" "kind" "ServiceAccount" "metadata" $metadata) -}}
+  {{- include "bayplan.print" (dict "root" $ "object" (dict "apiVersion" "v1" "kind" "ServiceAccount" "metadata" $metadata)) -}}
   {{- $own := dict "root" . "account" $name "annotations" $hook -}}
   {{- /* Cluster-wide, because the scope may have been wider when a pod was detached. */ -}}
   {{- $pods := dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get" "list" "patch") -}}

@@ -1,5 +1,6 @@
 {{- /* The Kustomize manifests of the layout, which `make docs` copies to files/, with the values applied. */ -}}
-{{- $policy := include "bayplan.policy" . | fromYaml -}}
+{{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
+{{- include "bayplan.checkPolicy" (dict "root" . "policy" $policy) -}}
 {{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
 {{- $omitted := list -}}
 {{- if eq .Values.descheduler.kind "Deployment" -}}
@@ -25,13 +26,18 @@
         {{- include "bayplan.clusterRole" $context -}}
       {{- else if eq $object.kind "NetworkPolicy" -}}
         {{- include "bayplan.networkPolicy" $context -}}
+      {{- else if and (eq $object.kind "ServiceAccount") ($.Values.serviceAccount).annotations -}}
+        {{- $_ := set $object.metadata "annotations" $.Values.serviceAccount.annotations -}}
       {{- else if eq $object.kind "Service" -}}
         {{- $_ := set $object.spec "clusterIP" $.Values.extender.clusterIP -}}
       {{- else if and (eq $object.kind "CustomResourceDefinition") (hasPrefix "files/common/" $path) -}}
         {{- /* Not in crds/, which Helm never upgrades. Kept at uninstall, since the records would go with them. */ -}}
         {{- $_ := merge $object.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) -}}
       {{- end -}}
-      {{- include "bayplan.print" $object -}}
+      {{- include "bayplan.print" (dict "root" $ "object" $object) -}}
+      {{- if and (eq $path "files/base/scheduler.yaml") (eq $object.kind "Deployment") (not $.Values.scheduler.tag) -}}
+        {{- print "# kube-scheduler must match the cluster's version: pass --kube-version to `helm template`, or set scheduler.tag.\n" -}}
+      {{- end -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}

@@ -10,6 +10,6 @@
   {{- $option := get $.Values.monitoring $name -}}
   {{- if $option.enabled -}}
     {{- $_ := mergeOverwrite $object.metadata (dict "namespace" $.Release.Namespace "labels" (deepCopy $option.labels)) -}}
-    {{- include "bayplan.print" $object -}}
+    {{- include "bayplan.print" (dict "root" $ "object" $object) -}}
   {{- end -}}
 {{- end -}}

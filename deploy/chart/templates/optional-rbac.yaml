@@ -1,5 +1,5 @@
 {{- /* What the Kustomize components plan-nominate and scalable-owners grant, where the policy asks for it. */ -}}
-{{- $policy := include "bayplan.policy" . | fromYaml -}}
+{{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
 {{- $scope := dict "root" . "namespaces" (dig "scope" "namespaces" "include" list $policy) -}}
 
 {{- if dig "plan" "nominate" false $policy -}}

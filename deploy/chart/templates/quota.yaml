@@ -4,7 +4,7 @@ kind: ResourceQuota
 metadata:
   name: bayplan-critical
   namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/name: bayplan}
+  labels: {{ (include "bayplan.labels" . | fromJson).metadata.labels | toJson }}
 spec:
   hard: {pods: "100"}
   scopeSelector:

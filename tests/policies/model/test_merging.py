@@ -42,6 +42,12 @@ def test_null_drops_an_entry_or_restores_a_default():
     assert (policy.scope.enrolment, list(policy.signals.resources)) == (False, ["cpu", "memory"])
 
 
+def test_another_source_brings_its_own_resources():
+    policy = loaded("preset: paper\n" + PATCH + "signals: {source: metrics-server}").policy
+
+    assert (policy.signals.resources, policy.slos) == (load_preset("metrics-server").policy.signals.resources, ())
+
+
 def test_dropping_an_entry_that_is_not_there_warns():
     (warning,) = loaded(SHORT + "signals: {resources: {oi: null}}").warnings
 

@@ -1,0 +1,214 @@
+"""`python -m bayplan.chart_schema`: generates the Helm chart's schemas from the policy model.
+
+Helm checks the user's `policy` values against values.schema.json. They are only a part of a policy, so nothing is
+required there, and they may be in the forms that the loader repairs (`policies.model.loading`). The chart's templates
+check the merged policy against policy.schema.json, which has the same definitions. Only they read the keywords
+`needs`, `optional`, `notBelow` and `types`, and only they can apply bounds to a duration or a quoted number.
+"""
+
+import json
+import sys
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any, Final, TypeAlias
+
+import yaml
+from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
+from pydantic_core import core_schema
+
+from policies.model.fields import Matching
+from policies.model.loading import fields_by_yaml_key
+from policies.model.policy import Policy
+from policies.model.rules.catalog import RULE_TYPES
+
+Schema: TypeAlias = dict[str, Any]
+FOLDER: Final = Path("deploy")
+_DRAFT: Final = "http://json-schema.org/draft-07/schema#"  # Helm 3 knows no later one
+_NUMBER: Final = r"-?([0-9]*\.)?[0-9]+"
+_DURATION: Final = r"([0-9]+(\.[0-9]+)?(ms|[smhd]))+"
+_AMOUNT: Final = r"[0-9]+(\.[0-9]+)?"
+_MATCHER: Final = r"""\s*(\w+|"[^"\\]+")\s*(=~|!~|!=|=)\s*("(\\.|[^"\\])*"|'(\\.|[^'\\])*'|`[^`]*`)\s*"""
+
+
+def _text(pattern: str, *other_types: str, **more: object) -> Schema:
+    return {"type": ["string", *other_types] if other_types else "string", "pattern": f"^({pattern})$", **more}
+
+
+# What the model checks in code, by the field's format or the name of its validator. Go's patterns cannot look ahead.
+_BY_NAME: Final[Mapping[str, Schema]] = {
+    "duration": _text(_DURATION, "integer", anyOf=[{"type": ["string", "null"]}, {"const": 0}], unit="seconds"),
+    # Helm passes 1.0 on as 1, which the model refuses as ambiguous.
+    "share": _text(r"(100(\.0+)?|[0-9]{1,2}(\.[0-9]+)?)%|0?\.[0-9]+|0|1\.0+", "number", minimum=0, exclusiveMaximum=1),
+    "objective": _text(f"{_NUMBER}|{_DURATION}", "number", exclusiveMinimum=0),
+    "quantity": _text(rf"{_AMOUNT}([KMGT]i|[mkMGT])?", "number", exclusiveMinimum=0),
+    "query": {"type": "string", "pattern": r"\S"},
+    "label matchers": _text(rf"({_MATCHER}(,|$))*\s*"),
+    "threshold_or_off": _text(f"{_NUMBER}|off", "number", "boolean", maximum=1) | {"not": {"const": True}},
+    "count_or_any": _text("any", "integer", minimum=0),
+    "size_or_off": _text(rf"{_AMOUNT}([KMGT]i|[kMGT])|off", "boolean") | {"not": {"const": True}},
+    "url": _text(r"(https?://)?([^\s?#@:/\[]+|\[[0-9a-fA-F:.]+\])(:[1-9][0-9]{0,4})?(/[^\s?#@]*)?"),
+    "_path_pattern": _text(r"(/(\*|[^/*\s]+))+"),
+    "_time_of_day": _text("([01][0-9]|2[0-3]):[0-5][0-9]"),
+}
+# In each section, the settings that may not be lower than another one. A test compares this with the model.
+NOT_BELOW: Final[Mapping[str, Mapping[str, str]]] = {
+    "Buoyancy": {"filterBelow": "descheduleBelow", "clearAbove": "descheduleBelow"},
+    "CoolDown": {"max": "initial"},
+    "Signals": {"staleAfter": "step"},
+    "Slo": {"clearAbove": "evictBelow"},
+}
+_COPIED: Final[tuple[str, ...]] = (
+    "minimum",
+    "maximum",
+    "exclusiveMinimum",
+    "minLength",
+    "maxLength",
+    "minItems",
+    "pattern",
+    "not",
+)
+_BOUNDS: Final = {"ge": "minimum", "le": "maximum", "gt": "exclusiveMinimum"}
+
+
+class _WithValidators(GenerateJsonSchema):
+    """Adds what pydantic leaves out: the bounds of durations, and the name or pattern of a field's validator."""
+
+    def model_schema(self, schema: core_schema.ModelSchema) -> JsonSchemaValue:
+        found = super().model_schema(schema)
+        for key, field in fields_by_yaml_key(schema["cls"]).items():
+            for one in field.metadata:
+                found["properties"][key] |= {to: getattr(one, at) for at, to in _BOUNDS.items() if hasattr(one, at)}
+        return found
+
+    def function_before_schema(self, schema: core_schema.BeforeValidatorFunctionSchema) -> JsonSchemaValue:
+        return super().function_before_schema(schema) | _checked_by(schema["function"]["function"])
+
+    def function_after_schema(self, schema: core_schema.AfterValidatorFunctionSchema) -> JsonSchemaValue:
+        return super().function_after_schema(schema) | _checked_by(schema["function"]["function"])
+
+
+def _checked_by(function: object) -> Schema:
+    if (name := getattr(function, "__name__", "")) in _BY_NAME:
+        return {"format": name}
+    if not isinstance(function, Matching):
+        return {}
+    found: Schema = {"maxLength": function.longest}
+    pattern = function.pattern
+    if pattern.startswith("(?!"):
+        refused, _, pattern = pattern.removeprefix("(?!").partition(")")
+        found["not"] = {"type": "string", "pattern": f"^{refused}"}
+    return _text(pattern) | found
+
+
+def _field(field: Schema) -> Schema:
+    """Convert the schema of a value to what Helm may accept for it."""
+    members = [one for one in field.get("anyOf", ()) if one.get("type") != "null"]
+    bounds = {key: field[key] for key in _COPIED if key in field}
+    bounds |= {key: field[name] for name, key in _BOUNDS.items() if name in field}
+    if field.get("format") in _BY_NAME:
+        return bounds | _BY_NAME[field["format"]]
+    if len(members) == 1:
+        return _field(members[0] | bounds) | {"optional": True}
+    if members:
+        return {"anyOf": [*map(_field, members)]}
+    if "$ref" in field:
+        return {"$ref": field["$ref"]}
+    if choices := field.get("enum", [field["const"]] if "const" in field else []):
+        return {"enum": [*choices, False] if "off" in choices else choices}
+    return _by_type(field) | bounds
+
+
+def _by_type(field: Schema) -> Schema:
+    match field.get("type"):
+        case "number":
+            return _text(_NUMBER, "number")
+        case "array":
+            return {"type": "array", "items": _field(field["items"])}
+        case "object":
+            return _mapping(field)
+        case kind:
+            return {"type": kind} if kind else {}
+
+
+def _mapping(field: Schema) -> Schema:
+    """Convert the schema of a mapping whose keys the user chooses."""
+    entry = field.get("additionalProperties") or next(iter(field.get("patternProperties", {}).values()))
+    found: Schema = {"type": "object", "additionalProperties": _or_null(_field(entry))}
+    if keys := next(iter(field.get("patternProperties", ())), None):
+        found["propertyNames"] = {"pattern": keys}
+    return found
+
+
+def _rules() -> Schema:
+    """Return the schema of `rules`, where an entry's `type`, or else its name, selects its settings."""
+    types = {kind: {"$ref": f"#/definitions/{settings.__name__}"} for kind, settings in RULE_TYPES.items()}
+    by_type = [{"if": {"properties": {"type": {"const": kind}}}, "then": one} for kind, one in types.items()]
+    named = {
+        "type": ["object", "null"],
+        "if": {"required": ["type"]},
+        "then": {"properties": {"type": {"enum": [*types]}}, "allOf": by_type},
+        "else": {"anyOf": [*types.values()]},  # `policyText` may have the type
+    }
+    properties = {kind: _or_null(one) for kind, one in types.items()}
+    return {"type": "object", "types": True, "properties": properties, "additionalProperties": named}
+
+
+def _or_null(field: Schema) -> Schema:
+    if "enum" in field:
+        return field | {"enum": [*field["enum"], None]}
+    if "type" in field:
+        return field | {"type": [*([field["type"]] if isinstance(field["type"], str) else field["type"]), "null"]}
+    return {"if": {"type": "null"}, "else": field} | ({"optional": True} if "optional" in field else {})
+
+
+def _section(name: str, section: Schema) -> Schema:
+    properties = {}
+    for key, field in section["properties"].items():
+        found = _field(field)
+        # A key with nothing under it is null, too. That must not reset a whole section, list or switch.
+        if "optional" in found or not ("$ref" in found or found.get("type") in ("object", "array", "boolean")):
+            found = _or_null(found)
+        compared = key in {*NOT_BELOW.get(name, {}), *NOT_BELOW.get(name, {}).values(), "exclude"}
+        properties[key] = found | ({"default": field["default"]} if compared and "default" in field else {})
+    more = {"needs": section.get("required") if name != "Policy" else None, "notBelow": NOT_BELOW.get(name)}
+    head = {"type": "object", "additionalProperties": False} | {key: one for key, one in more.items() if one}
+    return head | {"properties": properties}
+
+
+def definitions() -> dict[str, Schema]:
+    """Return the schema of each section by its class name; that of the whole policy is `Policy`."""
+    model = Policy.model_json_schema(
+        by_alias=True, ref_template="#/definitions/{model}", schema_generator=_WithValidators
+    )
+    found = {name: _section(name, section) for name, section in (model["$defs"] | {"Policy": model}).items()}
+    found["Policy"]["properties"]["rules"] = _rules()
+    return found
+
+
+def _lines(value: object, depth: int) -> Iterator[str]:
+    """Yield JSON with one line for each setting, which keeps the files and their diffs short."""
+    if not isinstance(value, dict) or not value or depth == 0:
+        yield json.dumps(value)
+        return
+    yield "{"
+    for index, (key, one) in enumerate(value.items(), start=1):
+        lines = [*_lines(one, depth - 1)]
+        lines[0] = f"{json.dumps(key)}: {lines[0]}"
+        lines[-1] += "," if index < len(value) else ""
+        yield from (f"  {line}" for line in lines)
+    yield "}"
+
+
+def render(folder: Path = FOLDER) -> dict[Path, str]:
+    """Return the text of each generated file by its path."""
+    head = {"$schema": _DRAFT, "$comment": "Generated by `make docs` from deploy/values.schema.yaml and policies/model"}
+    shared = {"definitions": definitions()}
+    values = yaml.safe_load((folder / "values.schema.yaml").read_text(encoding="utf-8"))
+    values["properties"]["policy"] = {"$ref": "#/definitions/Policy"}
+    schemas = {"values.schema.json": head | values | shared, "policy.schema.json": head | shared}
+    return {folder / "chart" / name: "\n".join(_lines(schema, 4)) + "\n" for name, schema in schemas.items()}
+
+
+if __name__ == "__main__":
+    for path, text in render(Path(sys.argv[1]) if len(sys.argv) > 1 else FOLDER).items():
+        path.write_text(text, encoding="utf-8")

@@ -1,0 +1,91 @@
+# The schema of the chart's values. `make docs` adds `policy` from the policy model, and writes chart/values.schema.json.
+type: object
+additionalProperties: false
+properties:
+  enabled: {type: boolean}  # for `condition: bayplan.enabled` in a parent chart
+  layout: {enum: [base, control-plane-host, service]}
+  image:
+    type: object
+    additionalProperties: false
+    properties:
+      registry: {type: string}
+      tag: {type: string}
+      pullSecrets: {type: array, items: {type: string}}
+  preset: {type: string}
+  policyText: {type: string}
+  scheduler:
+    type: object
+    additionalProperties: false
+    properties:
+      repository: {type: string}
+      tag: {type: string}
+      resources: &resources
+        type: object
+        additionalProperties: false
+        properties: {requests: {type: object}, limits: {type: object}}
+  extender:
+    type: object
+    additionalProperties: false
+    properties:
+      clusterIP: {type: string, pattern: "^[0-9a-fA-F.:]+$"}
+      <<: &workload
+        replicas: {type: integer, minimum: 0}
+        resources: *resources
+        nodeSelector: &strings {type: object, additionalProperties: {type: string}}
+        tolerations: {type: array, items: {type: object}}
+        affinity:
+          type: object
+          additionalProperties: false
+          properties: {nodeAffinity: {type: object}, podAffinity: {type: object}, podAntiAffinity: {type: object}}
+        priorityClassName: {type: string}
+  descheduler:
+    type: object
+    additionalProperties: false
+    properties:
+      kind: {enum: [CronJob, Deployment]}
+      schedule: {type: string}
+      <<: *workload
+  extraVolumes: {type: array, items: {type: object, required: [name]}}
+  extraVolumeMounts: {type: array, items: {type: object, required: [name, mountPath]}}
+  extraEnv:
+    type: array
+    items: {type: object, required: [name], properties: {name: {type: string}, value: {type: string}}}
+  sidecars: {type: array, items: {type: object, required: [name, image]}}
+  podAnnotations: *strings
+  podLabels: &labels
+    type: object
+    additionalProperties: {type: string}
+    propertyNames: {not: {enum: [app.kubernetes.io/name, app.kubernetes.io/component]}}  # selectors rely on these
+  commonLabels: *labels
+  serviceAccount: {type: object, additionalProperties: false, properties: {annotations: *strings}}
+  surge: &component {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
+  enrolment: *component
+  page: {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
+  diagnosticsAccess: {enum: [loopback, any]}
+  fixedUser: {type: boolean}
+  criticalPodsQuota: {type: boolean}
+  networkPolicy:
+    type: object
+    additionalProperties: false
+    properties:
+      enabled: {type: boolean}
+      extraEgressPorts:
+        type: array
+        items:
+          type: object
+          additionalProperties: false
+          properties:
+            port: {type: integer, minimum: 1, maximum: 65535}
+            protocol: {enum: [TCP, UDP]}
+          required: [port]
+  monitoring:
+    type: object
+    additionalProperties: false
+    properties:
+      podMonitor: &option
+        type: object
+        additionalProperties: false
+        properties: {enabled: {type: boolean}, labels: *strings}
+      prometheusRule: *option
+      dashboard: *option
+  global: {type: object}
