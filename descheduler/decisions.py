@@ -38,6 +38,7 @@ _LANDING_REASONS: Final = {
     Landing.SCALED_DOWN: "EvictionScaledDown",
     Landing.TIMED_OUT: "EvictionTimedOut",
 }
+_VERDICT_REASONS: Final = {Verdict.HELPED: "EvictionHelped", Verdict.IN_VAIN: "EvictionInVain"}
 
 
 class DecisionKind(StrEnum):
@@ -222,8 +223,8 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
     for record, seen in result.landed:
         yield from _landing_events(record, seen, cluster.workloads)
     for record, benefit in result.verdicts():
-        if benefit.verdict is not Verdict.UNKNOWN:
-            reason, message = f"Eviction{benefit.verdict}", _describe_verdict(record, benefit)
+        if reason := _VERDICT_REASONS.get(benefit.verdict):
+            message = _describe_verdict(record, benefit)
             yield from _to_workload(record.workload, cluster.workloads, reason, message, record.name)
     for line in result.decisions:
         if line.kind is DecisionKind.REFUSED:

@@ -1,12 +1,13 @@
 """Collects the measurements by which earlier moves are judged. The judgement is in `policies/eviction/benefit.py`."""
 
-import math
 from collections.abc import Callable, Collection
 from dataclasses import replace
+from itertools import compress
 
 from descheduler.observing import CycleState, Landed, settling_time
 from policies.eviction import benefit
-from policies.eviction.rules.analysis import pod_scores
+from policies.eviction.rules.analysis import arithmetic, pod_scores
+from policies.scoring.contention import without_departed
 from policies.values.evictions import Landing
 from policies.values.pods import Pod
 from sources.signals.reader import Inventory, SignalReader
@@ -36,11 +37,15 @@ def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -
 def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: Collection[Pod]) -> benefit.MeasuredUse:
     if state.analysis is None or not pods:
         return benefit.MeasuredUse(nodes={}, pods={})
-    contention = state.analysis.contention
+    # Corrected for evictions only: other departures are read just for the nodes that may give a pod.
+    saturation = without_departed(
+        state.analysis.saturation, state.analysis.evictions.departures, arithmetic=arithmetic(state.policy.signals)
+    )
     scores = pod_scores(state.analysis, reader.pods(resource, state.cluster.now), resource=resource)
-    layer = contention.saturation.resources.index(resource)
-    used = (contention.scores[layer] - contention.saturation.pressure[layer, :, -1]).tolist()
+    layer = saturation.resources.index(resource)
+    usable = saturation.whole[layer, :, -1] & saturation.verified[layer]
+    used = saturation.scores[layer, :, -1] - saturation.pressure[layer, :, -1]
     return benefit.MeasuredUse(
-        nodes={node: one for node, one in zip(contention.saturation.nodes, used, strict=True) if math.isfinite(one)},
+        nodes=dict(compress(zip(saturation.nodes, used.tolist(), strict=True), usable.tolist())),
         pods={pod.uid: scores[str(pod)] for pod in pods if str(pod) in scores},
     )

@@ -51,7 +51,7 @@ def test_every_event_reason_stands_there() -> None:
     of_plans = set(re.findall(r'"((?:Plan|WouldPlan|NoPlan)[A-Za-z]*)"', text)) - {"PlacementPlan"}
     of_cycles = {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values(), decisions._UNDONE}
 
-    assert names("Events") == of_cycles | of_plans
+    assert names("Events") == of_cycles | of_plans | {*decisions._VERDICT_REASONS.values()}
 
 
 def test_every_phase_of_a_plan_stands_there() -> None:
