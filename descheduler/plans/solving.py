@@ -16,6 +16,7 @@ from descheduler.plans.from_solution import to_plan
 from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.outcome import ExecutionResult
 from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan, SolveInput, problem_to_solve
+from descheduler.plans.preferred_targets import with_preferred_targets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
@@ -99,6 +100,7 @@ class PlanSolver:
             began = self.clock.monotonic()
             limit = max(MIN_SOLVE_SECONDS, left * _FIRST_SHARE) if narrowings else left
             solution = self.solver().solve(built.problem, replace(options, time_limit=limit), stop)
+            solution = with_preferred_targets(built, solution, options)
             answer = to_plan(built, solution, template)
             if isinstance(answer, Refusal):
                 return built, solution, answer

@@ -5,7 +5,8 @@ affinity and spread values also cover the terms of other pods that select it. A 
 therefore improves it for the cluster as a whole, and moves cannot go in circles.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+import math
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, Generic, TypeAlias, TypeVar
@@ -83,7 +84,7 @@ def pod_affinity_weights(pod: Pod, occupancy: Occupancy, *, counts: PodFilter, o
     for weight, term in preferences_of(pod).pods:
         matched = (one for one in originals if term_matches_pod(term, one, cluster, unknown=False))
         weights += weight * count_others((*occupancy.crowd.matching(term), *matched), term)
-    index = occupancy.view.memo("affinity terms", lambda: TermIndex.of(_bound_pods(occupancy), _affinity_terms))
+    index = occupancy.view.memo("affinity terms", lambda: TermIndex.of(bound_pods(occupancy), _affinity_terms))
     for (weight, term), carriers in index.selecting(pod, also=(*occupancy.planned_pods(), *originals)):
         if term_matches_pod(term, pod, cluster, unknown=False):
             weights += weight * count_others(carriers, term)
@@ -121,7 +122,7 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
     A node that does not count for a constraint is worse than any that does, as it is to kube-scheduler.
     """
     excess = _zeros(occupancy)
-    index = occupancy.view.memo("spread terms", lambda: TermIndex.of(_bound_pods(occupancy), _spread_terms))
+    index = occupancy.view.memo("spread terms", lambda: TermIndex.of(bound_pods(occupancy), _spread_terms))
     for (namespace, constraint), (carrier, *_) in index.selecting(pod):
         term = spread_term(constraint, namespace)
         if not term_matches_pod(term, pod, occupancy.cluster, unknown=False):
@@ -135,6 +136,45 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
         fuller = len(sizes) - np.searchsorted(sizes, counts + constraint.max_skew, side="right")
         excess += np.where(eligible, emptier - fuller, len(sizes))
     return excess
+
+
+def duplicate_excess(pod: Pod, occupancy: Occupancy) -> Counts:
+    """Return by how many pods each node would exceed an even share of the pod's controller, with the pod on it."""
+    controller = _controller(pod)
+    planned = (one for one in occupancy.planned_pods() if _controller(one) == controller)
+    siblings = (*pods_by_controller(occupancy).get(controller, ()), *planned)
+    rows = [occupancy.row_of(one) for one in siblings if one.uid != pod.uid and is_settled(one, occupancy)]
+    counts = np.bincount(np.array(rows, np.intp), minlength=len(occupancy.rows.nodes))
+    return np.maximum(counts + 1 - even_share(pod, len(rows) + 1, occupancy), 0)
+
+
+def even_share(pod: Pod, replicas: int, occupancy: Occupancy) -> int:
+    """Return the most replicas on one node if they were spread evenly over the nodes that allow the pod."""
+    return math.ceil(replicas / max(1, np.count_nonzero(allowed_nodes(pod, occupancy))))
+
+
+def pods_by_controller(occupancy: Occupancy) -> Mapping[object, Sequence[Pod]]:
+    """Return the snapshot's bound pods, grouped by their controller."""
+
+    def group() -> dict[object, list[Pod]]:
+        groups: dict[object, list[Pod]] = {}
+        for pod in bound_pods(occupancy):
+            groups.setdefault(_controller(pod), []).append(pod)
+        return groups
+
+    return occupancy.view.memo(pods_by_controller, group)
+
+
+def _controller(pod: Pod) -> object:
+    return pod.uid if pod.owner is None else (pod.namespace, pod.owner.kind, pod.owner.name)
+
+
+def with_room(pod: Pod, occupancy: Occupancy) -> Mask:
+    """Return the nodes whose unrequested resources cover a pod's requests."""
+    room = np.ones(len(occupancy.rows.nodes), np.bool_)
+    for name, amount in pod.requests.without(occupancy.ignored).amounts.items():
+        room &= occupancy.free(name) >= amount
+    return room
 
 
 def allowed_nodes(pod: Pod, occupancy: Occupancy) -> Mask:
@@ -153,13 +193,36 @@ def allowed_nodes(pod: Pod, occupancy: Occupancy) -> Mask:
     return occupancy.mask(key, allowed)
 
 
+@dataclass(frozen=True, slots=True)
+class Aim:
+    """A kind of soft constraint. `cost` says how badly each node would meet it for a pod, once all moves have ended."""
+
+    name: str
+    cost: Callable[[Pod, Occupancy], Counts]
+
+
+def _pod_affinity_cost(pod: Pod, occupancy: Occupancy) -> Counts:
+    return -pod_affinity_weights(pod, occupancy, counts=lambda other: is_settled(other, occupancy))
+
+
+TAINTS: Final = Aim("PreferNoSchedule taints", avoided_taints)
+NODE_AFFINITY: Final = Aim("preferred node affinity", lambda pod, occupancy: -node_affinity_weights(pod, occupancy))
+POD_AFFINITY: Final = Aim("preferred pod affinity", _pod_affinity_cost)
+SPREAD: Final = Aim("soft topology spread", spread_excess)
+DUPLICATES: Final = Aim("duplicates", duplicate_excess)
+DECLARED_AIMS: Final = (TAINTS, NODE_AFFINITY, POD_AFFINITY, SPREAD)  # by pods and nodes; the most important first
+
+
 def _zeros(occupancy: Occupancy) -> Counts:
     return np.zeros(len(occupancy.rows.nodes), np.int64)
 
 
-def _bound_pods(occupancy: Occupancy) -> Iterator[Pod]:
+def bound_pods(occupancy: Occupancy) -> Sequence[Pod]:
+    """Return the snapshot's pods that occupy a known node."""
     pods_on = occupancy.view.pods_on
-    return (pod for node in occupancy.rows.row for pod in pods_on.get(node, ()))
+    return occupancy.view.memo(
+        bound_pods, lambda: [pod for node in occupancy.rows.row for pod in pods_on.get(node, ())]
+    )
 
 
 def _affinity_terms(pod: Pod) -> Iterator[tuple[tuple[int, PodTerm], LabelSelector | None]]:

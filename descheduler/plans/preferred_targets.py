@@ -1,0 +1,93 @@
+"""Improves a solver's answer by the pods' soft constraints, which are its last cost after placements and disruptions.
+
+Only the target of a pod that the plan places or moves anyway may change, so the solver's problem needs no new field.
+"""
+
+from dataclasses import replace
+from typing import Final
+
+import numpy as np
+
+from descheduler.plans.problem import BuiltProblem
+from descheduler.solver.checker.plan import check
+from descheduler.solver.problem import Problem
+from descheduler.solver.solution import Options, Solution
+from policies.feasibility.occupancy import Amounts, Mask, Occupancy
+from policies.feasibility.preferences import DECLARED_AIMS, PREFER_NO_SCHEDULE
+from policies.values.pods import Pod
+
+_MOST_CHECKS: Final = (
+    10  # runs of the checker for pods with hard constraints on other pods; each reads the whole problem
+)
+_UNLIMITED: Final = 2**62
+
+
+def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Options) -> Solution:
+    """Return the solution with each arriving pod on the node that it prefers most, among those with room to spare.
+
+    A new target must have room before any pod has left it, so the plan's steps never have to wait for more.
+    """
+    problem, assignment = built.problem, list(solution.assignment)
+    arriving = {at: site for at, site in enumerate(assignment) if site is not None and site != problem.items[at].node}
+    if not arriving or built.preempts_up_to is not None or not _has_preferences(built):
+        return solution
+    occupancy = Occupancy(built.context.view)
+    for at, item in enumerate(problem.items):
+        if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
+            occupancy.leave(built.pods[at])
+    spare, entangled, checks = _spare_room(problem, solution), _entangled(problem), _MOST_CHECKS
+    accepts = np.array([site.accepts for site in problem.sites])
+    for at, site in arriving.items():
+        pod, item = built.pods[at], problem.items[at]
+        if pod.uid not in occupancy.cluster.pods:  # the room for `keepRoom` has no preferences
+            continue
+        able = np.zeros(len(accepts), np.bool_)
+        able[list(problem.eligibility[item.eligible])] = True
+        able &= accepts & (spare >= item.requests).all(axis=1) & ~occupancy.rows.named([pod.node or ""])
+        assignment[at] = best = _best_site(pod, site, able, occupancy)
+        if best != site and at in entangled:
+            checks -= 1
+            if checks < 0 or check(problem, tuple(assignment), options):
+                assignment[at] = best = site
+        spare[site] += item.requests
+        spare[best] -= item.requests
+        occupancy.place(pod, built.nodes[best])
+    changed = tuple(assignment)
+    unchanged = changed == solution.assignment or check(problem, changed, options)
+    return solution if unchanged else replace(solution, assignment=changed)
+
+
+def _has_preferences(built: BuiltProblem) -> bool:
+    cluster = built.context.cluster
+    tainted = any(taint.effect == PREFER_NO_SCHEDULE for node in cluster.nodes.values() for taint in node.taints)
+    return tainted or any(pod.constraints.preferences is not None for pod in cluster.pods.values())
+
+
+def _best_site(pod: Pod, planned: int, able: Mask, occupancy: Occupancy) -> int:
+    """Return the site with the lowest costs, comparing the most important first. The planned site wins a tie."""
+    best = able.copy()
+    best[planned] = True
+    for aim in DECLARED_AIMS if able.any() else ():
+        cost = aim.cost(pod, occupancy)
+        best &= cost == cost[best].min()
+    return planned if best[planned] else int(best.argmax())
+
+
+def _spare_room(problem: Problem, solution: Solution) -> Amounts:
+    """Return each site's room, by resource, with both its present pods and those that arrive."""
+    spare = np.array([[min(room, _UNLIMITED) for room in site.room] for site in problem.sites], np.int64)
+    for item, target in zip(problem.items, solution.assignment, strict=True):
+        for site in {item.node, target} - {None}:
+            spare[site] -= item.requests
+    return spare
+
+
+def _entangled(problem: Problem) -> set[int]:
+    """Return the items that take part in a hard constraint between pods."""
+    groups = (
+        *(one.members for one in problem.exclusives),
+        *(one.carriers + one.others for one in problem.separations),
+        *(one.carriers + one.matching for one in problem.attractions),
+        *(one.carriers + one.counted for one in problem.spreads),
+    )
+    return {at for group in groups for at in group}
