@@ -18,7 +18,7 @@ def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -
 
     Only the replacements' use is queried, and only if a sample is due.
     """
-    cluster, policy = state.cluster, state.policy
+    cluster, policy = replace(state.cluster, now=state.ledger.now), state.policy  # the time that records carry
     moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
     if not any(benefit.is_due(record, cluster.now) for record in moves):
         return ()
