@@ -309,12 +309,13 @@ def _labelled(*labels: str) -> Callable[[str], dict[str, str]]:
 def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
     """Simulate a rate: return the mean of the samples in each window, or NaN if there are none."""
     sums, counts = np.zeros((2, len(times), values.shape[1]))
-    known = np.isfinite(values)
-    samples = np.where(known, values, 0.0)
-    # a loop, because matrix products round differently across machines
-    for at, inside in _spans(moments, times, window):
-        sums[inside] += samples[at]
-        counts[inside] += known[at]
+    first, last = np.searchsorted(moments, times - window, side="right"), np.searchsorted(moments, times, side="right")
+    # One addition per scrape of a window, because matrix products round differently across machines.
+    for offset in range((last - first).max(initial=0)):
+        samples = values[np.minimum(first + offset, len(values) - 1)]
+        known = np.isfinite(samples) & (first + offset < last)[:, None]
+        sums += np.where(known, samples, 0.0)
+        counts += known
     found: Floats = np.divide(sums, counts, out=np.full(sums.shape, np.nan), where=counts > 0)
     return found
 
@@ -329,12 +330,6 @@ def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> F
     rows = latest[scrapes]
     usable = (scrapes >= 0)[:, None] & (rows >= 0) & (moments[rows] > (times - _LOOKBACK_DELTA)[:, None])
     return np.where(usable, moments[rows] if taken else values[rows, np.arange(values.shape[1])], np.nan)
-
-
-def _spans(moments: Floats, times: Floats, window: float) -> Iterable[tuple[int, slice]]:
-    """For each scrape, return its index and the slice of evaluation times whose window includes that scrape."""
-    first, last = np.searchsorted(times, moments), np.searchsorted(times - window, moments)
-    return enumerate(map(slice, first.tolist(), last.tolist()))
 
 
 def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats) -> Sequence[Series]:

@@ -10,7 +10,7 @@ import random
 import threading
 from collections.abc import Callable, Mapping
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final, Generic, Protocol, TypeVar
 
 from policies.values import cluster
@@ -81,6 +81,7 @@ class Reflector(Generic[T]):
         self.problem = ""
         self.synced = False
         self.skipped: dict[str, str] = {}
+        self.writes = 0  # how often the cached objects have been written
         self._api = api
         self._on_change = on_change
         self._clock = pace.clock
@@ -269,12 +270,14 @@ class Reflector(Generic[T]):
         with self._lock:
             before = self._values.get(key)
             self._values[key] = value
+            self.writes += 1
         if before is None or before != value:
             self._on_change(before, value)
 
     def _drop(self, key: str) -> None:
         with self._lock:
             before = self._values.pop(key, None)
+            self.writes += 1
         if before is not None:
             self._on_change(before, None)
 
@@ -333,6 +336,7 @@ class ClusterWatch:
         self._on_change = on_change
         self._one_at_a_time = threading.Lock()
         self._threads: list[threading.Thread] = []
+        self._assembled: tuple[object, Cluster] | None = None
         timed = self._api = TimedApi(api, self.server_time)
         pace = ReflectorTiming(clock=self._settings.clock, seed=self._settings.seed)
         self._reflectors = {
@@ -397,10 +401,20 @@ class ClusterWatch:
         return workload_of(pod, self._find)
 
     def snapshot(self) -> Cluster:
-        """Return a snapshot of the watch caches, marking stale or unlisted kinds as `unreadable`."""
-        return assemble_cluster(
-            self._stores(), now=self.server_time.now(), unreadable=self.troubles(), skipped=self.skipped()
-        )
+        """Return a snapshot of the watch caches, marking stale or unlisted kinds as `unreadable`.
+
+        If nothing has changed since the last snapshot, the two share their objects.
+        """
+        # Counted before the objects are read, so that a write in between leads to a new snapshot next time.
+        writes = [one.writes for one in self._reflectors.values()]
+        now, unreadable, skipped = self.server_time.now(), self.troubles(), self.skipped()
+        state, last = (writes, unreadable, skipped), self._assembled
+        if last is not None and last[0] == state:
+            return replace(last[1], now=now)
+        self._assembled = last = None  # so that two snapshots of a large cluster are not kept at once
+        found = assemble_cluster(self._stores(), now=now, unreadable=unreadable, skipped=skipped)
+        self._assembled = state, found
+        return found
 
     def refreshed(self, focus: RefreshTarget) -> Cluster:
         """Return a snapshot in which the objects that one eviction depends on are freshly listed.

@@ -12,7 +12,7 @@ from policies.values.evictions import EvictionRecord
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
-from simulator.kube.server import ApiServer
+from simulator.kube.server import ApiServer, NonBlockingApi
 from sources.kube.custom_resources import encode_record
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, extender_kinds
@@ -79,6 +79,18 @@ def test_snapshot_does_not_change_afterwards(api: ApiServer, watching: Watching)
 
     assert set(before.nodes) == {"n1"}
     assert watch.snapshot().nodes == {}
+
+
+def test_snapshots_of_an_unchanged_cluster_share_their_objects(api: ApiServer) -> None:
+    watch = ClusterWatch(NonBlockingApi(api, "test"), settings=WatchSettings(clock=api.clock))
+    watch.step(threading.Event())
+    before = watch.snapshot()
+
+    api.clock.advance(5)
+    after = watch.snapshot()
+
+    assert after.workload_of is before.workload_of
+    assert after.now == before.now + 5
 
 
 def test_fc_076_refused_optional_kind_degrades_one_thing_only(api: ApiServer, watching: Watching) -> None:

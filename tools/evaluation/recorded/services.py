@@ -15,6 +15,7 @@ from evaluation.recorded.clusters import CORES
 from evaluation.recorded.traces import SLOTS_PER_DAY
 from policies.model.loading import dump
 from policies.model.policy import Policy
+from policies.values.signals import Floats
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.estimate.history import ClusterHistory
@@ -29,7 +30,7 @@ from sources.kube.custom_resources import decode_record
 START_UP: Final = 30  # seconds until a new pod is Ready
 _TICK: Final = 5.0
 _TICKS_PER_SAMPLE: Final = 12
-_PAST_SLOTS: Final = 12
+_SCRAPED_SLOTS: Final = 2
 
 
 def busiest_day(history: ClusterHistory, *, slots: int = SLOTS_PER_DAY) -> ClusterHistory:
@@ -101,9 +102,7 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
     with closing(SimulatedCluster(seed=seed, loads=loads)) as cluster:
         _populate(cluster, history)
         cluster.server.join(meter)
-        for slot in range(max(0, history.start - _PAST_SLOTS), history.start):
-            loads.play(use[slot].tolist())
-            cluster.clock.advance(history.step)
+        _play_past(cluster, loads, use[max(0, history.start - SLOTS_PER_DAY - 1) : history.start], step=history.step)
         if policy is not None:
             cluster.install(dump(_enforcing(policy)))
         for slot in range(history.start, len(use)):
@@ -115,7 +114,18 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
                 cluster.clock.advance(_TICK)
                 if tick % _TICKS_PER_SAMPLE == _TICKS_PER_SAMPLE // 2:
                     meter.sample(cluster)
+            cluster.server.calls.clear()  # a day of calls would take hundreds of megabytes
     return meter.figures(pod_days=len(history.node) * (len(use) - history.start) * history.step / DAY)
+
+
+def _play_past(cluster: SimulatedCluster, loads: _RecordedDemand, use: Floats, *, step: float) -> None:
+    """Fill Prometheus with the past. Until the last slots, one scrape at the end of each is all that is ever read."""
+    scraper, usual = cluster.scraper, cluster.scraper.interval
+    for slot, cores in enumerate(use.tolist()):
+        loads.play(cores)
+        cluster.clock.advance(step - 1)
+        scraper.interval = step if slot < len(use) - _SCRAPED_SLOTS - 1 else usual  # from the next scrape on
+        cluster.clock.advance(1)
 
 
 def _enforcing(policy: Policy) -> Policy:
