@@ -49,8 +49,8 @@ test-versions: build/oldest build/newest ## run the unit tests with the oldest a
 .PHONY: build/oldest build/newest
 build/oldest: $(UV)
 	$(UV) venv --quiet --clear --python $(PYTHON) $@
-	$(UV) pip install --quiet --python $@ --resolution lowest-direct --all-extras -r pyproject.toml -e .
 	$(UV) pip install --quiet --python $@ --group dev
+	$(UV) pip install --quiet --python $@ --upgrade --resolution lowest-direct --all-extras -r pyproject.toml -e .
 
 build/newest: $(UV) $(NEWEST_PYTHON)
 	$(UV) venv --quiet --clear --python $(NEWEST_PYTHON) $@

@@ -57,7 +57,8 @@ _LOG = logging.getLogger(__name__)
 
 _OK: Final = range(200, 300)
 _NEVER_SENT: Final = (NotConnectedError, NewConnectionError, ConnectTimeoutError, LocationValueError, ProxyError)
-_VENDOR_OBJECT: Final = re.compile(r"^\w+\(host='[^']*', port=\d+\): ")  # urllib3 names its connection; the URL says it
+# urllib3 names its connection, which the URL says already.
+_VENDOR_OBJECT: Final = re.compile(r"^(\w+\(host='[^']*', port=\d+\)|<\S+ object at \w+>): ")
 _NO_TLS: Final = "WRONG_VERSION_NUMBER"  # OpenSSL's error for a response that is not TLS
 _LONG_LIST: Final = re.compile(rb'\{"kind":"(?:Pod|Node|Deployment|ReplicaSet)List"')
 _CHUNK: Final = 2**16
