@@ -61,6 +61,7 @@ KINDS: Final = {
     "ordinary replicas": ClusterKind(ordinary=True),
     "right requests": ClusterKind(misjudged=0.0),
     "16 nodes": ClusterKind(nodes=16),
+    "16 nodes, ordinary replicas": ClusterKind(nodes=16, ordinary=True),
     "200 nodes": ClusterKind(nodes=200),
 }
 

@@ -33,10 +33,10 @@ _TICKS_PER_SAMPLE: Final = 12
 _SCRAPED_SLOTS: Final = 2
 
 
-def busiest_day(history: ClusterHistory, *, slots: int = SLOTS_PER_DAY) -> ClusterHistory:
-    """Return the day with the most demand, or its first `slots`. All replicas of a workload use their mean."""
-    days = history.demand[history.start :].sum(axis=1).reshape(-1, SLOTS_PER_DAY).sum(axis=1)
-    start = history.start + SLOTS_PER_DAY * int(days.argmax())
+def busiest_hours(history: ClusterHistory, *, slots: int) -> ClusterHistory:
+    """Return the history with only its busiest `slots` in a row to play. All replicas of a workload use their mean."""
+    demand = history.demand[history.start :].sum(axis=1)
+    start = history.start + int(np.convolve(demand, np.ones(slots), "valid").argmax())
     replicas = np.bincount(history.workload)
     means = np.array([np.bincount(history.workload, use) / replicas for use in history.demand[: start + slots]])
     return replace(history, demand=means[:, history.workload], start=start)

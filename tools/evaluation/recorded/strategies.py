@@ -1,13 +1,14 @@
 """The strategies that are compared in the fast model, by name."""
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import cache, partial
 from typing import Final
 
 from evaluation.recorded import peers
 from policies.model.loading import load_preset
 from policies.model.policy import Policy
-from policies.scoring.overload import RiskModel
+from policies.scoring.overload import risk_model
 from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import Strategy
 from simulator.estimate.overload import OverloadStrategy
@@ -24,22 +25,33 @@ def preset(name: str) -> Policy:
     return load_preset(name).policy
 
 
-# Each peer at its defaults or its documentation's example, and at the settings that did best in a wider search.
+# The settings with the least hot pod time on some trace, of 22 that were tried on another seed.
 PEERS: Final[Mapping[str, Callable[[], Strategy]]] = {
-    "LowNodeUtilization 50/80": partial(peers.LowNodeUtilization, low=0.5, high=0.8),
-    "LowNodeUtilization 70/90": partial(peers.LowNodeUtilization, low=0.7, high=0.9),
-    "LowNodeUtilization 70/90 tainted": partial(peers.LowNodeUtilization, low=0.7, high=0.9, taints=True),
-    "LowNodeUtilization +20": partial(peers.LowNodeUtilization, low=0.0, high=0.2, deviation=True),
-    "Koordinator 45/75": partial(peers.Koordinator, low=0.45, high=0.75),
-    "Koordinator 70/85": partial(peers.Koordinator, low=0.7, high=0.85),
+    "LowNodeUtilization 70/85": partial(peers.LowNodeUtilization, low=0.7, high=0.85, taints=True),
+    "LowNodeUtilization 70/90": partial(peers.LowNodeUtilization, low=0.7, high=0.9, taints=True),
+    "LowNodeUtilization mean+10": partial(peers.LowNodeUtilization, low=0.0, high=0.1, deviation=True, taints=True),
+    "Koordinator 80/85": partial(peers.Koordinator, low=0.8, high=0.85),
     "Koordinator 80/90": partial(peers.Koordinator, low=0.8, high=0.9),
-    "Trimaran TargetLoadPacking 40": partial(peers.TargetLoadPacking, target=0.4),
-    "Trimaran LoadVariationRiskBalancing": peers.LoadVariationRiskBalancing,
+    "Trimaran packing to 20": partial(peers.TargetLoadPacking, target=0.2),
+    "Trimaran packing to 60": partial(peers.TargetLoadPacking, target=0.6),
+    "Trimaran risk balancing": peers.LoadVariationRiskBalancing,
 }
+# Multiples of the price of a move, which trace the curve of moves against relief.
+CURVE: Final = {
+    RECOMMENDED if factor == 1 else f"{RECOMMENDED}, price x {factor}": factor for factor in (0.125, 1, 4, 16)
+}
+
+
+def _priced(factor: float) -> Strategy:
+    policy = preset(RECOMMENDED)
+    model = risk_model(policy.buoyancy)
+    return OverloadStrategy(policy, replace(model, price=factor * model.price))
+
+
 STRATEGIES: Final[Mapping[str, Callable[[], Strategy]]] = {
     STOCK: Strategy,
     **PEERS,
     BASELINE: lambda: BuoyancyStrategy(preset(BASELINE)),
-    RECOMMENDED: lambda: OverloadStrategy(preset(RECOMMENDED)),
-    CLAIRVOYANT: lambda: peers.Clairvoyant(preset(RECOMMENDED), RiskModel(price=0.008, doubling=float("inf"))),
+    **{name: partial(_priced, factor) for name, factor in CURVE.items()},
+    CLAIRVOYANT: lambda: peers.Clairvoyant(preset(RECOMMENDED)),
 }

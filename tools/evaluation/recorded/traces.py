@@ -11,6 +11,7 @@ from typing import Final
 
 import numpy as np
 
+from evaluation.experiments import ResultsError
 from policies.values.signals import Floats
 
 TRACES: Final = {"google": "Google", "bitbrains": "Bitbrains", "planetlab": "PlanetLab"}
@@ -19,7 +20,7 @@ SLOTS_PER_DAY: Final = 86400 // STEP
 _MISSING: Final = 65535
 
 
-class MissingTraceError(Exception):
+class MissingTraceError(ResultsError):
     """A trace's file is not there; the message says how to make it."""
 
 

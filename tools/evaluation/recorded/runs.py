@@ -1,0 +1,85 @@
+"""The experiments on recorded load.
+
+Those whose names end in `-rule` depend on the preset `recommended`. The others stay valid when that changes.
+"""
+
+from collections.abc import Iterable, Sequence
+from itertools import product
+from typing import Final
+
+from evaluation.experiments import Experiment, ExperimentRun, Figures
+from evaluation.recorded import services
+from evaluation.recorded.clusters import KINDS, build_cluster
+from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, CURVE, PEERS, RECOMMENDED, STOCK, STRATEGIES, preset
+from evaluation.recorded.traces import SLOTS_PER_DAY, TRACES, load_trace
+from simulator.estimate.history import ClusterHistory
+from simulator.estimate.outcome import estimate
+
+MAIN: Final = "50 nodes"
+OTHER_KINDS: Final = ("20 nodes", "peak 88%", "mean 70%", "ordinary replicas", "right requests")
+SEEDS: Final = range(10)
+# What the shipped services play: a kind of cluster, and how many of its busiest hours. Elsewhere 0 hours mean all.
+DAYS: Final = (("16 nodes", 24), ("16 nodes, ordinary replicas", 6), (MAIN, 2))
+_SECONDS_PER_HOUR: Final = 5.0  # of processor time, with the services
+
+
+def _history(run: ExperimentRun) -> ClusterHistory:
+    settings = run.settings
+    history = build_cluster(load_trace(str(settings["trace"])), KINDS[str(settings["cluster"])], seed=run.seed)
+    hours = int(settings["hours"])
+    return services.busiest_hours(history, slots=hours * SLOTS_PER_DAY // 24) if hours else history
+
+
+def _measure_model(run: ExperimentRun) -> Figures:
+    found = estimate(_history(run), STRATEGIES[str(run.settings["strategy"])](), seed=run.seed)
+    shares = {
+        "hot_pod_time": found.hot_pod_time,
+        "excess": found.excess,
+        "moves": found.moves_per_pod_day,
+        "landed": found.landed,
+        "in_vain": found.in_vain,
+    }
+    return {name: None if share is None else 100 * share for name, share in shares.items()}
+
+
+def _measure_services(run: ExperimentRun) -> Figures:
+    name = str(run.settings["strategy"])
+    return services.play(_history(run), None if name == STOCK else preset(name), seed=run.seed)
+
+
+def _runs(
+    clusters: Iterable[tuple[str, int]], strategies: Iterable[str], seeds: Iterable[int], *, hour_cost: float = 0.0
+) -> list[ExperimentRun]:
+    return [
+        ExperimentRun(
+            settings={"cluster": cluster, "hours": hours, "trace": trace, "strategy": strategy},
+            seed=seed,
+            cost=1.0 + hours * hour_cost,
+        )
+        for seed, (cluster, hours), trace, strategy in product(seeds, clusters, TRACES, strategies)
+    ]
+
+
+def _model(name: str, *, main: Sequence[str], others: Sequence[str], days: Sequence[str]) -> Experiment:
+    runs = [
+        *_runs([(MAIN, 0)], main, SEEDS),
+        *_runs([(kind, 0) for kind in OTHER_KINDS], others, SEEDS),
+        *_runs(DAYS, days, SEEDS[:1]),
+    ]
+    return Experiment(name=name, runs=sorted(runs, key=lambda run: run.seed), measure=_measure_model)
+
+
+def _services(name: str, strategies: Sequence[str]) -> Experiment:
+    runs = _runs(DAYS, strategies, SEEDS[:1], hour_cost=_SECONDS_PER_HOUR)
+    # With ordinary replica counts, the baseline is stock.
+    runs = [run for run in runs if not (KINDS[str(run.settings["cluster"])].ordinary and BASELINE in run.key)]
+    return Experiment(name=name, runs=runs, measure=_measure_services)
+
+
+_UNCHANGING: Final = (STOCK, BASELINE, *PEERS)
+EXPERIMENTS: Final = (
+    _model("recorded-model", main=_UNCHANGING, others=(STOCK, BASELINE), days=_UNCHANGING),
+    _model("recorded-model-rule", main=(*CURVE, CLAIRVOYANT), others=(RECOMMENDED,), days=(RECOMMENDED, CLAIRVOYANT)),
+    _services("recorded-services", (STOCK, BASELINE)),
+    _services("recorded-services-rule", (RECOMMENDED,)),
+)
