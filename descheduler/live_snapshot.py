@@ -8,7 +8,9 @@ from descheduler.ledger import Ledger, LedgerKeeper, LedgerUnreadable
 from descheduler.observing import CycleState, inventory_of
 from descheduler.plans.measurements import LoadMeasurements, collect_measurements
 from policies.model.policy import Policy
+from policies.placement.saved_ranking import save_deviations
 from policies.values.cluster import Cluster
+from policies.values.pods import live_pods
 from policies.values.signals import NodeStanding
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
@@ -40,7 +42,13 @@ def take_live_snapshot(
         seen, standings = _measure(state, reader)
     finally:
         reader.close()
-    snapshot = Snapshot(cluster=cluster, records=ledger.records, standings=standings, use=_use(seen, cluster, policy))
+    snapshot = Snapshot(
+        cluster=cluster,
+        records=ledger.records,
+        standings=standings,
+        use=_use(seen, cluster, policy),
+        deviations=save_deviations(seen, live_pods(cluster.pods.values())),
+    )
     return snapshot, state.troubles
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Final
 
 from bayplan.doctor.findings import Finding, error, unchecked, warning
+from bayplan.doctor.history import check_history
 from bayplan.doctor.installation import InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.policy import with_prometheus
@@ -18,7 +19,8 @@ from sources.kube.listing import list_raw
 from sources.prometheus.responses import QueryError
 from sources.signals import queries
 from sources.signals.prober import NOT_YET
-from sources.signals.reader import first_and_count
+from sources.signals.prometheus_reader import QuerySource
+from sources.signals.reader import Inventory, first_and_count
 
 _MAX_OFFSET: Final = 10.0
 _CLOCK: Final = "the clock of Prometheus"
@@ -49,6 +51,17 @@ def _from_here(installation: InstallationReader) -> Policy:
     url = installation.prometheus_url or installation.policy.signals.prometheus.url
     unset = dict.fromkeys(("bearer_token_file", "basic_auth", "cloud_auth", "ca_file"))
     return with_prometheus(installation.policy, url=url, **unset)
+
+
+def _connect(installation: InstallationReader) -> tuple[QuerySource, str]:
+    """Connect to Prometheus from this machine, as `open_prometheus` does."""
+    return open_prometheus(
+        _from_here(installation).signals.prometheus,
+        installation.untimed_api,
+        at=installation.clock.now(),
+        namespace=installation.namespace,
+        direct=bool(installation.prometheus_url),
+    )
 
 
 def _probing_replicas(installation: InstallationReader) -> list[ReplicaStatus]:
@@ -100,6 +113,8 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         yield from (warning(text, _fix(text)) for text in report.warnings)
         if report.errors:
             return
+        if policy.signals.with_history:
+            yield from check_history(policy, _connect(installation)[0], Inventory(nodes=listed.nodes), at=listed.now)
     for replica in _probing_replicas(installation):
         remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
         blind = [name for name in policy.signals.resources if not _has_fresh_nodes(replica, name)]
@@ -133,13 +148,7 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
     if policy.signals.source != "prometheus" or not queries.all_queries(policy):
         return
     why = "its response has no Date header"
-    source, not_proxied = open_prometheus(
-        policy.signals.prometheus,
-        installation.untimed_api,
-        at=installation.clock.now(),
-        namespace=installation.namespace,
-        direct=bool(installation.prometheus_url),
-    )
+    source, not_proxied = _connect(installation)
     with closing(source):
         try:
             source.instant("vector(1)", installation.clock.now())

@@ -32,6 +32,7 @@ from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Prometheus
 from policies.node_scope import nodes_with_series
+from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
@@ -340,6 +341,8 @@ class SavedInputs:
         if pod is not None:
             pod = replace(pod, scheduler_name=next_scheduler(pod, self._snapshot.cluster))
         view = view_of_snapshot(pod, self._context, standings)
+        ranking = rank_snapshot(self._context, standings, use=self._snapshot.use, deviations=self._snapshot.deviations)
+        view = replace(view, ratings=replace(view.ratings, ranking=ranking))
         if pod is None:
             return {"nodes": describe_nodes(nodes, view.ratings, standings.get)}
         return describe_placement(ask_filter(pod, nodes, view, standings.get), nodes, standings.get)

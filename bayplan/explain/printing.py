@@ -202,7 +202,20 @@ def _node_cells(row: _Json) -> tuple[str, ...]:
         for name, one in row["resources"].items()
     )
     slack = "" if row.get("slack") is None else f", slack {row['slack']:.2f}"
-    return row["node"], f"headroom {_number(row.get('headroom'))}{slack}", resources
+    return row["node"], f"headroom {_number(row.get('headroom'))}{slack}", resources + _expected(row)
+
+
+def _expected(row: _Json) -> str:
+    """Describe a node's expected load, if nodes are ranked by it."""
+    return "".join(
+        f"; {name} expected to peak at {one['peak']:.0%}"
+        + (
+            f", above {one['limit']:.0%} for {share:.0%} of the time"
+            if (share := round(one["timeOverLimit"], 2))
+            else ""
+        )
+        for name, one in row.get("expected", {}).items()
+    )
 
 
 def _descheduler(answer: _Json) -> Iterator[str]:

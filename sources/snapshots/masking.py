@@ -171,7 +171,7 @@ class _Mask:
                 return dict(value)
             case "absent" | "unreadable":
                 return {self.text(key) if key.endswith(SCALE) else key: "masked" for key in value}
-            case "use":
+            case "use" | "deviations":
                 return {key: {self.text(uid): use for uid, use in pods.items()} for key, pods in value.items()}
         return {} if member in _DROPPED else self._members(value, member)
 

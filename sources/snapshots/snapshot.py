@@ -28,13 +28,15 @@ Use = Mapping[str, Mapping[str, float]]
 class Snapshot:
     """A saved cluster state with its eviction records, node scores and pod usage.
 
-    `use` is keyed by resource, then by pod UID. Its values are in cores or base units.
+    `use` is keyed by resource, then by pod UID. Its values are in cores or base units. `deviations` is keyed alike,
+    with one pod for each workload, and holds how the workload's past use per replica differed from the present.
     """
 
     cluster: Cluster
     records: tuple[EvictionRecord, ...] = ()
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     use: Use = field(default_factory=dict)
+    deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,6 +68,7 @@ class SnapshotDocument:
     records: tuple[EvictionRecord, ...] = ()
     standings: tuple[NodeStanding, ...] = ()
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
+    deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
 
 
 ADAPTER: Final = TypeAdapter(SnapshotDocument)
@@ -98,6 +101,7 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
         records=snapshot.records,
         standings=tuple(snapshot.standings.values()),
         use=snapshot.use,
+        deviations=snapshot.deviations,
     )
 
 
@@ -129,7 +133,9 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
         unreadable=saved.unreadable,
     )
     standings = {standing.node: standing for standing in saved.standings}
-    return Snapshot(cluster=cluster, records=saved.records, standings=standings, use=saved.use)
+    return Snapshot(
+        cluster=cluster, records=saved.records, standings=standings, use=saved.use, deviations=saved.deviations
+    )
 
 
 def dump_snapshot(snapshot: Snapshot) -> bytes:

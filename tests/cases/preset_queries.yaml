@@ -151,6 +151,16 @@
     '{namespace="shop",workload="load-28123460"}': 0.2
     '{namespace="shop",workload="lonely"}': 0.1
 
+- name: the history is the mean over the replicas that ran at the time
+  query: [recommended, cpu, history]
+  at: 3m
+  series:
+    container_cpu_usage_seconds_total{namespace="shop",pod="web-7d9f8b6c5d-x2x4z",container="a",id="/1"}: 0+15x20
+    container_cpu_usage_seconds_total{namespace="shop",pod="web-7d9f8b6c5d-x2x4z",container="b",id="/2"}: 0+15x20
+    container_cpu_usage_seconds_total{namespace="shop",pod="web-5c6b7f8d9g-bcdfg",container="a",id="/3"}: 0+15x20
+    container_cpu_usage_seconds_total{namespace="shop",pod="web-5c6b7f8d9g-zzzzz",container="a",id="/4"}: 0+90x3 stale
+  expect: {'{namespace="shop",workload="web"}': 1.5}
+
 - name: the age of fresh samples is what the last scrape left
   query: [kubelet-psi, cpu, age]
   at: 3m5s

@@ -92,7 +92,7 @@ def test_every_line_of_a_preset_is_explained(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi"), ("recommended", "kubelet-psi")]
+    ("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi")]
 )
 def test_presets_of_one_kind_measure_alike(name: str, like: str) -> None:
     assert policy(name).signals == policy(like).signals
@@ -115,6 +115,7 @@ def test_every_resource_has_ages_for_nodes_and_pods(name: str) -> None:
 def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -> None:
     added = {
         "scope": {"enrolment"},
+        "signals": {"resources": {"cpu": {"history"}}},
         "steering": {"reserve_destination"},
         "eviction": {"surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"},
     }

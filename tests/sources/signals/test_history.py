@@ -33,6 +33,9 @@ class Prometheus:
         """Evaluate at every step."""
         return self._series(query, np.arange(span.start, span.end + 1, span.step))
 
+    def close(self):
+        """Do nothing."""
+
     def _series(self, query, times):
         if query == "mean":
             self.asked.append(len(times))

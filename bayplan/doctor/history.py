@@ -1,0 +1,36 @@
+"""Checks how much of the workloads' history Prometheus has, which expected use is based on."""
+
+from collections.abc import Iterator
+from contextlib import closing
+from typing import Final
+
+import numpy as np
+
+from bayplan.doctor.findings import Finding, Severity, warning
+from policies.model.policy import Policy
+from policies.values.formatting import format_duration
+from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.reader import Inventory
+
+_HOUR: Final = 3600
+
+
+def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> Iterator[Finding]:
+    """Read each resource's history as the services do, and report a failure or a short one. Closes `source`."""
+    with closing(PrometheusReader(policy, source, lambda: inventory)) as reader:
+        for resource in policy.signals.with_history:
+            name, history = f"{resource}.history", reader.use_history(resource, at)
+            measured = history.times[np.isfinite(history.values).any(axis=0)]
+            if failure := reader.failures().get(name):
+                yield warning(
+                    f"{name}: past usage cannot be read, so pods are placed and moved by present usage alone: {failure}",
+                    "raise `signals.prometheus.timeout`, or use a recording rule for this query",
+                )
+            elif not len(measured) or measured[0] > history.times[0]:
+                hours = (at - measured[0]) // _HOUR if len(measured) else 0
+                found = format_duration(hours * _HOUR) if hours else "less than an hour"
+                yield Finding(
+                    Severity.NOTE,
+                    f"{name}: found {found} of past usage; daily peaks are foreseen only with a whole day",
+                    "none if Prometheus is new or the cluster is very large; otherwise keep its data for at least 2d",
+                )

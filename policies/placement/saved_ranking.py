@@ -1,0 +1,88 @@
+"""Saves the history of use in a snapshot, and ranks a snapshot's nodes as the extender would have."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TypeAlias
+
+import numpy as np
+
+from policies.eviction.context import EvictionContext
+from policies.scope import workload_of
+from policies.scoring.assumed_load import LoadEstimator
+from policies.scoring.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUse
+from policies.scoring.node_scores import NodeSlacks, score_nodes
+from policies.scoring.ranking import RiskRanking
+from policies.scoring.resource_scores import Saturation
+from policies.values.pods import Pod
+from policies.values.signals import Freshness, NodeStanding
+
+Use: TypeAlias = Mapping[str, Mapping[str, float]]
+Deviations: TypeAlias = Mapping[str, Mapping[str, tuple[float, ...]]]
+
+
+def save_deviations(expected: ExpectedUse, pods: Iterable[Pod]) -> Deviations:
+    """Return each workload's deviations by resource, under the UID of one of its pods, which survives masking."""
+    uids = {workload_of(pod): pod.uid for pod in pods} if expected.replicas else {}
+    return {
+        resource: {
+            uid: tuple(float(f"{value:.4g}") for value in expected.deviation(workload, resource))
+            for workload, uid in uids.items()
+            if expected.has_history(workload, resource)
+        }
+        for resource in expected.replicas
+    }
+
+
+def rank_snapshot(
+    context: EvictionContext, standings: Mapping[str, NodeStanding], *, use: Use, deviations: Deviations
+) -> RiskRanking | None:
+    """Return the ranking of a snapshot's nodes, or None if the policy does not rank them."""
+    policy, cluster = context.policy, context.cluster
+    if not policy.signals.with_history:
+        return None
+    nodes = tuple(name for name in standings if name not in context.view.left_out)
+    saturation = _saturation([standings[name] for name in nodes], sorted(policy.signals.resources), now=cluster.now)
+    slacks = NodeSlacks(any={name: slack for name in nodes if (slack := standings[name].slack) is not None})
+    replicas = {name: _replica_use(cluster.pods, by_uid, deviations.get(name, {})) for name, by_uid in use.items()}
+    ranking = RiskRanking(
+        score_nodes(saturation, include_slack=policy.buoyancy.include_slack, slacks=slacks),
+        LoadEstimator(saturation=saturation, signals=policy.signals, nodes=cluster.nodes, replicas=replicas),
+        [[*map(workload_of, context.view.pods_on.get(name, ()))] for name in nodes],
+        policy.buoyancy,
+    )
+    return ranking if ranking.usable else None
+
+
+def _replica_use(
+    pods: Mapping[str, Pod], use: Mapping[str, float], deviations: Mapping[str, tuple[float, ...]]
+) -> ReplicaUse:
+    uses: dict[str, list[float]] = {}
+    for uid in use.keys() & pods.keys():
+        uses.setdefault(workload_of(pods[uid]), []).append(use[uid])
+    row = {workload: at for at, workload in enumerate(uses)}
+    table = np.zeros((len(row) + 1, HISTORY_POINTS))
+    for uid in deviations.keys() & use.keys() & pods.keys():
+        if len(deviations[uid]) == HISTORY_POINTS:  # another version may sample other moments
+            table[row[workload_of(pods[uid])]] = deviations[uid]
+    return ReplicaUse(row=row, present=np.array([*map(np.mean, uses.values()), np.nan]), deviations=table)
+
+
+def _saturation(standings: Sequence[NodeStanding], resources: Sequence[str], *, now: float) -> Saturation:
+    """Return saved scores as a single evaluation. A snapshot does not say how much of a score is pressure."""
+    shape = len(resources), len(standings), 1
+    scores = np.array([[one.scores.get(name, np.nan) for one in standings] for name in resources]).reshape(shape)
+    whole = np.array([[name not in one.absent for one in standings] for name in resources], np.bool_).reshape(shape)
+    whole &= np.isfinite(scores)
+    return Saturation(
+        times=np.array([now]),
+        step=1.0,
+        nodes=tuple(one.node for one in standings),
+        row={one.node: row for row, one in enumerate(standings)},
+        resources=tuple(resources),
+        scores=scores,
+        states=np.where(whole, Freshness.FRESH, Freshness.MISSING).astype(np.uint8),
+        whole=whole,
+        verified=np.ones(len(resources), np.bool_),
+        newest_sample=np.full(shape[:2], now),
+        pressure=np.zeros(shape),
+        gates=np.full(len(resources), np.nan),
+    )
