@@ -20,12 +20,14 @@ from policies.eviction.destinations import (
     search_destinations,
 )
 from policies.eviction.gains import check_needed
+from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.rules.departures import DESTINATION, requests_in
 from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.scope import PodScope
+from policies.scoring.resource_scores import above
 from policies.values.evictions import (
     ONLY_IF,
     Action,
@@ -138,18 +140,24 @@ def _choose_victim(proposal: Proposal, forecast: ClusterForecast, stops: _Stops)
             answers[candidate.pod.uid] = _check_candidate(candidate, forecast, stops)
         return answers[candidate.pod.uid]
 
+    candidates: Sequence[Candidate] = proposal.candidates
+    if candidates and isinstance(gain := candidates[0].gain, OverloadGain):
+        candidates = best_first(candidates, gain, forecast, check)
     refused: list[tuple[Candidate, Refusal]] = []
-    too_small: Refusal | None = None  # candidates come largest first, so it holds for all later ones
-    for candidate in proposal.candidates:
+    too_small: tuple[float, Refusal] | None = None  # a pod's score, and the refusal that holds for all smaller pods
+    for candidate in candidates:
         if check_needed(candidate, forecast) is not None:
             continue  # not reported: nothing is wrong with this pod any more
         answer = check(candidate)
-        if isinstance(answer, Victim) and proposal.overload is not None:
-            answer = too_small or check_relief(
-                answer, proposal.overload, forecast.context, check=check, forecast=forecast
-            )
-            too_small = answer if isinstance(answer, Refusal) else None
+        if isinstance(answer, Victim) and (overload := proposal.overload) is not None:
+            if too_small is not None and not above(overload.share(candidate), too_small[0]):
+                answer = too_small[1]
+            else:
+                answer = check_relief(answer, overload, forecast.context, check=check, forecast=forecast)
+                too_small = (overload.share(candidate), answer) if isinstance(answer, Refusal) else None
         if isinstance(answer, Victim):
+            if isinstance(candidate.gain, OverloadGain):
+                answer = candidate.gain.explain(answer, forecast)
             forecast.expect(answer)
             forecast.context = forecast.context.plus(answer)
             return Outcome(proposal=proposal, victim=answer, refused=tuple(refused))
@@ -221,6 +229,8 @@ def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Ref
 def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
     if candidate.action is not Action.MOVE:
         return Victim(candidate=candidate, destination=None)
+    if isinstance(candidate.gain, OverloadGain) and (refusal := candidate.gain.check_worth(candidate, forecast)):
+        return refusal
     found = search_destinations(candidate, forecast)
     refusal = found.refusal()
     if refusal is not None and refusal.rail == NO_DESTINATION and _waits_for_new_node(candidate, forecast.context):

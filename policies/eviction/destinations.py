@@ -5,6 +5,7 @@ The move must also give a net gain, meaning that the busier of the two nodes end
 The search excludes the source node, nodes that are overloaded or not fully measured, and nodes that the workload was
 just evicted from. The rest are ranked by remaining headroom. Capacity that this cycle's victims would free is not
 counted. A rule with a gain of its own uses that test instead of the net gain, and may use nodes that are not measured.
+An `OverloadGain` is the exception: it comes on top of all tests for load.
 """
 
 from collections import Counter
@@ -18,6 +19,7 @@ import numpy as np
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.gains import ForecastGain
+from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.placeholders import find_placeholders
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rules import buoyancy
@@ -30,6 +32,7 @@ from policies.scope import steered_nodes, workload_of
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
 from policies.scoring.node_scores import Standings
+from policies.scoring.overload import NodeLoads
 from policies.scoring.resource_scores import Anchors, amount, below, capacity
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
@@ -49,6 +52,8 @@ class ClusterForecast:
     This is a mutable working copy for one cycle, built by `forecast_cluster`. `troubled` names the overloaded nodes.
     `unsized` names the nodes that expect a pod of unknown size, and `expecting` the nodes that expect a pod whose load
     is not in their samples yet. `giving` names the nodes that lose a pod in this cycle.
+
+    `shifted` lists the pods that will come to (1) or leave (-1) a node. `node_loads` is a cache for `OverloadGain`.
     """
 
     context: EvictionContext
@@ -58,6 +63,8 @@ class ClusterForecast:
     unsized: set[str] = field(default_factory=set)
     expecting: set[str] = field(default_factory=set)
     giving: set[str] = field(default_factory=set)
+    shifted: list[tuple[Pod, str, int]] = field(default_factory=list)
+    node_loads: dict[OverloadGain, NodeLoads] = field(default_factory=dict)
 
     @cached_property
     def replacements(self) -> Replacements:
@@ -155,10 +162,13 @@ class ClusterForecast:
         self.__dict__.pop("vacated", None)
         self.occupancy.leave(candidate.pod)
         self.giving.add(candidate.node)
+        self.node_loads.clear()
+        self.shifted.append((candidate.pod, candidate.node, -1))
         scores = {name: score for name, score in candidate.scores.items() if name in self.additive}
         self._unload(candidate.node, scores)
         if victim.destination is not None and victim.destination in self.occupancy.rows.row:
             self.occupancy.place(self.replacements.of(candidate.pod), victim.destination)
+            self.shifted.append((candidate.pod, victim.destination, 1))
             self._load(victim.destination, self._rescaled(scores, source=candidate.node, node=victim.destination))
 
     def expect_in_flight(self, record: EvictionRecord) -> None:
@@ -172,6 +182,7 @@ class ClusterForecast:
             return
         pod = self.replacements.of(pod)
         self.occupancy.place(pod, node)
+        self.shifted.append((pod, node, 1))
         scores = {name: score for name, score in pod_scores_in(record.evidence).items() if name in self.additive}
         self._load(node, self._requested(pod, node) | self._rescaled(scores, source=record.node, node=node))
 
@@ -354,6 +365,9 @@ def _search(
     measured, headroom = useful.open & forecast.whole, np.full(len(rows.nodes), np.nan)
     if measured.any():
         headroom = _reject_unhelpful(candidate, forecast, useful)
+    if isinstance(gain, OverloadGain) and useful.open.any():
+        gains = gain.by_node(candidate, forecast)
+        useful.close(~(gains > 0), gain.otherwise)
     return DestinationSearch(
         ranked=_ranked(useful.open, headroom, forecast, gains=gains),
         closed=can_take.reasons,
@@ -362,14 +376,19 @@ def _search(
     )
 
 
+def _is_for_load(candidate: Candidate) -> bool:
+    """Return whether measured load decides where a candidate may go."""
+    return candidate.gain is None or isinstance(candidate.gain, OverloadGain)
+
+
 def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     """Yield the nodes that cannot be destinations regardless of the pod's load."""
     rows, context = forecast.occupancy.rows, forecast.context
     if isinstance(gain := candidate.gain, PlacementGain):
         yield RejectedNodes(gain.otherwise, ~rows.where(lambda node: gain.holds(candidate.pod, node)))
-    elif gain is None and forecast.standing_of(candidate.node) is None:
+    elif _is_for_load(candidate) and forecast.standing_of(candidate.node) is None:
         yield RejectedNodes("source not fully measured", rows.where(lambda _node: True))
-    elif gain is None:
+    elif _is_for_load(candidate):
         yield RejectedNodes("not fully measured", ~forecast.whole)
     yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
     yield RejectedNodes("in trouble", rows.named(forecast.troubled))
@@ -387,7 +406,7 @@ def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: R
     slack_counts = policy.buoyancy.include_slack == "filter"
     headroom = np.minimum(after.headroom, forecast.slack) if slack_counts else after.headroom
     useful.close(below(headroom, keep) & forecast.whole, f"less than {format_share(keep)} headroom left")
-    if candidate.gain is not None:
+    if not _is_for_load(candidate):
         return np.where(forecast.whole, headroom, np.nan)
     useful.close(_unseen(moves, candidate, forecast), "waiting for samples after an earlier move")
     useful.close(~after.fits, f"less than {format_share(keep + UNCOUNTABLE_MARGIN)} headroom before the move")

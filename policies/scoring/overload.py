@@ -12,11 +12,13 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.model.buoyancy import Buoyancy
+from policies.model.rules.expected_overload import DEFAULT_PRICE
 from policies.scoring.node_scores import HIGHEST_SCORE
 from policies.scoring.resource_scores import Flags
 from policies.values.signals import Floats
 
 PRICE_WINDOW: Final = 86400.0  # seconds for which a move makes later ones dearer
+_FEWEST_PODS: Final = 100  # in a smaller cluster, the first few moves would price out all others
 # A node loses a point for each of these shares of the candidate nodes that are a safer place for the pod.
 _RANK_STEPS: Final = (0.0, 0.1, 0.25, 0.5)
 
@@ -31,10 +33,10 @@ class RiskModel:
     """
 
     limit: float = 0.9
-    penalty: float = 0.3
+    penalty: float = 0.6
     error: float = 0.04
     present: float = 0.2
-    price: float = 0.007
+    price: float = DEFAULT_PRICE
     doubling: float = 0.05
     power: float = 2.0
     wide: float = 2.0
@@ -116,7 +118,7 @@ class NodeLoads:
 
 def move_price(model: RiskModel, *, recent_moves: float, pods: int) -> float:
     """Return the expected overload that moving a pod of cost 1 must remove, given the moves within `PRICE_WINDOW`."""
-    return float(model.price * (1.0 + (recent_moves / (max(pods, 1) * model.doubling)) ** model.power))
+    return float(model.price * (1.0 + (recent_moves / (max(pods, _FEWEST_PODS) * model.doubling)) ** model.power))
 
 
 def is_cluster_overloaded(nodes: NodeLoads) -> bool:

@@ -46,7 +46,8 @@ class ModelRails:
             groups, used = self._cluster.node[pods], np.array([move.source for move in moves], np.intp)
         else:
             groups, used = self._groups[limit.scope][pods], self._groups[limit.scope][[move.pod for move in moves]]
-        within: Flags = (groups[:, None] == used).sum(axis=1) + more <= limit.max
+        allowed = limit.for_size(len(self._cluster.node)).max if limit.scope == "cluster" else limit.max
+        within: Flags = (groups[:, None] == used).sum(axis=1) + more <= allowed
         return within
 
     def _rested(self, pod: int) -> bool:

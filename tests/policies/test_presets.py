@@ -116,8 +116,9 @@ def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -
     added = {
         "scope": {"enrolment"},
         "signals": {"resources": {"cpu": {"history"}}},
+        "rules": True,
         "steering": {"reserve_destination"},
-        "eviction": {"surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"},
+        "eviction": {"limits", "surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"},
     }
 
     assert policy("recommended").model_dump(exclude=added) == policy("kubelet-psi").model_dump(exclude=added)

@@ -6,7 +6,7 @@ them.
 """
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 from typing import Final
@@ -16,6 +16,8 @@ from policies.eviction.placeholders import looks_like_placeholder
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.model.policy import Policy
+from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.signals import ResourceSignal
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
@@ -28,16 +30,28 @@ _IDLE_SCORE: Final = 0.005
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
-    """Return one proposal for each oversubscribed node, sorted by node name."""
-    contention = analysis.contention
+    """Return one proposal for each oversubscribed node, sorted by node name.
+
+    Additive resources are left to the rule `expectedOverload` if the policy enables it.
+    """
+    replaced = any(isinstance(one, ExpectedOverloadRule) and one.enabled for one in analysis.policy.rules.values())
+    return propose_for(analysis, lambda resource: not (replaced and resource.additive), cheapest_first=True)
+
+
+def propose_for(
+    analysis: SignalAnalysis, wanted: Callable[[ResourceSignal], bool], *, cheapest_first: bool
+) -> tuple[Proposal, ...]:
+    """Return the proposals for the nodes whose most contended resource is `wanted`, with the largest pods first."""
+    contention, resources = analysis.contention, analysis.policy.signals.resources
+    hot = contention.oversubscribed if contention.remembers else contention.hot
+    nodes = sorted(node for node in hot if wanted(resources[contention.contested_on(node) or ""]))
     if not contention.remembers:
-        return tuple(_refused(analysis, node, _no_history(analysis)) for node in sorted(contention.hot))
-    nodes = sorted(contention.oversubscribed)
+        return tuple(_refused(analysis, node, _no_history(analysis)) for node in nodes)
     thin = _thin_coverage(analysis) if nodes else None
     if thin is not None:
         return tuple(_refused(analysis, node, thin) for node in nodes)
     slack = slack_by_pod(analysis.objectives) if nodes else {}
-    return tuple(_proposal(analysis, node, slack) for node in nodes)
+    return tuple(_proposal(analysis, node, slack, cheapest_first=cheapest_first) for node in nodes)
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
@@ -61,7 +75,7 @@ def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
     return Refusal("coverage", message, Scope.CLUSTER)
 
 
-def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -> Proposal:
+def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float], *, cheapest_first: bool) -> Proposal:
     resource = analysis.contention.contested_on(node) or ""
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
@@ -85,7 +99,9 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float]) -
     has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
     # Without a minimum, a cheap pod goes first only if it closes the whole gap.
     overload = _overload(analysis, node, resource, (*ranked.values(),), share=eviction.min_relief if has_minimum else 1)
-    ordered = _cheapest_first([ranked[pod.uid] for pod in working], overload, analysis.policy)
+    ordered = [ranked[pod.uid] for pod in working]
+    if cheapest_first:
+        ordered = _cheapest_first(ordered, overload, analysis.policy)
     tried = apply_fall_back([one.pod for one in ordered], fall_back=eviction.fall_back)
     by_uid = {one.pod.uid: one for one in ordered}
     return Proposal(

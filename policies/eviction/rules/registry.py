@@ -4,10 +4,11 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from policies.eviction.rules import buoyancy, soft_slo
+from policies.eviction.rules import buoyancy, expected_overload, soft_slo
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
+from policies.model.rules.expected_overload import ExpectedOverloadRule
 
 __all__ = ["BUILDERS", "RULES", "Rule", "RuleInput", "rules_for"]
 
@@ -20,6 +21,7 @@ RULES: Final = (
 
 # These run if the policy lists them. Each builds a rule from its settings. The most urgent come first.
 BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
+    ExpectedOverloadRule: expected_overload.build,
     # Placement that is no longer allowed.
     # Stuck pods.
     # Placement that could be better.

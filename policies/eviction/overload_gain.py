@@ -1,0 +1,202 @@
+"""Weighs the move of a pod by the expected overload that it removes from both nodes, against the price of a move."""
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Final, TypeAlias
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.cost import move_cost
+from policies.model.signals import Signals
+from policies.scope import workload_of
+from policies.scoring import overload
+from policies.scoring.assumed_load import full_capacity
+from policies.scoring.expected_use import expected_use
+from policies.scoring.overload import NodeLoads, RiskModel
+from policies.scoring.resource_scores import Anchors
+from policies.values.cluster import Node
+from policies.values.evictions import Candidate, Refusal, Victim
+from policies.values.formatting import format_share
+from policies.values.signals import Floats
+
+if TYPE_CHECKING:
+    from policies.eviction.destinations import ClusterForecast
+
+NOT_WORTH_MOVING: Final = "not-worth-moving"
+GAIN: Final = "overload.gain"  # evidence keys
+PRICE: Final = "overload.price"
+_MOST_COMPARED: Final = 8  # pods of one node that have a destination; later ones relieve it less
+
+_Residents: TypeAlias = tuple[Floats, Floats, NDArray[np.intp]]
+
+
+def capacities(nodes: Iterable[Node], resource: str, signals: Signals) -> Floats:
+    """Return the use at which each node's score is 1. Nodes that declare no capacity are taken to be alike."""
+    anchors = Anchors(signals.resources[resource].zero, signals.resources[resource].full)
+    declared = np.array([full_capacity(node, resource, anchors) for node in nodes])
+    return np.where(declared > 0, declared, abs(anchors.span))
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class OverloadGain:
+    """The gain of moves for one additive resource. `pressure` is the part of each node's score that is pressure.
+
+    Arrays by node have the rows of `forecast.occupancy.rows`.
+    """
+
+    resource: str
+    model: RiskModel
+    pressure: Mapping[str, float] = field(default_factory=dict, repr=False)
+    otherwise: str = "too little gain for the price of a move"
+
+    def nodes(self, forecast: "ClusterForecast") -> NodeLoads:
+        """Return the expected use of all nodes once the chosen and in-flight moves are complete."""
+        if self not in forecast.node_loads:
+            policy, nodes = forecast.context.policy, forecast.occupancy.rows.nodes
+            scores = forecast.scores.get(self.resource, np.full(len(nodes), np.nan))
+            pressure = np.array([self.pressure.get(node.name, 0.0) for node in nodes])
+            capacity, deviation, pods = self._residents(forecast)
+            present = overload.present_load(scores, pressure, policy.buoyancy) * capacity
+            use = expected_use(present, deviation)
+            forecast.node_loads[self] = NodeLoads(use=use, capacity=capacity, pods=pods, model=self.model)
+        return forecast.node_loads[self]
+
+    def use(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
+        """Return the expected use of a pod: its own measurement, and the deviations of its workload."""
+        capacity = self.nodes(forecast).capacity[forecast.occupancy.rows.row[candidate.node]]
+        deviation = forecast.context.expected.deviation(workload_of(candidate.pod), self.resource)
+        return expected_use(np.array(candidate.scores[self.resource] * capacity), deviation)
+
+    def price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
+        """Return the expected overload that moving this pod must remove."""
+        return move_cost(candidate.pod, forecast.context.policy) * self._unit_price(candidate, forecast)
+
+    def at_most(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
+        """Return the gain less the price if the pod added nothing to its destination. No node can do better."""
+        return self._relief(candidate, forecast) - self.price(candidate, forecast)
+
+    def by_node(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
+        """Return the gain less the price for each destination.
+
+        A node that has as many of the workload's pods as the source costs one more move's price, because the
+        reservation of a destination overrides kube-scheduler's spreading.
+        """
+        rows = forecast.occupancy.rows.row
+        replicas = Counter(pod.node or "" for pod in forecast.context.siblings(candidate))
+        crowded = forecast.occupancy.rows.named(
+            node for node, count in replicas.items() if count > replicas[candidate.node]
+        )
+        gains = overload.move_gains(self.nodes(forecast), rows[candidate.node], self.use(candidate, forecast)[None])[0]
+        return np.asarray(gains - self.price(candidate, forecast) - crowded * self._unit_price(candidate, forecast))
+
+    def check_worth(self, candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
+        """Refuse a pod whose leaving would not pay wherever it went."""
+        if candidate.node not in forecast.occupancy.rows.row or not self.at_most(candidate, forecast) <= 0:
+            return None  # the search for destinations reports a node that is not measured
+        before, after = self._time_over(candidate, forecast, candidate.node, sign=-1)
+        return Refusal(
+            NOT_WORTH_MOVING,
+            f"{candidate.node} is expected to be above {format_share(self.model.limit)} for {before} of the time, and "
+            f"for {after} without the pod; that gains {self._relief(candidate, forecast):.3f}, "
+            f"but a move must gain {self.price(candidate, forecast):.3f}",
+        )
+
+    def explain(self, victim: Victim, forecast: "ClusterForecast") -> Victim:
+        """Return the victim with the deciding numbers in its reason and evidence."""
+        candidate, rows = victim.candidate, forecast.occupancy.rows.row
+        if victim.destination is None:
+            return victim
+        gains = overload.move_gains(self.nodes(forecast), rows[candidate.node], self.use(candidate, forecast)[None])
+        gain, price = float(gains[0, rows[victim.destination]]), self.price(candidate, forecast)
+        here = " to ".join(self._time_over(candidate, forecast, candidate.node, sign=-1))
+        there = " to ".join(self._time_over(candidate, forecast, victim.destination, sign=1))
+        known = forecast.context.expected.has_history(workload_of(candidate.pod), self.resource)
+        reason = (
+            f"{candidate.reason}; the expected time above {format_share(self.model.limit)} goes from {here} on "
+            f"{candidate.node} and from {there} on {victim.destination}{'' if known else ' (no history of its use)'}"
+        )
+        evidence = {**candidate.evidence, GAIN: gain, PRICE: price}
+        return replace(victim, candidate=replace(candidate, reason=reason, evidence=evidence))
+
+    def _relief(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
+        source = forecast.occupancy.rows.row[candidate.node]
+        return float(overload.relief(self.nodes(forecast), source, self.use(candidate, forecast)))
+
+    def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
+        context = forecast.context
+        moved = _recently_moved(context) | {
+            one.candidate.pod.uid for one in context.victims if GAIN in one.candidate.evidence
+        }
+        pods = len(context.cluster.pods)
+        return overload.move_price(self.model, recent_moves=len(moved - {candidate.pod.uid}), pods=pods)
+
+    def _time_over(self, candidate: Candidate, forecast: "ClusterForecast", node: str, *, sign: int) -> tuple[str, str]:
+        """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1), as text."""
+        nodes, row = self.nodes(forecast), forecast.occupancy.rows.row[node]
+        change = sign * self.use(candidate, forecast) / nodes.capacity[row]
+        before, after = overload.time_over_limit(np.stack([nodes.load[row], nodes.load[row] + change]), self.model)
+        return f"{before:.0%}", f"{after:.0%}"
+
+    def _residents(self, forecast: "ClusterForecast") -> _Residents:
+        """Return each node's capacity, the deviations of its pods, and their number."""
+        context, rows = forecast.context, forecast.occupancy.rows
+
+        def at_present() -> _Residents:
+            pods = (context.view.pods_on.get(node.name, ()) for node in rows.nodes)
+            workloads = [[workload_of(pod) for pod in some if not pod.terminating] for some in pods]
+            return (
+                capacities(rows.nodes, self.resource, context.policy.signals),
+                context.expected.node_deviations(self.resource, workloads),
+                np.array([*map(len, workloads)], np.intp),
+            )
+
+        capacity, deviation, pods = context.view.memo((self, id(context.expected)), at_present)
+        deviation, pods = deviation.copy(), pods.copy()
+        for pod, node, sign in forecast.shifted:
+            if (row := rows.row.get(node)) is not None:
+                deviation[row] += sign * context.expected.deviation(workload_of(pod), self.resource)
+                pods[row] += sign
+        return capacity, deviation, pods
+
+
+def _recently_moved(context: EvictionContext) -> frozenset[str]:
+    """Return the UIDs of the pods that were moved for their expected overload within `PRICE_WINDOW`."""
+
+    def find() -> frozenset[str]:
+        recent = (record for record in context.records if record.at > context.now - overload.PRICE_WINDOW)
+        return frozenset(record.pod_uid for record in recent if GAIN in record.evidence and context.counts(record))
+
+    return context.view.memo((_recently_moved, context.observing, context.hypothetical), find)
+
+
+def best_first(
+    candidates: Sequence[Candidate],
+    gain: OverloadGain,
+    forecast: "ClusterForecast",
+    check: Callable[[Candidate], Victim | Refusal],
+) -> list[Candidate]:
+    """Order a node's candidates so that the first one that passes `check` is the best move.
+
+    Candidates are checked by falling upper bound, until none of the rest can beat the best so far. Those that were
+    refused on the way come first, so that the outcome says why they stay.
+    """
+    rows = forecast.occupancy.rows.row
+    if any(candidate.node not in rows for candidate in candidates):
+        return [*candidates]
+    bounds = {one.pod.uid: gain.at_most(one, forecast) for one in candidates}
+    waiting = sorted(candidates, key=lambda one: -bounds[one.pod.uid])
+    refused, passed, net = list[Candidate](), list[Candidate](), dict[str, float]()
+    for candidate in waiting:
+        if passed and (bounds[candidate.pod.uid] <= max(net.values()) or len(passed) == _MOST_COMPARED):
+            break
+        answer = check(candidate)
+        if isinstance(answer, Victim) and answer.destination is not None:
+            net[candidate.pod.uid] = float(gain.by_node(candidate, forecast)[rows[answer.destination]])
+            passed.append(candidate)
+        else:
+            refused.append(candidate)
+    passed.sort(key=lambda one: -net[one.pod.uid])
+    return [*refused, *passed, *waiting[len(refused) + len(passed) :]]

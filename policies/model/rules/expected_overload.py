@@ -1,0 +1,26 @@
+"""The settings of the rule that moves pods to lower expected overload."""
+
+from typing import ClassVar, Final, Literal
+
+from pydantic import Field
+
+from policies.model.fields import Number
+from policies.model.rules.base import RuleSettings
+
+DEFAULT_PRICE: Final = 0.012
+
+
+class ExpectedOverloadRule(RuleSettings):
+    """Makes the move off an oversubscribed node that lowers [expected overload](../design/overload.md) most.
+
+    It takes the place of `buoyancy` for additive resources.
+    """
+
+    needs_steering: ClassVar[bool] = True
+
+    type: Literal["expectedOverload"] = "expectedOverload"
+    price: Number = Field(
+        default=DEFAULT_PRICE,
+        gt=0,
+        description=f"The least that a move must gain. Raise it for fewer moves. Default {DEFAULT_PRICE}.",
+    )
