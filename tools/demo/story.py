@@ -125,7 +125,9 @@ class ClusterDemoScenario:
             demand = f"raising demand on {surge.pod.node} to {surge.ratio:.0%}"
             self._heat(surge, f"{surge.pod.short_name} needs {surge.cores:.1f} more cores, {demand}. {why}")
         nodes = [surge.pod.node for surge in surges]
-        reliefs = [Relief(surge, self._landed(self._evicted(surge.pod.node, rule="buoyancy"))) for surge in surges]
+        reliefs = [
+            Relief(surge, self._landed(self._evicted(surge.pod.node, rule="expectedOverload"))) for surge in surges
+        ]
         self._until(lambda sight: all(_less(_CLEAR, sight.headroom(node)) for node in nodes), "both nodes to recover")
         self._display.tell(f"{' and '.join(nodes)} have recovered")
         return reliefs

@@ -48,6 +48,15 @@ signals:  # where values come from
         rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow])))),
         "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
         "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
+      # The same per replica. Its last day predicts which pods peak together; each moment is read once.
+      history: >-
+        avg by (namespace, workload) (label_replace(label_replace(
+        max by (namespace, pod) (
+        rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
+        or sum by (namespace, pod) (max by (namespace, pod, container) (
+        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow])))),
+        "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
       # Seconds since the newest sample of use or pressure, whichever is older; rates themselves look fresh for minutes.
       age: >-
         time() - min by (node, instance) (
@@ -114,6 +123,8 @@ buoyancy:  # headroom is 1 minus the score of the most contended resource
   includeSlack: score  # SLO breaches lower a node's score, but never get it refused
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
+rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
+  expectedOverload: {}  # picks the pod and its destination together; buoyancy keeps the resources that do not add up
 eviction:  # what every eviction must respect
   mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
   paused: false  # set to true to stop evictions during an incident
@@ -121,7 +132,7 @@ eviction:  # what every eviction must respect
   - {scope: workload, max: 1, window: 10m}  # a moved pod needs minutes to show whether the move helped
   - {scope: namespace, max: 5, window: 10m}  # spreads evictions across teams
   - {scope: node, max: 1, window: 3m}  # choose the next victim on fresh samples
-  - {scope: cluster, max: 10, window: 10m}  # a wrong policy does little harm before the alerts are read
+  - {scope: cluster, max: 10, orShare: 1%, window: 10m}  # a wrong policy does little harm before the alerts are read
   minReadyReplicas: 2  # one may fail while another moves
   minPodAge: 5m  # start-up load is not contention
   consecutive: 3  # consecutive evaluations that must breach an SLO
