@@ -124,7 +124,7 @@ buoyancy:  # headroom is 1 minus the score of the most contended resource
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
 rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
-  expectedOverload: {}  # picks the pod and its destination together; buoyancy keeps the resources that do not add up
+  expectedOverload: {enabled: true}  # picks pod and destination together; replaces buoyancy for additive resources
 eviction:  # what every eviction must respect
   mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
   paused: false  # set to true to stop evictions during an incident

@@ -58,7 +58,8 @@ def test_pod_that_fits_well_goes_before_the_largest_that_barely_fits():
 
     assert (line.rule, line.pod.name, line.destination) == ("expectedOverload", "mid-0", "n2")
     assert line.reason.endswith(
-        "uses 30%; the expected time above 90% goes from 100% to 0% on n1 and from 0% to 0% on n2 (no history of its use)"
+        "uses 30%; the expected time above 90% goes from 100% to 0% on n1 and from 0% to 0% on n2 "
+        "(no history of its use)"
     )
     (record,) = site.process().keeper.read().records
     assert record.evidence[GAIN] > record.evidence[PRICE] > 0

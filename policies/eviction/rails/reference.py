@@ -27,8 +27,8 @@ A candidate also needs a destination, and is checked again on fresh state just b
 destination, changed requests, or `eviction.coolDown.max` to pass |
 | `bystander` | evicting the pod, even with others evictable within an hour, would remove less than \
 `eviction.minRelief` of the excess load; the message names the pods that cause it |
-| `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/overload.md) by less than \
-the price of a move |
+| `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/overload.md) \
+by less than the price of a move |
 | `resolved` | other moves already solve the problem |
 | `gone` | the pod no longer exists |
 """
