@@ -23,7 +23,7 @@ def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, 
             measured = history.times[np.isfinite(history.values).any(axis=0)]
             if failure := reader.failures().get(name):
                 yield warning(
-                    f"{name}: past usage cannot be read, so pods are placed and moved by present usage alone: {failure}",
+                    f"{name}: past usage cannot be read, so decisions rest on present usage alone: {failure}",
                     "raise `signals.prometheus.timeout`, or use a recording rule for this query",
                 )
             elif not len(measured) or measured[0] > history.times[0]:

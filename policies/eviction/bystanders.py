@@ -8,7 +8,7 @@ is reserved for a set: each of its other pods is checked again in a later cycle.
 import math
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final, TypeAlias
 
@@ -18,7 +18,7 @@ from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.limits import evictions_in_window, limit_key_of
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.departures import NODE_PREFIX
-from policies.scoring.resource_scores import below
+from policies.scoring.resource_scores import above, below
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
 from policies.values.formatting import format_share
 
@@ -29,6 +29,28 @@ _NAMED: Final = 3
 _REASON_LENGTH: Final = 140  # three reasons must fit into an event's 1,024 bytes
 
 CandidateCheck: TypeAlias = Callable[[Candidate], Victim | Refusal]
+
+
+@dataclass(slots=True)
+class ReliefCheck:
+    """Applies `check_relief` to one node's victims. Once a pod is refused, so are smaller ones, without a search."""
+
+    overload: Overload | None
+    forecast: ClusterForecast
+    check: CandidateCheck
+    _too_small: tuple[float, Refusal] | None = None
+
+    def __call__(self, answer: Victim | Refusal) -> Victim | Refusal:
+        """Return the answer for a candidate, unless it is a victim that would not relieve its node enough."""
+        if self.overload is None or isinstance(answer, Refusal):
+            return answer
+        share = self.overload.share(answer.candidate)
+        if self._too_small is not None and not above(share, self._too_small[0]):
+            return self._too_small[1]
+        answer = check_relief(answer, self.overload, self.forecast.context, check=self.check, forecast=self.forecast)
+        if isinstance(answer, Refusal):
+            self._too_small = share, answer
+        return answer
 
 
 def check_relief(

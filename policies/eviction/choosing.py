@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final, TypeAlias
 
-from policies.eviction.bystanders import check_relief
+from policies.eviction.bystanders import ReliefCheck
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import (
     NO_DESTINATION,
@@ -27,7 +27,6 @@ from policies.eviction.rails.order import first_refusal
 from policies.eviction.rules.departures import DESTINATION, requests_in
 from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.scope import PodScope
-from policies.scoring.resource_scores import above
 from policies.values.evictions import (
     ONLY_IF,
     Action,
@@ -140,21 +139,12 @@ def _choose_victim(proposal: Proposal, forecast: ClusterForecast, stops: _Stops)
             answers[candidate.pod.uid] = _check_candidate(candidate, forecast, stops)
         return answers[candidate.pod.uid]
 
-    candidates: Sequence[Candidate] = proposal.candidates
-    if candidates and isinstance(gain := candidates[0].gain, OverloadGain):
-        candidates = best_first(candidates, gain, forecast, check)
     refused: list[tuple[Candidate, Refusal]] = []
-    too_small: tuple[float, Refusal] | None = None  # a pod's score, and the refusal that holds for all smaller pods
-    for candidate in candidates:
+    relief = ReliefCheck(proposal.overload, forecast, check)
+    for candidate in best_first(proposal.candidates, forecast, check):
         if check_needed(candidate, forecast) is not None:
             continue  # not reported: nothing is wrong with this pod any more
-        answer = check(candidate)
-        if isinstance(answer, Victim) and (overload := proposal.overload) is not None:
-            if too_small is not None and not above(overload.share(candidate), too_small[0]):
-                answer = too_small[1]
-            else:
-                answer = check_relief(answer, overload, forecast.context, check=check, forecast=forecast)
-                too_small = (overload.share(candidate), answer) if isinstance(answer, Refusal) else None
+        answer = relief(check(candidate))
         if isinstance(answer, Victim):
             if isinstance(candidate.gain, OverloadGain):
                 answer = candidate.gain.explain(answer, forecast)

@@ -174,17 +174,16 @@ def _recently_moved(context: EvictionContext) -> frozenset[str]:
 
 def best_first(
     candidates: Sequence[Candidate],
-    gain: OverloadGain,
     forecast: "ClusterForecast",
     check: Callable[[Candidate], Victim | Refusal],
 ) -> list[Candidate]:
     """Order a node's candidates so that the first one that passes `check` is the best move.
 
     Candidates are checked by falling upper bound, until none of the rest can beat the best so far. Those that were
-    refused on the way come first, so that the outcome says why they stay.
+    refused on the way come first, so that the outcome says why they stay. Other rules' candidates keep their order.
     """
-    rows = forecast.occupancy.rows.row
-    if any(candidate.node not in rows for candidate in candidates):
+    rows, gain = forecast.occupancy.rows.row, candidates[0].gain if candidates else None
+    if not isinstance(gain, OverloadGain) or candidates[0].node not in rows:
         return [*candidates]
     bounds = {one.pod.uid: gain.at_most(one, forecast) for one in candidates}
     waiting = sorted(candidates, key=lambda one: -bounds[one.pod.uid])

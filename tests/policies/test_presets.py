@@ -91,9 +91,7 @@ def test_every_line_of_a_preset_is_explained(name: str) -> None:
     assert bare == []
 
 
-@pytest.mark.parametrize(
-    ("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi")]
-)
+@pytest.mark.parametrize(("name", "like"), [("paper", "cadvisor-resctrl-perf"), ("cautious", "kubelet-psi")])
 def test_presets_of_one_kind_measure_alike(name: str, like: str) -> None:
     assert policy(name).signals == policy(like).signals
 
