@@ -27,7 +27,7 @@ _AWS_REGION: Final = re.compile(r"aps-workspaces(?:-fips)?\.([a-z0-9-]+)\.")
 _GOOGLE_SCOPE: Final = "https://www.googleapis.com/auth/monitoring.read"
 _AZURE_SCOPE: Final = "https://prometheus.monitor.azure.com/.default"
 _RENEW_BEFORE: Final = 120.0  # seconds before a token expires
-_SHOWN: Final = 300  # characters of a library's error; Azure's lists every place that it has tried
+_SHOWN: Final = 800  # characters of a library's error; Azure's lists every place that it has tried
 
 
 class CloudAuth(AuthBase):

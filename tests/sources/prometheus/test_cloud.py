@@ -84,7 +84,7 @@ def newest_token(issuer):
 
 
 def tokens():
-    return [Reply(body={"access_token": f"token-{n}", "expires_in": life}) for n, life in ((1, -1), (2, -1), (3, 3600))]
+    return [Reply(body={"access_token": f"token-{n}", "expires_in": life}) for n, life in ((1, 0), (2, 0), (3, 3600))]
 
 
 def has_valid_signature(asked):
