@@ -20,12 +20,12 @@ from rich.text import Text
 
 from bayplan.common import Exit, NotInstalled, console, html_option, in_writable_folder, stop_on_signals
 from policies.model.presets import preset_text
-from simulator.page import PageRecorder, write_page
+from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.story import scenario
 from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import GroundTruth
 from simulator.story.results import minutes, picture, scenario_assertions
-from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, ScenarioFrame, ScenarioRun
+from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, STEP, ScenarioFrame, ScenarioRun
 from simulator.trials.comparison import format_elapsed
 
 _BAR_WIDTH: Final = 24
@@ -166,7 +166,9 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     if html is not None:
         runs = [run.recorder for run in (ours, alone) if run.recorder is not None]
         with _writing(html):
-            write_page(html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES)
+            write_page(
+                html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES, summary=RunSummary(totals=[*_rows(ours, alone)])
+            )
         out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
     out.print(f"\n{_NEXT_STEPS.format(preset=scenario.DEMO_PRESET)}", markup=False)
     if not all(claim.true for claim in found):
@@ -236,4 +238,5 @@ class _Tables:
 
 
 def _timestamped_events(frame: ScenarioFrame) -> list[str]:
-    return [f"{format_elapsed(frame.moment.at):>5}  {line}" for line in frame.news]
+    times = (frame.moment.at - STEP if index < frame.injected else frame.moment.at for index in range(len(frame.news)))
+    return [f"{format_elapsed(at):>5}  {line}" for at, line in zip(times, frame.news, strict=True)]

@@ -3,6 +3,7 @@
 import threading
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
@@ -97,7 +98,23 @@ class PageRecorder:
         self._summaries.append(frame["summary"])
 
 
-def write_page(file: Path, runs: Sequence[PageRecorder], *, title: str, notes: Sequence[str] = ()) -> None:
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunSummary:
+    """What a saved page shows first. A row of `totals` is a label, followed by one value for each run."""
+
+    description: str = ""
+    totals: Sequence[Sequence[str]] = ()
+    warnings: Sequence[str] = ()
+
+
+def write_page(
+    file: Path,
+    runs: Sequence[PageRecorder],
+    *,
+    title: str,
+    notes: Sequence[str] = (),
+    summary: RunSummary | None = None,
+) -> None:
     """Write an HTML page for one run, or for two runs to compare.
 
     The page opens on the first run. `notes` describe what is simulated.
@@ -105,7 +122,14 @@ def write_page(file: Path, runs: Sequence[PageRecorder], *, title: str, notes: S
     Raises:
         OSError: the file cannot be written.
     """
-    recording = {"runs": [run.recording() for run in runs], "notes": [*map(_encodable, notes)]}
+    summary = summary or RunSummary()
+    recording = {
+        "runs": [run.recording() for run in runs],
+        "notes": [*map(_encodable, notes)],
+        "description": _encodable(summary.description),
+        "totals": [*map(list, summary.totals)],
+        "warnings": [*map(_encodable, summary.warnings)],
+    }
     file.write_text(render_document(_encodable(title), recording), encoding="utf-8")
 
 

@@ -28,11 +28,11 @@ from bayplan.common import (
     set_up_logging,
     stop_on_signals,
 )
-from bayplan.trials.printing import TrialReport, print_report, report_as_dict
+from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
 from policies.model.presets import preset_names
-from simulator.page import PageRecorder, write_page
+from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes
 from simulator.scenarios.model import read_scenario, shipped_scenarios
 from simulator.scenarios.trial import SCENARIO_NOTES, ScenarioTrial
@@ -114,7 +114,9 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     refuse_overwriting(html, inputs=(path, policy, compare))
     first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy())
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
-    report = TrialReport(source=scenario, seed=seed, duration=loaded.duration, notes=SCENARIO_NOTES)
+    report = TrialReport(
+        source=scenario, seed=seed, duration=loaded.duration, notes=SCENARIO_NOTES, description=loaded.description
+    )
 
     def open_trial(tried: Policy | None) -> Trial:
         return ScenarioTrial(loaded, tried or first[1], seed=seed, installed=tried is not None)
@@ -216,8 +218,10 @@ def _run_and_print(
     else:
         print_report(report, console())
     if html is not None:
+        totals = [*total_rows(report.outcomes)]
+        summary = RunSummary(description=report.description, totals=totals, warnings=[*report.warnings()])
         try:
-            write_page(html, pages, title=Path(report.source).name, notes=[*report.warnings(), *report.notes])
+            write_page(html, pages, title=Path(report.source).name, notes=report.notes, summary=summary)
         except OSError as error:
             raise click.UsageError(f"{html} cannot be written: {error.strerror or error}") from error
 

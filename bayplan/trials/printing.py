@@ -58,6 +58,7 @@ class TrialReport:
     duration: float
     notes: Sequence[str]
     start: float | None = None
+    description: str = ""
     outcomes: list[TrialOutcome] = field(default_factory=list)
 
     @property
@@ -101,6 +102,14 @@ def _totals(outcome: TrialOutcome) -> dict[str, float]:
         "waitingPodSeconds": sum(one.seconds for one in waits),
         **outcome.measures,
     }
+
+
+def total_rows(outcomes: Sequence[TrialOutcome]) -> Iterator[tuple[str, ...]]:
+    """Yield the label of each total, followed by its value in each run."""
+    totals = [*map(_totals, outcomes)]
+    for key in totals[0]:
+        cells = (f"{one[key] / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(one[key])) for one in totals)
+        yield _TOTALS[key], *cells
 
 
 def _refusals_by_rail(outcome: TrialOutcome) -> Counter[str]:
@@ -172,10 +181,9 @@ def print_report(report: TrialReport, out: Console) -> None:
 def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
     columns = (Column(Text(one.name), justify="right", overflow="fold") for one in outcomes)
     table = Table("", *columns, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
-    totals, rails = [*map(_totals, outcomes)], [*map(_refusals_by_rail, outcomes)]
-    for key in totals[0]:
-        cells = (f"{one[key] / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(one[key])) for one in totals)
-        table.add_row(_TOTALS[key], *cells)
+    rails = [*map(_refusals_by_rail, outcomes)]
+    for row in total_rows(outcomes):
+        table.add_row(*row)
     for rail in sorted({rail for one in rails for rail in one}):
         table.add_row(f"refused by {rail}", *(str(one[rail]) for one in rails))
     return table

@@ -76,16 +76,7 @@ class FrameReader:
                 "filterBelow": policy.buoyancy.filter_below,
                 "descheduleBelow": policy.buoyancy.deschedule_below,
                 "resources": resources,
-                "slos": [
-                    {
-                        "name": slo.name,
-                        "per": slo.per,
-                        "atMost": slo.at_most,
-                        "atLeast": slo.at_least,
-                        "evictBelow": slo.evict_below,
-                    }
-                    for slo in policy.slos
-                ],
+                "slos": [*map(timeline.describe_slo, policy.slos)],
             },
             "summary": {
                 "at": now,
@@ -105,6 +96,7 @@ class FrameReader:
                 "cause": report.cause,
             },
             "decisions": [*map(timeline.describe_record, self._each(records[-MAX_RECORDS:])), *self._refusals.entries],
+            "benefits": timeline.describe_benefits(self._each(records)),
             "rails": timeline.describe_rails(report),
             "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now))],
             "plans": [*map(timeline.describe_plan, self._each(plans))],

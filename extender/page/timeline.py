@@ -1,20 +1,29 @@
 """The page's data about the descheduler: evictions, budgets, refusals and plans."""
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, TypeAlias
 
 from extender.state import ReportStatus
+from policies.eviction.benefit import describe_benefit, is_for_load, verdict_of
 from policies.eviction.limit_usage import frees_at, limit_usage
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.model.slos import Slo
+from policies.values.evictions import EvictionRecord, RecordState, Verdict
+from policies.values.formatting import format_duration
 from policies.values.plans import Plan
 
 Json: TypeAlias = dict[str, Any]
 
 MAX_REFUSALS: Final = 200
 _MAX_REFUSED_PODS: Final = 20  # listed in one entry
+# These rails refuse after every eviction, until the pod is gone and its effect is measured.
+_AFTER_EVICTION: Final = frozenset({"terminating", "detached", "recorded", "fresh-samples"})
 _KINDS: Final = {RecordState.ACCEPTED: "evicted", RecordState.OBSERVED: "observed", RecordState.REFUSED: "refused"}
+_VERDICTS: Final = {Verdict.HELPED: "helped", Verdict.IN_VAIN: "in vain", Verdict.UNKNOWN: "not known"}
+_IN_SECONDS: Final = re.compile(r"_seconds(_bucket|_sum)?\b|^latency$")  # the latter is the simulator's
+_BUCKET: Final = re.compile(r"\ble\s*=")  # a share of the requests, not a time
 
 
 class RefusalLog:
@@ -36,6 +45,8 @@ class RefusalLog:
             return
         groups: dict[tuple[str, ...], list[Json]] = {}
         for line in _refused(report):
+            if line.get("rail") in _AFTER_EVICTION:
+                continue
             subject = line.get("node") or line.get("workload") or line.get("trouble", "")
             groups.setdefault((line.get("rail", ""), line.get("rule", ""), subject), []).append(line)
         self._last_at = at
@@ -94,7 +105,33 @@ def describe_record(record: EvictionRecord) -> Json:
             "node": seen.node,
             "before": dict(seen.before),
             "after": dict(seen.after),
+            "verdict": _VERDICTS[verdict_of(record)] if is_for_load(record) else None,
+            "benefit": seen.benefit and describe_benefit(seen.benefit),
         },
+    }
+
+
+def describe_benefits(records: Iterable[EvictionRecord]) -> list[Json]:
+    """Return for each rule how many of its moves for load got each verdict, and the node-seconds that they removed."""
+    rules: dict[str, Json] = {}
+    for record in filter(is_for_load, records):
+        if record.rule not in rules:
+            rules[record.rule] = {"rule": record.rule, "removed": 0.0} | dict.fromkeys(Verdict, 0)
+        rules[record.rule][verdict_of(record)] += 1
+        if (benefit := record.verification.benefit) is not None:
+            rules[record.rule]["removed"] += sum(benefit.removed.values())
+    return [{str(key): value for key, value in rules[name].items()} for name in sorted(rules)]
+
+
+def describe_slo(slo: Slo) -> Json:
+    """Return an objective. A policy does not keep the unit of `atMost`, so the metric's name has to show it."""
+    in_seconds = slo.at_most is not None and _IN_SECONDS.search(slo.indicator) and not _BUCKET.search(slo.indicator)
+    return {
+        "name": slo.name,
+        "per": slo.per,
+        "atMost": format_duration(slo.at_most or 0.0) if in_seconds else slo.at_most,
+        "atLeast": slo.at_least,
+        "evictBelow": slo.evict_below,
     }
 
 

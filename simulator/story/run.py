@@ -25,10 +25,14 @@ _EXPECTED: Final = frozenset({"terminating", "fresh-samples", "in-flight"})
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ScenarioFrame:
-    """The cluster's state after one step, and the events during that step."""
+    """The cluster's state after one step, and the events during that step.
+
+    The first `injected` of the `news` happened at the start of the step.
+    """
 
     moment: GroundTruth
     news: tuple[str, ...]
+    injected: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,6 +104,7 @@ class ScenarioRun:
                 ScenarioFrame(
                     moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP),
                     news=(*told, *self._news()),
+                    injected=len(told),
                 )
             )
             yield self.frames[-1]

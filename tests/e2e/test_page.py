@@ -65,7 +65,9 @@ def recording():
             runs.append(record(cluster, recorder, 12).recording())
     at = runs[0]["start"] + 60
     runs[0]["plans"] = [{"from": at, "row": describe_plan(replace(PLAN, started_at=at))}]
-    return {"runs": runs, "notes": ["frontend is modelled"]}
+    totals = [["evictions", "1", "0"], ["plans", "0", "0"], ["node-minutes oversubscribed", "1.0", "8.0"]]
+    summary = {"description": "One hot node.", "totals": totals, "warnings": ["ours: io is not simulated"]}
+    return {"runs": runs, "notes": ["frontend is modelled"], **summary}
 
 
 @pytest.fixture
@@ -84,7 +86,7 @@ def memory():
 
 
 def panel(page, name):
-    return page.get_by_role("region", name=name)
+    return page.get_by_role("region", name=name, exact=name == "Warnings")
 
 
 def button(within, name):
@@ -112,6 +114,25 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
     expect(panel(page, "Decisions")).to_contain_text("No decisions so far")
     button(page, "Play").click()
     expect(page.get_by_role("slider")).not_to_have_value("0")
+
+
+def test_a_file_begins_with_the_totals_and_warnings_of_the_run(page, show, recording):
+    show(recording)
+    expect(page.get_by_role("region").first).to_contain_text(re.compile(r"One hot node.*oversubscribed1\.08\.0"))
+    expect(panel(page, "Whole run")).not_to_contain_text("plans")
+    expect(panel(page, "Warnings about the run")).to_contain_text("io is not simulated")
+    expect(panel(page, "Moves for load")).to_contain_text("node-min")
+    button(page, "n1, headroom").click()
+    expect(page.get_by_role("dialog")).to_contain_text("above the threshold of 0.1")
+
+
+def test_a_phone_shows_wide_charts_then_the_decisions_and_the_plan_in_words(page, show, recording):
+    page.set_viewport_size({"width": 390, "height": 800})
+    show(recording)
+    assert page.locator(".trend").first.bounding_box()["width"] > 120
+    assert panel(page, "Decisions").bounding_box()["y"] < panel(page, "Nodes").bounding_box()["y"]
+    assert page.get_by_text("move from n0 to n1").bounding_box()["width"] > 200
+    assert_accessible(page)
 
 
 def test_an_outcome_is_not_shown_before_it_was_known(page, show, recording):

@@ -6,10 +6,11 @@ from extender.memory import ReplicaState
 from extender.page import frames, live, timeline
 from extender.state import CompiledPolicy, decode_report
 from policies.model.loading import load
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import Benefit, EvictionRecord, RecordState, Verdict
 from sources.kube.decode_fields import rfc3339
 from tests.builders import make_node, make_pod
 from tests.pages import POLICY, live_app
+from tests.policies.situations import make_record
 
 ENFORCING = load(POLICY, file="test").policy
 
@@ -76,6 +77,37 @@ def test_a_refusal_is_one_entry_for_as_long_as_it_repeats(client, memory):
     frame = client.get("/page/frame").json
     assert [(one["at"], one["until"], one["more"]) for one in frame["decisions"]] == [(10, 20, 1), (40, 40, 0)]
     assert frame["rails"] == [{"rail": "pdb", "total": 9, "last": 1, "message": "at 40"}]
+
+
+def test_the_refusal_of_a_pod_that_was_just_evicted_is_no_entry():
+    log, line = timeline.RefusalLog(), {"decision": "refused", "rail": "terminating", "node": "n1"}
+    log.add(decode_report({"status": {"lastRun": {"at": rfc3339(10), "decisions": [line]}}}))
+    assert log.entries == ()
+
+
+def test_verdicts_and_removed_overload_are_summed_by_rule():
+    benefits = (
+        Benefit(verdict=Verdict.HELPED, removed={"cpu": 90.0}),
+        Benefit(verdict=Verdict.IN_VAIN, removed={"cpu": -30.0}),
+        None,
+    )
+    records = [make_record(before={"headroom": -0.1}, benefit=one) for one in benefits]
+
+    found = timeline.describe_benefits([*records, make_record(rule="plan")])
+    assert found == [{"rule": "buoyancy", "removed": 60.0, "Helped": 1, "InVain": 1, "Unknown": 1}]
+
+
+@pytest.mark.parametrize(
+    ("indicator", "shown"),
+    [
+        ("histogram_quantile(0.99, sum by (le) (rate(http_seconds_bucket[1m])))", "250 ms"),
+        ("istio_request_duration_milliseconds", 0.25),
+        ('1 - http_seconds_bucket{le="1"} / http_seconds_count', 0.25),
+    ],
+)
+def test_an_objective_has_a_unit_if_its_metric_names_one(indicator, shown):
+    slo = ENFORCING.slos[0].model_copy(update={"indicator": indicator, "at_most": 0.25})
+    assert timeline.describe_slo(slo)["atMost"] == shown
 
 
 def test_the_log_of_refusals_is_bounded():

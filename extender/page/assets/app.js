@@ -61,7 +61,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
   return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open }}>
     <${Header} onSearch=${(text) => open("search", text)}>
       ${installed && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
-      ${installed && isHalted(cycle) && html`<${Badge} tone=${cycle.state === "paused" ? "warn" : "bad"}>Descheduler: ${cycle.state}<//>`}
+      ${installed && isHalted(cycle) && html`<${Badge} tone=${["paused", "resting"].includes(cycle.state) ? "warn" : "bad"}>Descheduler: ${cycle.state}<//>`}
       ${tools}
     <//>
     <main class=${outdated && "outdated"}>
@@ -71,7 +71,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
       <div class="columns">
         <div>
           <${Nodes} />
-          ${installed && html`<${PlanPanel} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
+          ${installed && html`<${PlanPanel} /><${Benefits} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
         </div>
         <div><${Workloads} /><${Decisions} /></div>
       </div>
@@ -189,7 +189,21 @@ function TimeSlider({ run, index, onChange }) {
   </div>`;
 }
 
-function RecordedApp({ runs, notes }) {
+/** The results of the whole runs. Everything below the slider shows one moment only. */
+function Totals({ runs, description, totals, warnings }) {
+  const telling = totals.filter(([, ...values], index) => !index || values.some((value) => Number(value) !== 0));
+  const half = Math.ceil(telling.length / 2);
+  const parts = telling.length > 4 ? [telling.slice(0, half), telling.slice(half)] : [telling];
+  const head = ["Result", ...runs.map((run) => run.name)];
+  return html`${(totals.length > 0 || description) && html`<${Panel} title="Whole run" hint=${description}>
+      <div class="pair totals wrap">${parts.map((rows) => rows.length > 0 && html`<div><${Table} head=${head} rows=${rows} /></div>`)}</div>
+    <//>`}
+    ${warnings.length > 0 && html`<section class="notice" aria-label="Warnings about the run">
+      ${warnings.map((text) => html`<p>${text}</p>`)}
+    </section>`}`;
+}
+
+function RecordedApp({ runs, notes, description, totals = [], warnings = [] }) {
   const [run, setRun] = useState(runs[0]);
   const [offset, setOffset] = useState(Infinity);
   if (!run) return html`<${Header} /><main><${Empty}>Nothing was recorded.<//></main>`;
@@ -209,6 +223,7 @@ function RecordedApp({ runs, notes }) {
     ? html`<${Switch} label="Run" options=${runs.map((one) => [one, one.name])} value=${run} onChange=${setRun} />`
     : html`<${Badge} tone="neutral">${run.name}<//>`;
   return html`<${Dashboard} frame=${frame} source=${source} tools=${tools} notes=${notes} installed=${run.installed}>
+    <${Totals} runs=${runs} description=${description} totals=${totals} warnings=${warnings} />
     <${TimeSlider} run=${run} index=${index} onChange=${(at) => setOffset(run.frames[at].at - run.start)} />
   <//>`;
 }
@@ -216,7 +231,7 @@ function RecordedApp({ runs, notes }) {
 const recording = JSON.parse(document.getElementById("recording").textContent);
 preact.render(
   recording
-    ? html`<${RecordedApp} runs=${recording.runs.filter((run) => run.frames.length)} notes=${recording.notes} />`
+    ? html`<${RecordedApp} ...${recording} runs=${recording.runs.filter((run) => run.frames.length)} />`
     : html`<${LiveApp} />`,
   document.getElementById("app"),
 );

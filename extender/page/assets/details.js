@@ -51,6 +51,14 @@ function PodTable({ by, value }) {
     head=${["Pod", by === "node" ? "Status" : "Node", "CPU", "Memory", "Slack"]} rows=${rows} />`;
 }
 
+/** A value, and on which side of a threshold it is. */
+function against(value, threshold, setting) {
+  if (value == null) return "unknown";
+  const side = value < threshold ? "below" : value > threshold ? "above" : "at";
+  return html`<span class=${side === "below" && "bad"}>${decimal(value, 3)}</span>, ${side} the threshold of
+    ${" "}${figure(threshold)} <span class="muted">(${setting})</span>`;
+}
+
 function NodeDetails({ id }) {
   const { nodes, policy } = useContext(View);
   const node = nodes.find((one) => one.name === id);
@@ -65,8 +73,8 @@ function NodeDetails({ id }) {
     return [name, bar, figure(node.assumed[index] ?? 0)];
   });
   const facts = {
-    Headroom: `${decimal(node.headroom, 3)} (descheduled below ${figure(policy.descheduleBelow)})`,
-    Buoyancy: `${decimal(node.buoyancy, 3)} (filtered below ${figure(policy.filterBelow)})`,
+    Headroom: against(node.headroom, policy.descheduleBelow, "descheduleBelow"),
+    Buoyancy: against(node.buoyancy, policy.filterBelow, "filterBelow"),
     Contested: node.contested,
     "Least slack": node.slack != null && signed(node.slack),
     Signals: !node.leftOut && node.signals,
@@ -131,6 +139,7 @@ function DecisionDetails({ id }) {
     Surge: one.surge,
     "Eviction API": one.answer,
     Outcome: outcome.landing,
+    Verdict: [outcome.verdict, outcome.benefit].filter(Boolean).join(": "),
     Replacement: outcome.pod && html`${link("pod", outcome.pod)} on ${link("node", outcome.node) ?? "no node"}`,
   };
   return html`<${Facts} facts=${facts} />

@@ -20,11 +20,11 @@ function Trend({ field }) {
 }
 
 function KeyFigures() {
-  const { summary, other, nodes, policy, workloads, decisions } = useContext(View);
+  const { summary, other, nodes, policy, workloads, benefits } = useContext(View);
   const observing = policy.mode === "observe";
   const congested = nodes.filter((node) => node.congested).length;
   const missed = new Set(workloads.filter((workload) => workload.below).map((workload) => workload.name)).size;
-  const refusals = decisions.filter((decision) => decision.kind === "refused").length;
+  const total = (verdict) => count(benefits.reduce((sum, one) => sum + one[verdict], 0));
   const card = (label, field, format, bad, note) => html`<div class="panel key-figure">
     <h2>${label}</h2>
     <b class=${bad && "bad"}>${format(summary[field])}</b>
@@ -41,8 +41,8 @@ function KeyFigures() {
     ${card("Least headroom", "headroom", decimal, summary.headroom < policy.descheduleBelow && summary.headroom != null,
       `${count(congested)} of ${plural(nodes.length, "node")} congested`)}
     ${card("Least slack", "slack", signed, missed > 0, `${plural(missed, "workload")} below the threshold`)}
-    ${card(pending, "pending", count, summary.pending > 0, `${plural(summary.pods, "pod")} on nodes`)}
-    ${card(label, field, count, false, `${plural(refusals, "refusal")} in the timeline`)}
+    ${card(pending, "pending", count, summary.pending > 0, `of ${plural(summary.pending + summary.pods, "pod")} in all`)}
+    ${card(label, field, count, false, observing ? "observe mode evicts nothing" : `${total("Helped")} helped, ${total("InVain")} in vain`)}
   </section>`;
 }
 
@@ -156,6 +156,20 @@ function Rails() {
   <//>`;
 }
 
+function Benefits() {
+  const { benefits } = useContext(View);
+  const rows = benefits.map((one) => [
+    one.rule,
+    count(one.Helped),
+    html`<span class=${one.InVain > 0 && "warn"}>${count(one.InVain)}</span>`,
+    count(one.Unknown),
+    `${decimal(one.removed / 60, 1)} node-min`,
+  ]);
+  return rows.length > 0 && html`<${Panel} title="Moves for load" hint="compared with leaving each pod where it was">
+    <div class="wrap"><${Table} head=${["Rule", "Helped", "In vain", "Not known", "Overload removed"]} rows=${rows} /></div>
+  <//>`;
+}
+
 function Budgets() {
   const { budgets, at } = useContext(View);
   const [wanted, setSection] = useState("eviction");
@@ -205,7 +219,7 @@ function PlanMoves({ plan }) {
   </div>`;
   const pod = (step) => html`<li class=${tone(step)}>
     ${link("pod", step.pod)}${step.surge ? " (surge)" : ""}
-    <span class="unseen">${step.action} from ${step.source ?? "Pending"} to ${step.target ?? "no node"}</span>
+    <span class="route">${step.action} from ${step.source ?? "Pending"} to ${step.target ?? "no node"}</span>
   </li>`;
   const curve = (step, row) => {
     const [from, to] = [row + 0.5, right.indexOf(step) + 0.5];
