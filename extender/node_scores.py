@@ -209,8 +209,7 @@ class NodeScoreCache:
     def _compute(self, history: SignalHistory, *, now: float) -> None:
         policy = self._policy(history)
         turns = self._cache.all_turns(now=now)
-        requested, replicas = self._cache.requested(), self._cache.replicas()
-        use = estimate_use(history, signals=policy.signals, requested=requested, replicas=replicas, turns=turns)
+        use = estimate_use(history, signals=policy.signals, requested=self._cache.requested(), turns=turns)
         # An outage says nothing about which nodes can be measured.
         self._measured = nodes_with_series(history) or self._measured
         with self._lock:

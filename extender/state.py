@@ -33,7 +33,6 @@ class PodAndNodeCache:
         self._refused: dict[str, float] = {}  # when each pending pod was first seen unschedulable
         self._turns: dict[str, deque[PodTransition]] = {}
         self._requested: dict[str, Counter[str]] = {}
-        self._replicas: Counter[str] = Counter()
         self._workloads_on: dict[str, list[str]] = {}
         self._memory = memory
         self._lock = threading.Lock()
@@ -122,11 +121,6 @@ class PodAndNodeCache:
         with self._lock:
             return {workload: dict(amounts) for workload, amounts in self._requested.items()}
 
-    def replicas(self) -> Mapping[str, int]:
-        """Return the number of bound pods of each workload."""
-        with self._lock:
-            return dict(self._replicas)
-
     def workloads_on(self, nodes: Iterable[str]) -> list[tuple[str, ...]]:
         """Return, for each node, the workload of each of its pods."""
         with self._lock:
@@ -163,9 +157,6 @@ class PodAndNodeCache:
             amounts[resource] += sign * amount
         if not any(amounts.values()):
             del self._requested[workload]
-        self._replicas[workload] += sign
-        if not self._replicas[workload]:
-            del self._replicas[workload]
         here = self._workloads_on.setdefault(pod.node or "", [])
         if sign > 0:
             here.append(workload)

@@ -13,7 +13,7 @@ from typing import NamedTuple, TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.model.signals import ResourceSignal, Signals
+from policies.model.signals import Signals
 from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.resource_scores import Anchors, Saturation, amount, capacity, per_unit
 from policies.values.cluster import Node
@@ -266,7 +266,7 @@ class LoadEstimator(ExpectedUse):
                     LoadChanges(rows=rows, at=at, use=np.array([self._signed(turn, resource) for turn in known])),
                     newest=newest_samples(self.saturation, k),
                     rate_window=signal.rate_window,
-                    full_capacity=self._all_rooms(resource, signal),
+                    full_capacity=self.capacities(resource),
                 )
         return loads
 
@@ -309,6 +309,8 @@ class LoadEstimator(ExpectedUse):
         }
         return {resource: room for resource, room in rooms.items() if room > 0}
 
-    def _all_rooms(self, resource: str, signal: ResourceSignal) -> Floats:
+    def capacities(self, resource: str) -> Floats:
+        """Return the use at which each node's score is 1, ordered as in `Saturation`; NaN where none is declared."""
+        signal = self.signals.resources[resource]
         anchors = Anchors(signal.zero, signal.full)
         return np.array([full_capacity(self.nodes.get(name), resource, anchors) for name in self.saturation.nodes])

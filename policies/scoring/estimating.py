@@ -11,6 +11,7 @@ from policies.scope import workload_of
 from policies.scoring.assumed_load import PodTransition, Requested, SampleWindow, unseen_share, use_ratios
 from policies.scoring.expected_use import ExpectedUse, ReplicaUse
 from policies.values.pods import Pod
+from policies.values.resources import PODS
 from policies.values.signals import Grid, SignalHistory, UseHistory
 
 _LEAST_MEASURED: Final = 0.5  # replicas; dividing by less would magnify the first samples of a new workload
@@ -21,26 +22,24 @@ def estimate_use(
     *,
     signals: Signals,
     requested: Requested,
-    replicas: Mapping[str, int],
     turns: Sequence[PodTransition],
 ) -> ExpectedUse:
-    """Return the expected use of all workloads, given the total requests and the number of their bound pods."""
+    """Return the expected use of all workloads, given the total requests of their bound pods."""
     now = float(history.times[-1])
     by_resource = {}
     for name, readings in history.resources.items():
         signal = signals.resources.get(name)
         if signal is not None and signal.additive and readings.workload is not None and readings.history is not None:
             unseen = _unseen_replicas(turns, SampleWindow(newest=now, rate_window=signal.rate_window))
-            by_resource[name] = _replica_use(readings.workload, readings.history, replicas=replicas, unseen=unseen)
+            by_resource[name] = _replica_use(readings.workload, readings.history, requested=requested, unseen=unseen)
     ratios = use_ratios(history, signals=signals, requested=requested, turns=turns)
     return ExpectedUse(ratios=ratios, replicas=by_resource)
 
 
 def estimate_use_of(pods: Collection[Pod], history: SignalHistory, *, signals: Signals) -> ExpectedUse:
     """Return the expected use of the workloads of some bound pods. Every bound pod of these workloads must be given."""
-    requested, replicas = _add_up(pods)
     turns = recent_bindings(pods, signals=signals, now=float(history.times[-1]))
-    return estimate_use(history, signals=signals, requested=requested, replicas=replicas, turns=turns)
+    return estimate_use(history, signals=signals, requested=requested_by_workload(pods), turns=turns)
 
 
 def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> list[PodTransition]:
@@ -55,23 +54,15 @@ def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> lis
 
 def requested_by_workload(pods: Iterable[Pod]) -> Requested:
     """Return the total requests of each workload's pods, by resource."""
-    return _add_up(pods)[0]
-
-
-def _add_up(pods: Iterable[Pod]) -> tuple[Requested, Mapping[str, int]]:
-    """Return the total requests and the number of pods of each workload."""
     alike: defaultdict[object, list[Pod]] = defaultdict(list)
     for pod in pods:  # the pods of one template share these parts, so each template is added up once
         alike[pod.namespace, id(pod.owner or pod), id(pod.labels), id(pod.requests)].append(pod)
     sums: dict[str, dict[str, int]] = {}
-    replicas: dict[str, int] = {}
     for group in alike.values():
-        workload = workload_of(group[0])
-        replicas[workload] = replicas.get(workload, 0) + len(group)
-        amounts = sums.setdefault(workload, {})
+        amounts = sums.setdefault(workload_of(group[0]), {})
         for name, amount in group[0].requests.amounts.items():
             amounts[name] = amounts.get(name, 0) + amount * len(group)
-    return sums, replicas
+    return sums
 
 
 def _unseen_replicas(turns: Iterable[PodTransition], sampling: SampleWindow) -> Mapping[str, float]:
@@ -83,10 +74,9 @@ def _unseen_replicas(turns: Iterable[PodTransition], sampling: SampleWindow) -> 
     return unseen
 
 
-def _replica_use(
-    total: Grid, past: UseHistory, *, replicas: Mapping[str, int], unseen: Mapping[str, float]
-) -> ReplicaUse:
-    measured = np.array([replicas.get(name, 0) for name in total.objects], np.float64)
+def _replica_use(total: Grid, past: UseHistory, *, requested: Requested, unseen: Mapping[str, float]) -> ReplicaUse:
+    # Every pod requests one of the resource `pods`.
+    measured = np.array([one.get(PODS, 0) if one else 0 for one in map(requested.get, total.objects)], np.float64)
     for name in unseen.keys() & total.row.keys():
         measured[total.row[name]] -= unseen[name]
     present = total.values[:, -1] / np.where(measured > _LEAST_MEASURED, measured, np.nan)

@@ -13,14 +13,11 @@ from numpy.typing import NDArray
 
 from policies.model.buoyancy import Buoyancy
 from policies.model.rules.expected_overload import DEFAULT_PRICE
-from policies.scoring.node_scores import HIGHEST_SCORE
 from policies.scoring.resource_scores import Flags
 from policies.values.signals import Floats
 
 PRICE_WINDOW: Final = 86400.0  # seconds for which a move makes later ones dearer
 _FEWEST_PODS: Final = 100  # in a smaller cluster, the first few moves would price out all others
-# A node loses a point for each of these shares of the candidate nodes that are a safer place for the pod.
-_RANK_STEPS: Final = (0.0, 0.1, 0.25, 0.5)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -197,11 +194,18 @@ def marginal_overload(nodes: NodeLoads) -> Floats:
     return slope * model.weights(slope.shape[-1]) / nodes.capacity[:, None]
 
 
-def placement_scores(added: Floats) -> NDArray[np.int64]:
+def exposure(nodes: NodeLoads, *, pods_per_node: float) -> Floats:
+    """Return the penalty that one more pod on each node adds just by being there while the node is over the limit."""
+    return nodes.model.penalty / max(pods_per_node, 1.0) * time_over_limit(nodes.load, nodes.model)
+
+
+def placement_scores(added: NDArray[np.floating]) -> NDArray[np.int8]:
     """Return a score from 0 to 4 for each candidate node, by the rank of the overload that a new pod adds there.
 
     The safest nodes get 4, the rest of the best tenth 3, of the best quarter 2 and of the better half 1. Equal values
     get equal scores.
     """
-    safer = np.searchsorted(np.sort(added), added) / max(len(added), 1)
-    return HIGHEST_SCORE - np.searchsorted(_RANK_STEPS, safer).astype(np.int64)
+    if not (count := len(added)):
+        return np.zeros(0, np.int8)
+    cuts = np.sort(added).take([0, count // 10, count // 4, count // 2])
+    return np.asarray(np.add.reduce((added <= cuts[:, None]).view(np.int8), dtype=np.int8))

@@ -64,9 +64,11 @@ class OverloadStrategy(ExtenderStrategy):
 
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:
         """Add the extender's points for the rank of the overload that the pod adds."""
-        added = overload.marginal_overload(self._nodes(cluster)) @ self._use(cluster)[0][pod]
+        nodes = self._nodes(cluster)
+        added = overload.marginal_overload(nodes) @ self._use(cluster)[0][pod]
+        added += overload.exposure(nodes, pods_per_node=len(cluster.node) / len(cluster.cores))
         points = cluster.least_allocated(pod)
-        points[feasible] += EXTENDER_POINTS * overload.placement_scores(added[feasible])
+        points[feasible] += EXTENDER_POINTS * overload.placement_scores(added[feasible]).astype(np.intp)
         return points
 
     def _use(self, cluster: ModelCluster) -> tuple[Floats, Floats]:

@@ -105,4 +105,4 @@ def test_cache_forgets_the_workloads_of_deleted_pods():
 
     cache.remove(one.uid, now=NOW)
 
-    assert (cache.replicas(), cache.workloads_on(["n1"])) == ({}, [()])
+    assert (cache.requested(), cache.workloads_on(["n1"])) == ({}, [()])

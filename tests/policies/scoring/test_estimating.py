@@ -25,8 +25,7 @@ def estimate(total, past, *, replicas=4, turns=()):
     return estimate_use(
         SignalHistory(times=np.array([NOW]), step=15, resources={"cpu": readings}),
         signals=SIGNALS,
-        requested={WEB: {"cpu": REQUEST * replicas}},
-        replicas={WEB: replicas},
+        requested={WEB: {"cpu": REQUEST * replicas, "pods": replicas}},
         turns=turns,
     )
 
