@@ -19,7 +19,7 @@ from policies.eviction.destinations import (
     forecast_cluster,
     search_destinations,
 )
-from policies.eviction.gains import check_needed
+from policies.eviction.gains import UNSAFE_LANDING, check_landing, check_needed
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
@@ -97,7 +97,10 @@ def recheck(
     if refusal is not None or candidate.action is not Action.MOVE:
         return refusal
     forecast = forecast_cluster(context, standings, troubled)
-    return check_needed(candidate, forecast) or _recheck_destination(replace(victim, candidate=candidate), forecast)
+    victim = replace(victim, candidate=candidate)
+    return (
+        check_needed(candidate, forecast) or _recheck_destination(victim, forecast) or check_landing(victim, forecast)
+    )
 
 
 def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
@@ -196,7 +199,7 @@ def _surge_or_evict(candidate: Candidate, forecast: ClusterForecast) -> Victim |
     why, surged = why_no_surge(candidate, forecast.context), None
     if why is None:
         surged = _check_move(replace(candidate, surge=True), forecast)
-        if isinstance(surged, Refusal) and surged.rail not in {NO_DESTINATION, NO_USEFUL_MOVE}:
+        if isinstance(surged, Refusal) and surged.rail not in {NO_DESTINATION, NO_USEFUL_MOVE, UNSAFE_LANDING}:
             return surged
         why = (
             "no suitable node for the replacement while the old pod runs"
@@ -213,7 +216,8 @@ def _surge_or_evict(candidate: Candidate, forecast: ClusterForecast) -> Victim |
 
 
 def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
-    return first_refusal(candidate, forecast.context) or _pick_destination(candidate, forecast)
+    answer = first_refusal(candidate, forecast.context) or _pick_destination(candidate, forecast)
+    return answer if isinstance(answer, Refusal) else check_landing(answer, forecast) or answer
 
 
 def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:

@@ -5,13 +5,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from policies.feasibility.occupancy import Mask
-from policies.values.evictions import Candidate, Refusal
+from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.signals import Floats
 
 if TYPE_CHECKING:
     from policies.eviction.destinations import ClusterForecast
 
 RESOLVED: Final = "resolved"
+UNSAFE_LANDING: Final = "unsafe-landing"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -22,12 +23,14 @@ class ForecastGain:
     `forecast.occupancy.rows`. Nodes with a number above 0 are destinations, the highest first. `otherwise` is the
     reason reported for the other nodes. By default, every node that can take the replacement is a destination.
 
-    `is_needed` returns False if the moves already chosen or in flight solve the problem.
+    `is_needed` returns False if the moves already chosen or in flight solve the problem. `check_landing` may refuse a
+    move, with or without a destination, because of the other nodes that kube-scheduler could choose.
     """
 
     otherwise: str = "no better"
     by_node: "Callable[[Candidate, ClusterForecast, Mask], Floats | Mask]" = lambda _candidate, _forecast, fits: fits
     is_needed: "Callable[[Candidate, ClusterForecast], bool]" = lambda _candidate, _forecast: True
+    check_landing: "Callable[[Victim, ClusterForecast], Refusal | None]" = lambda _victim, _forecast: None
 
 
 def check_needed(candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
@@ -35,3 +38,9 @@ def check_needed(candidate: Candidate, forecast: "ClusterForecast") -> Refusal |
     if isinstance(candidate.gain, ForecastGain) and not candidate.gain.is_needed(candidate, forecast):
         return Refusal(RESOLVED, "other moves already solve the problem")
     return None
+
+
+def check_landing(victim: Victim, forecast: "ClusterForecast") -> Refusal | None:
+    """Refuse a move whose replacement could land on a node that its rule does not accept."""
+    gain = victim.candidate.gain
+    return gain.check_landing(victim, forecast) if isinstance(gain, ForecastGain) else None

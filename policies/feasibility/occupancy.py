@@ -408,6 +408,14 @@ class Occupancy:
         vacated.__dict__ |= {"_used": used, "_free": {}}
         return vacated
 
+    def without(self, uids: Collection[str]) -> "Occupancy":
+        """Return a read-only view in which these pods are leaving too. It is valid until this occupancy changes."""
+        if not uids:
+            return self
+        view = copy(self)
+        view.__dict__ |= {"_leaving": self._leaving.union(uids), "crowd": self.crowd, "_used": self._used}
+        return view
+
     def leave(self, pod: Pod) -> None:
         """Mark a pod as leaving. It keeps its resources, but no longer counts for pod affinity or spread."""
         self._leaving.add(pod.uid)

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from policies.eviction.rules import buoyancy, expected_overload, soft_slo
+from policies.eviction.rules import buoyancy, expected_overload, soft_slo, violations
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
@@ -23,6 +23,7 @@ RULES: Final = (
 BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
     ExpectedOverloadRule: expected_overload.build,
     # Placement that is no longer allowed.
+    **dict.fromkeys(violations.CHECKS, violations.build),
     # Stuck pods.
     # Placement that could be better.
 }

@@ -1,0 +1,109 @@
+"""The rules for placement that is no longer allowed: taints, affinity, anti-affinity, spread and node conditions.
+
+They need neither signals nor the extender. Unless the extender will send the replacement to its destination, a pod
+therefore moves only if every node that kube-scheduler could choose ends the violation and causes no other.
+"""
+
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final
+
+import numpy as np
+
+from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
+from policies.eviction.placeholders import PREEMPTS
+from policies.eviction.rules.rule import Rule, RuleInput
+from policies.feasibility.occupancy import Mask, Occupancy
+from policies.feasibility.pod_filters import RemainingNodes
+from policies.feasibility.scheduler_scores import PodToPlace, score_nodes
+from policies.feasibility.violations.affinity import AffinityCheck
+from policies.feasibility.violations.anti_affinity import AntiAffinityCheck
+from policies.feasibility.violations.base import Check
+from policies.feasibility.violations.landing import harmful_nodes, possible_nodes
+from policies.feasibility.violations.of_nodes import ConditionCheck, NodeAffinityCheck, TaintCheck
+from policies.feasibility.violations.spread import SpreadCheck, spread_counts
+from policies.model.rules import violations as settings
+from policies.model.rules.base import RuleSettings
+from policies.values.evictions import Candidate, Proposal, Refusal, Victim
+from policies.values.formatting import format_count
+from policies.values.signals import Floats
+
+if TYPE_CHECKING:
+    from policies.eviction.destinations import ClusterForecast
+
+_PER_POD: Final = 10_000  # more than any total of kube-scheduler's scores
+
+# The check for each type of rule, given its settings. Spread comes last, because the other moves may mend it too.
+CHECKS: Final[Mapping[type[RuleSettings], Callable[[Any], Check]]] = {
+    settings.NodeConditionsRule: lambda rule: ConditionCheck(rule.conditions),
+    settings.NodeTaintsRule: lambda rule: TaintCheck(rule.included_taints, rule.excluded_taints),
+    settings.NodeAffinityRule: lambda _: NodeAffinityCheck(),
+    settings.PodAntiAffinityRule: lambda _: AntiAffinityCheck(),
+    settings.PodAffinityRule: lambda _: AffinityCheck(),
+    settings.TopologySpreadRule: lambda _: SpreadCheck(),
+}
+
+
+def build(rule: RuleSettings) -> Rule:
+    """Return the rule that mends the violations which its settings describe."""
+    check = CHECKS[type(rule)](rule)
+    gain = ForecastGain(
+        otherwise="where a constraint would be broken",
+        by_node=partial(_rank_nodes, check),
+        is_needed=lambda candidate, forecast: check.applies(candidate.pod, _afterwards(forecast)),
+        check_landing=partial(_check_landing, check),
+    )
+    return Rule(propose=partial(_propose, check), needs_signals=False, gain=gain)
+
+
+def _propose(check: Check, given: RuleInput) -> Iterator[Proposal]:
+    for violation in check.find(given.occupancy):
+        candidates = tuple(given.candidate(pod, violation.reasons[pod.uid]) for pod in violation.pods)
+        first = candidates[0]
+        yield Proposal(
+            rule="", trouble=violation.constraint, node=first.node, workload=first.workload, candidates=candidates
+        )
+
+
+def _afterwards(forecast: "ClusterForecast") -> Occupancy:
+    return forecast.occupancy.without(forecast.departing)
+
+
+def _rank_nodes(check: Check, candidate: Candidate, forecast: "ClusterForecast", fits: Mask) -> Floats:
+    """Rank the nodes that end the violation and cause no other, and give the rest 0.
+
+    The emptiest spread domains come first, since any other can cost a second move. kube-scheduler's scores break ties,
+    so that a reserved destination respects the pod's preferences.
+    """
+    occupancy, replacement = _afterwards(forecast), forecast.replacements.of(candidate.pod)
+    for rejected in harmful_nodes(candidate.pod, replacement, occupancy, check):
+        fits = fits & ~rejected.rows
+    counts = spread_counts(replacement, occupancy)
+    scores = score_nodes(PodToPlace(pod=replacement), occupancy, fits)
+    return np.where(fits, (counts.max() - counts) * _PER_POD + scores + 1.0, 0.0)
+
+
+def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") -> Refusal | None:
+    """Refuse a move if nothing keeps kube-scheduler from choosing a node on which it would fail or do harm."""
+    candidate, context = victim.candidate, forecast.context
+    occupancy, replacement = _afterwards(forecast), forecast.replacements.of(candidate.pod)
+    steered = context.is_steered(candidate.pod) and victim.destination is not None
+    confined = candidate.surge and bool(replacement.constraints.spread)
+    if steered and PREEMPTS not in candidate.evidence and (confined or context.policy.steering.reserve_destination):
+        return None
+    harmful = [one for one in harmful_nodes(candidate.pod, replacement, occupancy, check) if one.rows.any()]
+    if not harmful:
+        return None
+    possible = possible_nodes(candidate.pod, replacement, occupancy, surge=candidate.surge)
+    left = RemainingNodes.over(possible)
+    for rejected in harmful:
+        left.close(rejected.rows, rejected.reason)
+    if not left.reasons:
+        return None
+    first, more = occupancy.rows.nodes[np.argmax(possible & ~left.open)].name, left.reasons.total() - 1
+    nodes = f"{first} or {format_count(more, 'other node')}" if more else first
+    return Refusal(
+        UNSAFE_LANDING,
+        f"kube-scheduler could put the replacement on {nodes} despite the {' and the '.join(left.reasons)}; "
+        "only the extender can prevent that, with steering.reserveDestination",
+    )

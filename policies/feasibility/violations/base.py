@@ -1,0 +1,91 @@
+"""The types that all checks for violations share, and the pods that they look at."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Protocol
+
+from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Occupancy
+from policies.values.pods import Pod
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Violation:
+    """A broken constraint, and the pods whose move would help, best first.
+
+    `constraint` names the kind of constraint. `reasons` describes the violation for each pod, by UID. `moves` is how
+    many pods must move to end it; for spread over several topology keys this is a lower bound.
+    """
+
+    constraint: str
+    pods: tuple[Pod, ...]
+    reasons: Mapping[str, str]
+    moves: int = 1
+
+
+class Check(Protocol):
+    """Finds the violations of one kind of constraint."""
+
+    def find(self, occupancy: Occupancy) -> Iterator[Violation]:
+        """Yield the violations among the pods on usable nodes."""
+        ...
+
+    def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
+        """Return whether a pod must still move, given the moves that `occupancy` expects."""
+        ...
+
+    def wrong_nodes(self, occupancy: Occupancy) -> Iterator[RejectedNodes]:
+        """Yield the nodes that are no cure, although kube-scheduler's filters may accept them."""
+        ...
+
+
+class EnforcedByScheduler:
+    """A base class for the checks of constraints that kube-scheduler applies to the replacement too."""
+
+    def wrong_nodes(self, occupancy: Occupancy) -> Iterator[RejectedNodes]:  # noqa: ARG002  # the protocol's signature
+        """Yield nothing: every node that passes kube-scheduler's filters is a cure."""
+        yield from ()
+
+
+def remains(pod: Pod, occupancy: Occupancy) -> bool:
+    """Return whether a pod will be on its node once the moves under way have ended.
+
+    A pod that is only nominated for a node does not count. The expected replacement of a moving pod does.
+    """
+    actual = occupancy.cluster.pods.get(pod.uid)
+    return actual is None or (actual.node is not None and actual.detached is None and occupancy.stays(pod))
+
+
+def is_movable(pod: Pod, occupancy: Occupancy) -> bool:
+    """Return whether a pod exists and remains on a usable node. Pods on other nodes are left to the drain."""
+    return pod.uid in occupancy.cluster.pods and pod.node not in occupancy.view.unusable and remains(pod, occupancy)
+
+
+def constrained_pods(occupancy: Occupancy) -> Sequence[Sequence[Pod]]:
+    """Return the snapshot's bound pods that have affinity, anti-affinity or spread, by namespace and constraints."""
+
+    def group() -> list[list[Pod]]:
+        by_identity: dict[tuple[str, int], list[Pod]] = {}  # siblings share their constraints, which hash slowly
+        by_value: dict[object, list[Pod]] = {}
+        for node in occupancy.rows.row:
+            for pod in occupancy.view.pods_on.get(node, ()):
+                own = pod.constraints
+                if own.spread or own.anti_affinity or own.affinity:
+                    key = pod.namespace, id(own)
+                    if key not in by_identity:
+                        by_identity[key] = by_value.setdefault((pod.namespace, own), [])
+                    by_identity[key].append(pod)
+        return list(by_value.values())
+
+    return occupancy.view.memo(constrained_pods, group)
+
+
+def domain_of(pod: Pod, key: str, occupancy: Occupancy) -> str | None:
+    """Return the value of a topology key on a pod's node, or None if the node lacks the label."""
+    return occupancy.cluster.nodes[pod.node or ""].labels.get(key)
+
+
+def by_disruption(pod: Pod) -> tuple[bool, bool, float, str]:
+    """Return a sort key that puts first the pods whose move costs least: unready, then stateless, then youngest."""
+    stateful = bool(pod.claims or pod.disks) or (pod.owner is not None and pod.owner.kind == "StatefulSet")
+    return pod.ready, stateful, -pod.created_at, pod.name

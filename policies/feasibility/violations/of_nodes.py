@@ -1,0 +1,128 @@
+"""Violations that depend on a pod's node alone: taints, node affinity and node conditions."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from typing import ClassVar, Final
+
+from policies.feasibility.node_filters import RejectedNodes, tolerated
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.violations.base import EnforcedByScheduler, Violation, remains
+from policies.model.rules.violations import NamedCondition
+from policies.values.cluster import Node, NodeCondition, Taint
+from policies.values.formatting import format_duration
+from policies.values.pods import Pod
+from policies.values.taints import belongs_to_drain, is_temporary
+
+_NO_SCHEDULE: Final = "NoSchedule"
+
+
+class _NodeCheck(EnforcedByScheduler, ABC):
+    """A check that finds one violation for each pod that its node does not suit."""
+
+    constraint: ClassVar[str]
+
+    def find(self, occupancy: Occupancy) -> Iterator[Violation]:
+        """Yield a violation for each such pod on a usable node, the lowest priority first."""
+        view, now = occupancy.view, occupancy.cluster.now
+        found = [
+            (pod, reason)
+            for node in occupancy.rows.nodes
+            if node.name not in view.unusable and self.concerns(node)
+            for pod in view.pods_on.get(node.name, ())
+            if (reason := self.why(pod, node, now)) is not None and remains(pod, occupancy)
+        ]
+        for pod, reason in sorted(found, key=lambda one: (one[0].priority, one[0].namespace, one[0].name)):
+            yield Violation(constraint=self.constraint, pods=(pod,), reasons={pod.uid: reason})
+
+    def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
+        """Return whether a pod's node does not suit it. Other moves make no difference."""
+        node = occupancy.cluster.nodes.get(pod.node or "")
+        return node is not None and self.why(pod, node, occupancy.cluster.now) is not None
+
+    def concerns(self, node: Node) -> bool:  # noqa: ARG002  # for subclasses
+        """Return False for a node whose pods need not be looked at."""
+        return True
+
+    @abstractmethod
+    def why(self, pod: Pod, node: Node, now: float) -> str | None:
+        """Return why a node does not suit a pod, or None if it does."""
+
+
+@dataclass(frozen=True)
+class TaintCheck(_NodeCheck):
+    """Finds pods that do not tolerate a NoSchedule taint of their node.
+
+    `included` and `excluded` hold `key` or `key=value`. The taints of drains and autoscalers never count, and temporary
+    ones count only if they are included.
+    """
+
+    constraint: ClassVar[str] = "taint"
+    included: Collection[str] = ()
+    excluded: Collection[str] = ()
+
+    def concerns(self, node: Node) -> bool:
+        """Return whether a node has a taint that counts."""
+        return any(map(self._counts, node.taints))
+
+    def why(self, pod: Pod, node: Node, now: float) -> str | None:  # noqa: ARG002  # the base class's signature
+        """Name the first taint that counts and is not tolerated."""
+        for taint in node.taints:
+            if not tolerated((taint,), pod.constraints.tolerations) and self._counts(taint):
+                return f"{pod} does not tolerate the taint {_written(taint)}:{taint.effect} of {node.name}"
+        return None
+
+    def _counts(self, taint: Taint) -> bool:
+        names = {taint.key, _written(taint)}
+        if taint.effect != _NO_SCHEDULE or belongs_to_drain(taint.key) or not names.isdisjoint(self.excluded):
+            return False
+        return not names.isdisjoint(self.included) if self.included else not is_temporary(taint.key)
+
+
+def _written(taint: Taint) -> str:
+    return f"{taint.key}={taint.value}" if taint.value else taint.key
+
+
+class NodeAffinityCheck(_NodeCheck):
+    """Finds pods whose node does not match their `nodeSelector` or required node affinity."""
+
+    constraint: ClassVar[str] = "node affinity"
+
+    def why(self, pod: Pod, node: Node, now: float) -> str | None:  # noqa: ARG002  # the base class's signature
+        """Name the label of the `nodeSelector` that the node lacks, or else the node affinity."""
+        own = pod.constraints
+        for key, value in own.node_selector:
+            if node.labels.get(key) != value:
+                return f"{node.name} lacks the label {key}={value}, which the nodeSelector of {pod} requires"
+        if own.node_terms is None or any(term.matches(node.labels, node.name) for term in own.node_terms):
+            return None
+        return f"{node.name} does not match the required node affinity of {pod}"
+
+
+@dataclass(frozen=True)
+class ConditionCheck(_NodeCheck):
+    """Finds the pods on nodes that have had one of the named conditions for long enough."""
+
+    constraint: ClassVar[str] = "node condition"
+    conditions: Sequence[NamedCondition] = ()
+
+    def concerns(self, node: Node) -> bool:
+        """Return whether a node has one of the conditions, however briefly."""
+        return any(self._present(node))
+
+    def why(self, pod: Pod, node: Node, now: float) -> str | None:
+        """Name the first condition that has lasted. One without a timestamp counts only if no duration is required."""
+        for named, found in self._present(node):
+            lasted = 0.0 if found.since is None else max(0.0, now - max(found.since, node.created_at))
+            if lasted >= named.lasts:
+                condition = f"{found.type}={found.status}"
+                return f"{pod} runs on {node.name}, which has had {condition} for {format_duration(lasted)}"
+        return None
+
+    def wrong_nodes(self, occupancy: Occupancy) -> Iterator[RejectedNodes]:
+        """Yield the nodes that have one of the conditions, which kube-scheduler does not look at."""
+        yield RejectedNodes("node condition", occupancy.mask(self, lambda: occupancy.rows.where(self.concerns)))
+
+    def _present(self, node: Node) -> Iterator[tuple[NamedCondition, NodeCondition]]:
+        for found in node.conditions:
+            yield from ((one, found) for one in self.conditions if (one.type, one.status) == (found.type, found.status))
