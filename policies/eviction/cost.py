@@ -1,7 +1,7 @@
 """The cost of moving a pod, relative to a stateless pod."""
 
 from policies.model.policy import Policy
-from policies.values.pods import Pod
+from policies.values.pods import PREFER_NO_EVICTION, Pod
 
 
 def is_stateful(pod: Pod) -> bool:
@@ -10,6 +10,7 @@ def is_stateful(pod: Pod) -> bool:
 
 
 def move_cost(pod: Pod, policy: Policy) -> int:
-    """Return the highest cost in `eviction.moveCost` that applies to a pod, or 1."""
+    """Return the highest cost in `eviction.moveCost` that applies to a pod, or 1; plus 1 if it asks to go last."""
     costs = policy.eviction.move_cost
-    return max(costs.stateful_set if is_stateful(pod) else 1, costs.claims if pod.claims or pod.disks else 1)
+    cost = max(costs.stateful_set if is_stateful(pod) else 1, costs.claims if pod.claims or pod.disks else 1)
+    return cost + (pod.annotations.get(PREFER_NO_EVICTION, "false") != "false")

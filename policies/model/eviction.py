@@ -1,6 +1,6 @@
 """The `eviction` and `steering` sections: mode, budgets, replica floors, debounce and cool-down."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, Literal
 
 from pydantic import Field
@@ -23,7 +23,7 @@ from policies.model.fields import (
 )
 from policies.model.scratch import MountMatch
 from policies.values.cluster import BUILT_IN
-from policies.values.pods import NodeVolume
+from policies.values.pods import EVICT, NodeVolume
 from policies.values.resources import whole
 
 
@@ -177,6 +177,23 @@ class MoveCost(Section):
         description="The cost of moving a pod whose PersistentVolumeClaim or disk must be reattached. Default 1, like "
         "any pod.",
     )
+
+
+class DeschedulerAnnotations(Section):
+    """What the annotations `descheduler.alpha.kubernetes.io/…` of kubernetes-sigs/descheduler mean."""
+
+    evict_lifts_rails: Flag = Field(
+        default=False,
+        description='Whether `evict: "true"` lifts `local-storage`, `claims` and `ready-floor`. Default false.',
+    )
+    no_eviction_policy: Literal["Mandatory", "Preferred"] = Field(
+        default="Mandatory",
+        description="Whether `prefer-no-eviction` is a veto, or only adds 1 to `moveCost`. Default `Mandatory`.",
+    )
+
+    def release(self, annotations: Mapping[str, str]) -> bool:
+        """Return whether a pod with these annotations is exempt from the three rails."""
+        return self.evict_lifts_rails and annotations.get(EVICT) == "true"
 
 
 class Surging(Section):
@@ -338,6 +355,9 @@ class Eviction(Section):
         description="Whether StatefulSets' pods may always be moved for load or an SLO, or only if annotated "
         '`bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and '
         "volumes.",
+    )
+    descheduler_annotations: DeschedulerAnnotations = Field(
+        default=DeschedulerAnnotations(), description="Set by `bayplan policy import`. Default: they only protect."
     )
     surge: Surging = Field(
         default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."

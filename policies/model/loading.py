@@ -58,6 +58,7 @@ _NUMBER: Final = re.compile(r"-?[0-9]{0,18}\.[0-9]+|-?[0-9]{1,18}")
 _Root = TypeVar("_Root", bound=Section)
 
 _LATER_SETTINGS: Final = (
+    ("eviction", "descheduler_annotations"),
     ("eviction", "max_failed_workloads"),
     ("eviction", "min_relief"),
     ("eviction", "move_cost"),

@@ -14,6 +14,7 @@ NO_EVICT: Final = "bayplan.dev/no-evict"
 MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
 DO_NOT_DISRUPT: Final = "karpenter.sh/do-not-disrupt"
 EVICT: Final = "descheduler.alpha.kubernetes.io/evict"
+PREFER_NO_EVICTION: Final = "descheduler.alpha.kubernetes.io/prefer-no-eviction"
 SAFE_TO_EVICT: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 SAFE_VOLUMES: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
 NODE_VETOES: Final = (
@@ -25,7 +26,7 @@ VETOES: Final = (
     *NODE_VETOES,
     "karpenter.sh/do-not-evict",
     EVICT,
-    "descheduler.alpha.kubernetes.io/prefer-no-eviction",
+    PREFER_NO_EVICTION,
     SAFE_TO_EVICT,
     SAFE_VOLUMES,
 )

@@ -14,6 +14,7 @@ from policies.model.eviction import Eviction, Steering
 from policies.model.fields import Section
 from policies.model.policy import Policy
 from policies.values.evictions import Benefit, Landing, Verdict
+from policies.values.pods import PREFER_NO_EVICTION
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, FailureCause, Raw, merged
 from sources.kube.custom_resources import encode_record
@@ -210,6 +211,15 @@ SCENARIOS: Final = (
     ),
     Scenario(setting="eviction.moveCost", values=({}, {"claims": 3}), prepare=claimed),
     Scenario(setting="eviction.statefulSetsForLoad", values=("always", "opt-in"), prepare=database),
+    Scenario(
+        setting="eviction.deschedulerAnnotations",
+        values=({}, {"noEvictionPolicy": "Preferred"}),
+        given={"eviction": {"fallBack": "none"}},
+        prepare=lambda site: [
+            edit("pods", name, {"metadata": {"annotations": {PREFER_NO_EVICTION: ""}}})(site)
+            for name in ("web-0", "api-0")
+        ],
+    ),
     Scenario(setting="eviction.protectedNamespaces", values=([], ["default"])),
     Scenario(setting="eviction.retryFor", values=("0s", "10m"), prepare=busy),
     Scenario(

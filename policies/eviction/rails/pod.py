@@ -14,6 +14,7 @@ from policies.values.pods import (
     DO_NOT_DISRUPT,
     EVICT,
     NODE_VETOES,
+    PREFER_NO_EVICTION,
     SAFE_TO_EVICT,
     SAFE_VOLUMES,
     Phase,
@@ -183,6 +184,7 @@ def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | 
 
 VETOES: Final = "veto"
 VETO_KEYS: Final = pods.VETOES
+_WITHOUT_PREFERENCE: Final = tuple(key for key in VETO_KEYS if key != PREFER_NO_EVICTION)
 
 
 def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -198,18 +200,21 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
     | `cluster-autoscaler.kubernetes.io/safe-to-evict` | `"false"` | `"true"` |
     | `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes` | | volume names, separated by commas |
 
-    Any other value protects, including an empty one or `"False"`. Unlike in kubernetes-sigs/descheduler, `evict` never
-    lifts a rail. Cluster Autoscaler's two annotations can lift only [`local-storage`](#local-storage). Workloads other
+    Any other value protects, including an empty one or `"False"`. `eviction.deschedulerAnnotations` can weaken
+    `prefer-no-eviction`, and let `evict` lift three rails.
+    Cluster Autoscaler's two annotations can lift only [`local-storage`](#local-storage). Workloads other
     than Deployments, StatefulSets and ReplicaSets are not read; annotate their pod template.
     """
     workload, node = context.workload(candidate), context.cluster.nodes.get(candidate.node)
     started = candidate.pod.started_at
+    mandatory = context.policy.eviction.descheduler_annotations.no_eviction_policy == "Mandatory"
+    keys = VETO_KEYS if mandatory else _WITHOUT_PREFERENCE
     found = _first_veto(
-        VETO_KEYS, candidate.pod.annotations, "the pod", age=0.0 if started is None else context.now - started
+        keys, candidate.pod.annotations, "the pod", age=0.0 if started is None else context.now - started
     )
     if found is not None:
         return Refusal(VETOES, found)
-    found = None if workload is None else _first_veto(VETO_KEYS, workload.annotations, str(workload.ref))
+    found = None if workload is None else _first_veto(keys, workload.annotations, str(workload.ref))
     if found is not None:
         return Refusal(VETOES, found, Scope.WORKLOAD)
     found = None if node is None else _first_veto(NODE_VETOES, node.annotations, f"node {node.name}")
@@ -225,10 +230,12 @@ def veto_since_decision(before: Mapping[str, str], now: Mapping[str, str]) -> st
     """
     for key in VETO_KEYS:
         same = before.get(key) == now.get(key)
+        if same and key == PREFER_NO_EVICTION:
+            continue  # the decision went by the policy, under which it may be no veto
         # A duration that was present at the decision had already expired. A new one is left to the next decision.
         if key in now and _veto(key, now[key], math.inf if same else 0.0) is not None:
             return f"carries {key}"
-        if key in {SAFE_TO_EVICT, SAFE_VOLUMES} and key in before and not same:
+        if key in {EVICT, SAFE_TO_EVICT, SAFE_VOLUMES} and key in before and not same:
             return f"no longer carries {key}={before[key]!r}"
     return None
 

@@ -26,7 +26,8 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
       emptyDir and hostPath volumes; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` for all of them.
     """
     pod = candidate.pod
-    if pod.local_storage and (kept := _kept_volumes(candidate, context)):
+    released = context.policy.eviction.descheduler_annotations.release(pod.annotations)
+    if pod.local_storage and not released and (kept := _kept_volumes(candidate, context)):
         return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {_described(kept, pod)}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
     return Refusal(LOCAL_STORAGE, f"these PVCs would be deleted with the pod: {', '.join(claims)}") if claims else None
@@ -75,8 +76,12 @@ def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | No
     Otherwise its volumes must be attachable at the destination, given zone, node affinity, access mode and CSINode
     attach limit.
     """
-    claims = candidate.pod.claims
-    if not claims or context.policy.eviction.evict_pods_with_claims:
+    claims, eviction = candidate.pod.claims, context.policy.eviction
+    if (
+        not claims
+        or eviction.evict_pods_with_claims
+        or eviction.descheduler_annotations.release(candidate.pod.annotations)
+    ):
         return None
     return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod uses PVC {', '.join(claims)}")
 

@@ -114,6 +114,8 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     """
     if not candidate.pod.ready and context.policy.serves_every_scheduler(candidate.rule):
         return None
+    if context.policy.eviction.descheduler_annotations.release(candidate.pod.annotations):
+        return None
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
     if left >= floor or candidate.surge:

@@ -7,3 +7,10 @@
   policy: {evictPodsWithClaims: true}
 - name: the switch does not concern pods without claims (FC-017)
   policy: {evictPodsWithClaims: false}
+- name: evict lifts it in an imported policy
+  pod: {claims: [data], annotations: {descheduler.alpha.kubernetes.io/evict: "true"}}
+  policy: {evictPodsWithClaims: false, deschedulerAnnotations: {evictLiftsRails: true}}
+- name: evict lifts nothing by default
+  pod: {claims: [data], annotations: {descheduler.alpha.kubernetes.io/evict: "true"}}
+  policy: {evictPodsWithClaims: false}
+  refused: uses PVC data

@@ -12,3 +12,6 @@
   pod: {claims: [data]}
   claims: [{name: data, volume: pv-1, owners: [uid-web-1]}]
 - name: no volume on the node
+- name: evict lifts it in an imported policy
+  pod: {local_storage: [cache], annotations: {descheduler.alpha.kubernetes.io/evict: "true"}}
+  policy: {deschedulerAnnotations: {evictLiftsRails: true}}

@@ -28,3 +28,6 @@
 - name: a detached pod is no replica
   others: [{name: web-1}, {name: web-2, detached: abc}]
   refused: 1 Ready replica
+- name: evict lifts it in an imported policy
+  pod: {annotations: {descheduler.alpha.kubernetes.io/evict: "true"}}
+  policy: {minReadyReplicas: 9, deschedulerAnnotations: {evictLiftsRails: true}}

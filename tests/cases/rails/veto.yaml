@@ -60,3 +60,10 @@
   workload: {annotations: {bayplan.dev/no-evict: "true"}}
   refused: on Deployment default/web
   scope: workload
+- name: prefer-no-eviction, where it is only a preference
+  pod: {annotations: {descheduler.alpha.kubernetes.io/prefer-no-eviction: ""}}
+  policy: {deschedulerAnnotations: {noEvictionPolicy: Preferred}}
+- name: evict lifts no veto
+  pod: {annotations: {descheduler.alpha.kubernetes.io/evict: "true", bayplan.dev/no-evict: "true"}}
+  policy: {deschedulerAnnotations: {evictLiftsRails: true}}
+  refused: bayplan.dev/no-evict
