@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, Protocol
 
-from descheduler import decisions, evicting, evictor, judging, ledger, metrics, observing, verifying
+from descheduler import decisions, evicting, evictor, judging, ledger, metrics, observing, swapping, verifying
 from descheduler.controls import ControlsReader
 from descheduler.cycle_moves import CycleMoves
 from descheduler.cycle_signals import CycleSignals
@@ -34,10 +34,11 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.replacement_health import LandingTimes
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.registry import RULES, Rule, rules_for
+from policies.eviction.swaps import Swap
 from policies.model.loading import LoadedPolicy
+from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
-from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.status import State, Status
 from sources.kube import api
@@ -197,7 +198,7 @@ class Cycle:
             with self._timed("verify"):
                 state, landed = self._verify(state)
                 state, judged = self._judge(state, loaded)
-            state, outcomes = self._decide(state, loaded)
+            state, outcomes, swaps = self._decide(state, loaded)
         self.moves.troubled = state.troubled
         with self._timed("act"):
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
@@ -206,7 +207,7 @@ class Cycle:
             self.moves.finish(surge_wait)
         ended = self.moves.take_ended()
         with self._timed("plans"):
-            self._serve_plans(outcomes, state, loaded, at=began)
+            self._serve_plans(outcomes, swaps, state, loaded, at=began)
         result = CycleResult(
             at=state.cluster.now,
             mode=loaded.policy.eviction.mode,
@@ -238,7 +239,9 @@ class Cycle:
             controls = deps.controls.read(loaded.policy)
         return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
 
-    def _decide(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, tuple[Outcome, ...]]:
+    def _decide(
+        self, state: CycleState, loaded: LoadedPolicy
+    ) -> tuple[CycleState, tuple[Outcome, ...], tuple[Swap, ...]]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
         with self._timed("decide"):
             context = state.context(own_namespace=self._deps.own_namespace)
@@ -246,7 +249,13 @@ class Cycle:
         if any(proposal.candidates for proposal in proposals):
             state = self._signals.score_destinations(state, loaded)
         with self._timed("decide"):
-            return state, self._check(proposals, state, context.view)
+            view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
+            context = replace(context, view=view, surge_obstacle=self.moves.mover.obstacle)
+            outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
+            if self._deps.gate.plan:  # by the time that the running plan has ended, a swap would be outdated
+                return state, outcomes, ()
+            swaps = swapping.search(outcomes, state, context, open_reader=partial(self._deps.signals, loaded))
+            return state, swapping.mention(swaps, outcomes), swaps
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
@@ -285,12 +294,7 @@ class Cycle:
         changed = tuple(replace(record, verification=seen) for record, seen in written)
         return state.with_records(changed) if changed else state, written
 
-    # ------------------------------------------------------------------ check, re-validate, act
-
-    def _check(self, proposals: tuple[Proposal, ...], state: CycleState, view: ClusterIndex) -> tuple[Outcome, ...]:
-        context = state.context(own_namespace=self._deps.own_namespace)
-        context = replace(context, view=view, surge_obstacle=self.moves.mover.obstacle)
-        return choosing.choose(proposals, context, state.standings, state.troubled)
+    # ------------------------------------------------------------------ re-validate, act
 
     def _act(
         self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float, patience: float
@@ -349,23 +353,34 @@ class Cycle:
 
         return wait
 
-    # ------------------------------------------------------------------ relief by a plan
+    # ------------------------------------------------------------------ plans
 
     def _serve_plans(
-        self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float
+        self,
+        outcomes: tuple[Outcome, ...],
+        swaps: tuple[Swap, ...],
+        state: CycleState,
+        loaded: LoadedPolicy,
+        *,
+        at: float,
     ) -> None:
-        """Pass node measurements to the planner, and request relief for candidates without a destination.
+        """Pass node measurements to the planner, and request a swap or relief for candidates without a destination.
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
+        if swaps:
+            self._deps.ask(swapping.swap_request(swaps, state, at=at))
         plan = state.policy.plan
         if not plan.active or state.analysis is None:
             return
         workloads = self._signals.workload_use(state, loaded)
         known = state if state.standings else state.with_standings(workloads)
-        if plan.trigger != "off" or plan.keep_room:
+        if not all(purpose.expires for purpose in enabled_purposes(state.policy)):
             self._deps.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
-        candidates = [uids for outcome in outcomes if (uids := without_destination(outcome))]
+        swapped = {swap.leaving.node for swap in swaps}
+        candidates = [
+            uids for one in outcomes if one.proposal.node not in swapped and (uids := without_destination(one))
+        ]
         if candidates and plan.relief:
             pods = self._signals.additive_use(known, loaded)
             self._deps.ask(

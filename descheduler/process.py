@@ -31,6 +31,7 @@ from descheduler.snapshots import ListedClusters, WatchedClusters
 from descheduler.undoing import Undoer
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.plans.purposes.registry import enabled_purposes
 from policies.values import cluster
 from policies.values.status import State, Status
 from sources.kube import custom_resources
@@ -270,7 +271,7 @@ class Process:
         api, clock = self.setting.api, self.setting.clock
         if crd_is_missing(api, self.setting.namespace):
             return self._run_uninstalled()
-        plans = self._planning(None) if self.setting.policy.current.policy.plan.active else None
+        plans = self._planning(None) if enabled_purposes(self.setting.policy.current.policy) else None
         runner = self._runner(ListedClusters(api, clock), plans.queue if plans else PlanRequestQueue())
         ended = threading.Event()
         # A single run reloads the policy too: an operator may pause evictions while it waits for a budget.
@@ -297,7 +298,7 @@ class Process:
             )
         self.installed = False
         self._keeper = EmptyLedgerKeeper(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
-        plans = self._planning(None) if loaded.policy.plan.active else None
+        plans = self._planning(None) if enabled_purposes(loaded.policy) else None
         runner = self._runner(ListedClusters(setting.api, setting.clock), plans.queue if plans else PlanRequestQueue())
         try:
             result = runner.cycle.run(loaded)

@@ -22,6 +22,7 @@ from bayplan.doctor.installation import (
     InstalledContainer,
 )
 from policies.model.policy import Policy
+from policies.plans.purposes.registry import enabled_purposes
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, path_of
 
 _REVIEWS: Final = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
@@ -87,7 +88,7 @@ def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequen
     yield from _rights("get list create patch delete", "evictionrecords.bayplan.dev", namespace=own)
     yield from _rights("get create update", "deschedulerreports.bayplan.dev", namespace=own)
     yield from _election_rights(own, LEADER)
-    if policy.plan.active:
+    if purposes := enabled_purposes(policy):
         yield from _rights("get list create patch delete", "placementplans.bayplan.dev", namespace=own)
         yield from _rights("get create update", "planslots.bayplan.dev", namespace=own)
         yield NeededRight("list", _LEASES, own)
@@ -97,7 +98,7 @@ def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequen
     for namespace in included or ("",):
         if policy.eviction.mode == "enforce":
             yield NeededRight("create", "pods/eviction", namespace)
-        if policy.plan.active and policy.carries_out_plans and policy.plan.nominate:
+        if policy.plan.nominate and any(purpose.is_enforced(policy) for purpose in purposes):
             yield NeededRight("patch", "pods/status", namespace)
         for owner in policy.eviction.scalable_owners:
             qualified = f"{owner.resource}.{owner.api_version.rpartition('/')[0]}".rstrip(".")

@@ -270,7 +270,9 @@ class PlanRun:
     def _guard(self, plan: Plan) -> PlanGuard:
         """Return the `PlanGuard` for a plan."""
         purpose = self.request.purpose
-        until = good_until(self.request, self.loaded.policy) if purpose.expires else math.inf
+        until = (
+            good_until(self.request, self.loaded.policy) if purpose.expires and not purpose.indivisible else math.inf
+        )
         return PlanGuard(
             self.deps,
             plan,

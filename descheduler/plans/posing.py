@@ -8,12 +8,14 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
 from descheduler.solver.solution import Proof, Solution
+from policies.eviction.choosing import GONE
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.kept_room import ROOM_LIMITS
 from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS
+from policies.plans.purposes.swap import SwapPods
 from policies.plans.room import kept_room, moves_left, why_not_quiet
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
@@ -75,6 +77,25 @@ class ComputedPlan:
         if self.solution is None:
             return self.built is not None
         return self.solution.proof in {Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GivenMoves:
+    """Moves that need no solver: each pod's new node by UID, and the UIDs of the pods that may only surge."""
+
+    targets: Mapping[str, str]
+    surge_only: frozenset[str] = frozenset()
+
+
+def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
+    """Return the moves if the request has already decided them, or a result if they are outdated. Otherwise None."""
+    if not isinstance(question.purpose, SwapPods):
+        return None
+    swap, pods = question.purpose.swap_of(min(question.relief)), question.context.cluster.pods
+    for one in (swap.leaving, swap.partner):
+        if (pod := pods.get(one.pod.uid)) is None or pod.terminating or pod.ended:
+            return ComputedPlan(why_none=GONE, refusal=Refusal(GONE, f"{one.pod} is gone"))
+    return GivenMoves(targets=swap.targets, surge_only=swap.surge_only)
 
 
 Posed: TypeAlias = BuiltProblem | ComputedPlan

@@ -290,9 +290,11 @@ class PlanService:
             stop.wait(1.0)
 
     def prepare(self) -> None:
-        """Open the solver if necessary and poll the replicas' Leases, unless plans are off."""
-        if self._setting.policy().policy.plan.active:
+        """Open the solver if necessary and poll the replicas' Leases. For swaps alone, poll only while one runs."""
+        solves = self._setting.policy().policy.plan.active
+        if solves:
             self._opened()
+        if solves or self.queue.busy:
             self.replicas.look()
 
     def _opened(self) -> Solver:

@@ -13,9 +13,10 @@ from descheduler.observing import on_one_clock
 from descheduler.plans import outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.from_solution import to_plan
+from descheduler.plans.given import plan_given_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.outcome import ExecutionResult
-from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan, SolveInput, problem_to_solve
+from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan, SolveInput, given_moves, problem_to_solve
 from descheduler.plans.preferred_targets import with_preferred_targets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
@@ -65,6 +66,8 @@ class PlanSolver:
 
     def compute(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
         """Solve the problem and fill `template` with the solution; the plan is not stored."""
+        if (given := given_moves(question)) is not None:
+            return given if isinstance(given, ComputedPlan) else plan_given_moves(given, question, template)
         began = self.clock.monotonic()
         posed = problem_to_solve(question)
         if isinstance(posed, ComputedPlan):

@@ -10,7 +10,7 @@ from descheduler.observing import on_one_clock
 from descheduler.plans.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
 from policies.eviction.context import EvictionContext
-from policies.eviction.moves import last_refusal, surge_of
+from policies.eviction.moves import PLAN_ACTIVE, last_refusal, surge_of
 from policies.eviction.rails.cluster import READABLE
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.plans import PlanEntry
@@ -18,6 +18,7 @@ from policies.values.surges import Cause, SurgePhase
 from sources.kube import api
 
 SURGE_FAILED: Final = "surge-failed"
+_REPLACED: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
 _STEP_EVERY: Final = 2.0  # seconds; each step lists the workload's pods
 
 
@@ -78,6 +79,8 @@ class PlanSurges:
         If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
         """
         deps, policy = self._deps, self._deps.policy().policy
+        if self._guard.purpose.indivisible and (other := self._still_starting(besides=candidate.pod.uid)) is not None:
+            return Refusal(PLAN_ACTIVE, f"the replacement of {other} is not Ready yet")
         try:
             fresh = deps.reader.fresh(Victim(candidate=candidate, destination=None))
         except api.ApiError as error:
@@ -95,3 +98,8 @@ class PlanSurges:
             controls=deps.controls.read(policy),
         )
         return last_refusal(candidate, self._guard.purpose.with_limits(context))
+
+    def _still_starting(self, *, besides: str) -> PlanEntry | None:
+        """Return another step whose surge may yet fail. Until then, the whole plan can be undone."""
+        starting = (step for step, record in self.open.items() if surge_of(record).phase not in _REPLACED)
+        return next((step for step in starting if step.uid != besides), None)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.eviction.rules.departures import NODE_PREFIX, PRESSURE, pod_scores_in
+from policies.eviction.rules.departures import NODE_PREFIX, PRESSURE, SWAP, pod_scores_in
 from policies.model.policy import Policy
 from policies.scoring.contention import NOTABLE_SHARE
 from policies.scoring.resource_scores import capacity_ratio
@@ -189,15 +189,18 @@ def _together(moves: Sequence[EvictionRecord]) -> Iterator[list[EvictionRecord]]
     group: list[EvictionRecord] = []
     for record in moves:
         nodes = {record.node, record.verification.node}
-        joins = record.rule in _PLANS_FOR_LOAD and any(
-            other.rule == record.rule and nodes & {other.node, other.verification.node} for other in group
-        )
+        joins = any(_same_kind_of_plan(record, one) and nodes & {one.node, one.verification.node} for one in group)
         if group and not joins:
             yield group
             group = []
         group.append(record)
     if group:
         yield group
+
+
+def _same_kind_of_plan(one: EvictionRecord, other: EvictionRecord) -> bool:
+    swapped = SWAP in one.evidence and SWAP in other.evidence
+    return one.rule == other.rule and (swapped or one.rule in _PLANS_FOR_LOAD)
 
 
 def _undo(

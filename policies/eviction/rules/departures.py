@@ -23,6 +23,7 @@ from policies.values.signals import Floats, Traces
 
 NODE_PREFIX: Final = "node."
 GRACE: Final = "grace"
+SWAP: Final = "swap"  # set in the records of two pods that trade places
 PRESSURE: Final = "pressure"  # the part of the highest node score that is pressure, if any
 REQUEST_PREFIX: Final = "request."
 DESTINATION: Final = "destination.headroom"  # the headroom of the best destination after the move

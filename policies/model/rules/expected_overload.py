@@ -4,7 +4,7 @@ from typing import ClassVar, Final, Literal
 
 from pydantic import Field
 
-from policies.model.fields import Number
+from policies.model.fields import Flag, Number
 from policies.model.rules.base import RuleSettings
 
 DEFAULT_PRICE: Final = 0.012
@@ -23,4 +23,8 @@ class ExpectedOverloadRule(RuleSettings):
         default=DEFAULT_PRICE,
         gt=0,
         description=f"The least that a move must gain. Raise it for fewer moves. Default {DEFAULT_PRICE}.",
+    )
+    swaps: Flag = Field(
+        default=True,
+        description="Whether two pods [trade places](../design/plans.md#9-swaps) if no single move pays. Default true.",
     )

@@ -29,6 +29,8 @@ class PlanPurpose:
     may_repair: ClassVar[bool] = False
     # Whether the request brings measurements of its own, and ends when they are older than `signals.staleAfter`.
     expires: ClassVar[bool] = False
+    # Whether its steps only gain together. Once begun it no longer expires, and its surges wait for each other.
+    indivisible: ClassVar[bool] = False
     # Whether no pod waits for the plan. Any other request then cancels its solve, and finding none is not reported.
     # A failure delays only plans of the same purpose.
     background: ClassVar[bool] = False

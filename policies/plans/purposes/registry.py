@@ -5,10 +5,11 @@ from typing import Final
 from policies.model.policy import Policy
 from policies.plans.purposes.base import PlacePendingPods, PlanPurpose, RelieveNodes
 from policies.plans.purposes.kept_room import KeepRoomFree
+from policies.plans.purposes.swap import SwapPods
 
 PENDING_PODS: Final = PlacePendingPods()
 KEPT_ROOM: Final = KeepRoomFree()
-PURPOSES: Final[tuple[PlanPurpose, ...]] = (PENDING_PODS, RelieveNodes(), KEPT_ROOM)
+PURPOSES: Final[tuple[PlanPurpose, ...]] = (PENDING_PODS, RelieveNodes(), KEPT_ROOM, SwapPods())
 
 
 def purpose_of(trigger: str) -> PlanPurpose:

@@ -1,0 +1,251 @@
+"""Finds two pods that should trade places, for an oversubscribed node that no single move relieves.
+
+Both pods must pass the rails of single moves together, and the gain must pay for both. A swap is carried out as a plan.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final, TypeAlias
+
+import numpy as np
+
+from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, ClusterForecast
+from policies.eviction.overload_gain import GAIN, PRICE, OverloadGain
+from policies.eviction.rails.order import first_plan_refusal
+from policies.eviction.rules.departures import NODE_PREFIX, SWAP
+from policies.feasibility.occupancy import Mask
+from policies.feasibility.pod_filters import run_predicates, why_infeasible
+from policies.feasibility.replacement import beside_original
+from policies.model.policy import Policy
+from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.scope import steered_nodes
+from policies.scoring import overload
+from policies.scoring.moves import UNCOUNTABLE_MARGIN
+from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Victim
+from policies.values.formatting import format_share
+from policies.values.pods import Pod
+from policies.values.resources import NOTHING
+
+# These bound the cost of a cycle. Beyond the coolest few nodes and the largest few pods, a swap rarely pays.
+_HOT_NODES: Final = 8
+_PODS_PER_NODE: Final = 8
+_PARTNER_NODES: Final = 5
+_MOVES: Final = 2
+
+Measure: TypeAlias = Callable[[Collection[Pod]], Mapping[str, Candidate]]
+"""Returns these pods as candidates by UID, with their scores for every additive resource that has a value."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Swap:
+    """A pod of an oversubscribed node, and the smaller pod that takes its place.
+
+    `surge_only` has the UIDs of those that the Ready floor or a PDB protects from a plain eviction.
+    """
+
+    leaving: Candidate
+    partner: Candidate
+    surge_only: frozenset[str] = frozenset()
+
+    @property
+    def targets(self) -> Mapping[str, str]:
+        """The new node of both pods by UID, the pod of the oversubscribed node first."""
+        return {self.leaving.pod.uid: self.partner.node, self.partner.pod.uid: self.leaving.node}
+
+
+def swapping_rules(policy: Policy) -> frozenset[str]:
+    """Return the names of the policy's rules that may swap pods."""
+    if policy.plan.max_disruptions < _MOVES:
+        return frozenset()
+    rules = policy.rules.items()
+    return frozenset(name for name, one in rules if isinstance(one, ExpectedOverloadRule) and one.enabled and one.swaps)
+
+
+def stuck_candidates(outcomes: Iterable[Outcome], policy: Policy, *, now: float) -> list[list[Candidate]]:
+    """Return, for each node without a victim, the pods that passed the rails but have no useful destination.
+
+    If there are too many such nodes for one cycle, they take turns.
+    """
+    rules, stuck = swapping_rules(policy), list[list[Candidate]]()
+    for outcome in outcomes:
+        if outcome.proposal.rule in rules and (outcome.victim is None or outcome.victim.candidate.hypothetical):
+            lacking = (one for one, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            if pods := [one for one in lacking if not one.hypothetical]:
+                stuck.append(pods[:_PODS_PER_NODE])
+    first = int(now // policy.signals.step) * _HOT_NODES % len(stuck) if len(stuck) > _HOT_NODES else 0
+    return (stuck[first:] + stuck[:first])[:_HOT_NODES]
+
+
+def find_swaps(stuck: Sequence[Sequence[Candidate]], forecast: ClusterForecast, measure: Measure) -> tuple[Swap, ...]:
+    """Return the best swap that pays for each node of `stuck`. No two swaps have a node in common.
+
+    `forecast` includes the cycle's single moves. Each swap is checked as if it were the only one.
+    """
+    searches = [
+        _SwapSearch(candidates, gain, forecast)
+        for candidates in stuck
+        if isinstance(gain := candidates[0].gain, OverloadGain) and _is_settled(candidates[0].node, forecast)
+    ]
+    searches = [search for search in searches if search.partner_nodes]
+    if not searches:
+        return ()
+    measured = measure({pod.uid: pod for search in searches for pod in search.pods()}.values())
+    swaps: list[Swap] = []
+    for search in searches:
+        if (swap := search.best(measured, taken={one.partner.node for one in swaps})) is not None:
+            swaps.append(swap)
+    return tuple(swaps)
+
+
+def _is_settled(node: str, forecast: ClusterForecast) -> bool:
+    """Return whether a node is fully measured, and no other move is about to change its load."""
+    moving = node in forecast.giving or node in forecast.expecting or node in forecast.unsized
+    return not moving and forecast.standing_of(node) is not None
+
+
+class _SwapSearch:
+    """Pairs the candidates of one oversubscribed node with the pods of the coolest nodes that they could go to."""
+
+    def __init__(self, candidates: Sequence[Candidate], gain: OverloadGain, forecast: ClusterForecast) -> None:
+        self._candidates, self._gain, self._forecast = candidates, gain, forecast
+        self._hot, self._rows = candidates[0].node, forecast.occupancy.rows
+        self._loads = gain.nodes(forecast)
+        self._allowed: dict[str, Mask] = {}
+        self.partner_nodes = self._coolest_nodes()
+
+    def pods(self) -> Iterator[Pod]:
+        """Yield the pods whose use must be measured."""
+        yield from (candidate.pod for candidate in self._candidates)
+        for node in self.partner_nodes:
+            yield from filter(self._forecast.stays, self._forecast.context.view.pods_on.get(node, ()))
+
+    def best(self, measured: Mapping[str, Candidate], *, taken: Collection[str]) -> Swap | None:
+        """Return the allowed swap whose gain exceeds its price by the most. `taken` nodes belong to other swaps."""
+        gain, forecast, rule = self._gain, self._forecast, self._candidates[0].rule
+        found = (measured[pod.uid] for pod in self.pods() if pod.uid in measured)
+        known = [replace(one, rule=rule) for one in found if gain.resource in one.scores and one.node not in taken]
+        leaving, partners = ([one for one in known if (one.node == self._hot) is hot] for hot in (True, False))
+        if not leaving or not partners:
+            return None
+        gains = overload.swap_gains(
+            self._loads,
+            self._rows.row[self._hot],
+            np.stack([gain.use(one, forecast) for one in leaving]),
+            partner_use=np.stack([gain.use(one, forecast) for one in partners]),
+            partner_nodes=np.array([self._rows.row[one.node] for one in partners]),
+        )
+        prices = np.add.outer(*([gain.price(one, forecast) for one in side] for side in (leaving, partners)))
+        protected: dict[str, bool] = {}
+        for row, column in sorted(np.argwhere(gains > prices).tolist(), key=lambda at: prices[*at] - gains[*at]):
+            pair = leaving[row], partners[column]
+            uid = pair[1].pod.uid
+            if uid not in protected:
+                protected[uid] = not (self._may_go(pair[1], surge=False) or self._may_go(pair[1], surge=True))
+            if not protected[uid] and self._fit(*pair) and (self._has_order(*pair) or self._has_order(*pair[::-1])):
+                return self._describe(*pair, {GAIN: float(gains[row, column]), PRICE: float(prices[row, column])})
+        return None
+
+    def _coolest_nodes(self) -> list[str]:
+        forecast, policy = self._forecast, self._forecast.context.policy
+        usable = np.logical_or.reduce([self._allowed_nodes(one) for one in self._candidates])
+        usable &= forecast.whole & ~forecast.young & ~self._rows.named(forecast.troubled)
+        usable &= ~self._rows.named({*forecast.giving, *forecast.expecting, *forecast.unsized})
+        usable &= self._loads.load[:, 0] < self._gain.model.limit
+        if policy.buoyancy.include_slack == "filter":
+            usable &= forecast.slack >= policy.buoyancy.filter_below
+        rows = np.flatnonzero(usable)
+        coolest = rows[np.argsort(self._loads.overload[rows], kind="stable")[:_PARTNER_NODES]]
+        return [self._rows.nodes[row].name for row in coolest.tolist()]
+
+    def _allowed_nodes(self, candidate: Candidate) -> Mask:
+        """Return the nodes that could take a pod if they had room, without putting more of its replicas together."""
+        if candidate.pod.uid not in self._allowed:
+            forecast, context = self._forecast, self._forecast.context
+            replicas = Counter(pod.node or "" for pod in context.siblings(candidate))
+            crowded = (node for node, count in replicas.items() if count > replicas[candidate.node])
+            records = context.view.records_of.get(context.ref(candidate), ())
+            steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
+            among = ~self._rows.named([candidate.node, *crowded, *steered])
+            weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
+            self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
+        return self._allowed[candidate.pod.uid]
+
+    def _fit(self, leaving: Candidate, partner: Candidate) -> bool:
+        """Return whether each pod may take the other's place."""
+        pairs = (leaving, partner), (partner, leaving)
+        if not all(self._has_room(*pair) and self._has_headroom(*pair) for pair in pairs):
+            return False
+        return all(self._allowed_nodes(coming)[self._rows.row[going.node]] for coming, going in pairs)
+
+    def _has_room(self, coming: Candidate, going: Candidate) -> bool:
+        occupancy, row = self._forecast.occupancy, self._rows.row[going.node]
+        wanted = self._forecast.replacements.of(coming.pod).requests.without(occupancy.ignored).amounts
+        return all(
+            amount <= occupancy.free(name)[row] + going.pod.requests[name] for name, amount in wanted.items() if amount
+        )
+
+    def _has_headroom(self, coming: Candidate, going: Candidate) -> bool:
+        """Return whether a node keeps its headroom in the other resources, such as memory in a swap for CPU."""
+        forecast, row = self._forecast, self._rows.row[going.node]
+        limit = 1.0 - forecast.context.policy.buoyancy.filter_below
+        added = {name: coming.scores[name] * ratios[row] for name, ratios in forecast.moves(coming).ratios.items()}
+        for name, scores in forecast.scores.items():
+            if name in added and name in going.scores:
+                too_full = added[name] > going.scores[name] and scores[row] + added[name] - going.scores[name] > limit
+            else:
+                too_full = scores[row] > limit - UNCOUNTABLE_MARGIN
+            if too_full and name != self._gain.resource:
+                return False
+        return True
+
+    def _has_order(self, first: Candidate, second: Candidate) -> bool:
+        """Return whether the rails let two pods move in this order. The second one always finds room to surge."""
+        replacement = beside_original(self._forecast.replacements.of(first.pod))
+        has_room = why_infeasible(replacement, second.node, self._forecast.occupancy) is None
+        for surge in (True, False) if has_room else (False,):
+            if self._may_go(first, surge=surge):
+                gone = Victim(candidate=replace(first, surge=surge), destination=second.node)
+                return self._may_go(second, surge=False, after=gone) or self._may_go(second, surge=True, after=gone)
+        return False
+
+    def _may_go(self, candidate: Candidate, *, surge: bool, after: Victim | None = None) -> bool:
+        context = self._forecast.context if after is None else self._forecast.context.plus(after)
+        if first_plan_refusal(replace(candidate, surge=surge), context) is not None:
+            return False
+        return not surge or context.surge_obstacle(candidate.pod) is None
+
+    def _describe(self, leaving: Candidate, partner: Candidate, figures: Mapping[str, float]) -> Swap:
+        """Return the swap, with the reasons and evidence for its two records."""
+        gain, forecast, loads = self._gain, self._forecast, self._loads
+        shift = gain.use(leaving, forecast) - gain.use(partner, forecast)
+        changes = []
+        for node, sign in ((leaving.node, -1), (partner.node, 1)):
+            load, capacity = loads.load[self._rows.row[node]], loads.capacity[self._rows.row[node]]
+            before, after = overload.time_over_limit(np.stack([load, load + sign * shift / capacity]), gain.model)
+            changes.append(f"from {before:.0%} to {after:.0%} on {node}")
+        effect = f"the expected time above {format_share(gain.model.limit)} goes {' and '.join(changes)}"
+        share = format_share(partner.scores[gain.resource])
+        proposed = next(one for one in self._candidates if one.pod.uid == leaving.pod.uid)
+        both = {**figures, SWAP: 1.0}
+        # The partner's move is judged by the oversubscribed node's resource and headroom, not by its own node's.
+        own = {
+            name: value
+            for name, value in partner.evidence.items()
+            if name.startswith(POD_PREFIX) or name == NODE_PREFIX + gain.resource
+        }
+        headroom = {name: value for name, value in proposed.evidence.items() if name == "headroom"}
+        return Swap(
+            leaving=replace(
+                proposed,
+                reason=f"{proposed.reason}; it swaps with {partner.pod}, which uses {share}: {effect}",
+                evidence={**leaving.evidence, **proposed.evidence, **both},
+                scores=leaving.scores,
+            ),
+            partner=replace(
+                partner,
+                reason=f"it swaps with {leaving.pod} to relieve {gain.resource} on {leaving.node}: {effect}",
+                evidence=own | headroom | both,
+            ),
+            surge_only=frozenset(one.pod.uid for one in (leaving, partner) if not self._may_go(one, surge=False)),
+        )

@@ -1,0 +1,92 @@
+"""Two pods trade places where no single move pays, with the shipped services under the preset `recommended`."""
+
+import pytest
+import yaml
+
+from policies.eviction.overload_gain import GAIN
+from policies.values.pods import NO_EVICT
+from policies.values.surges import DETACHED
+from simulator.cluster import node
+from simulator.kube.writes import is_ready
+from sources.kube.custom_resources import decode_record
+from tests.simulator.shop import Shop
+from tests.simulator.test_plan_surges import plans
+
+SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 200}}
+PINNED = {NO_EVICT: "true"}
+
+
+def crowd(shop, *, requests=1, siblings=(), partner=None, **eviction):
+    """n1 is at 110% and n2 at 65%. `big` fits on n2 only in exchange for `small`."""
+    if siblings:
+        shop.server.put(node("rest", cores=64) | {"spec": {"taints": [{"key": "rest", "effect": "NoSchedule"}]}})
+    shop.deploy("hog", "n1", uses=5.8, requests=4, annotations=PINNED)
+    shop.deploy("base", "n2", uses=4, requests=4, annotations=PINNED)
+    shop.deploy("big", "n1", *siblings, uses=3, requests=requests)
+    shop.deploy("small", "n2", *siblings, uses=1, requests=requests, spec=partner)
+    shop.run(320)
+    policy = {
+        "preset": "recommended",
+        "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
+        "signals": {"resources": {"memory": None, "io": None}},
+        "eviction": {"mode": "enforce", "readyFor": "5s", "minPodAge": "1m", "surge": {"withoutProbe": True}}
+        | eviction,
+    }
+    shop.cluster.install(yaml.safe_dump(policy))
+
+
+def run_until_a_plan_ends(shop):
+    """Return the fewest Ready pods that `big` and `small` had meanwhile."""
+    fewest = {"big": 9, "small": 9}
+    for _ in range(120):
+        shop.run(1)
+        fewest = {app: min(count, sum(map(is_ready, shop.pods(app)))) for app, count in fewest.items()}
+        if any(plan.phase.ended for plan in plans(shop)):
+            break
+    return fewest
+
+
+@pytest.fixture
+def shop():
+    with Shop(nodes=2) as shop:
+        yield shop
+
+
+def test_single_replicas_trade_places_without_a_gap(shop):
+    crowd(shop)
+
+    fewest = run_until_a_plan_ends(shop)
+
+    (plan,), records = plans(shop), [*map(decode_record, shop.server.all("evictionrecords"))]
+    assert (plan.trigger, plan.phase, [step.verb for step in plan.entries]) == ("swap", "Completed", ["surge"] * 2)
+    assert (shop.places("big"), shop.places("small"), fewest) == ({"n2": 1}, {"n1": 1}, {"big": 1, "small": 1})
+    assert [(one.rule, one.evidence[GAIN] > 0) for one in records] == [("expectedOverload", True)] * 2
+
+
+def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(shop):
+    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
+
+    fewest = run_until_a_plan_ends(shop)
+
+    (plan,) = plans(shop)
+    assert (plan.phase, [step.verb for step in plan.entries]) == ("Completed", ["move", "surge"])
+    assert (shop.places("big")["n2"], shop.places("small")["n1"], fewest) == (1, 1, {"big": 1, "small": 2})
+
+
+def test_both_pods_stay_if_one_replacement_does_not_start(shop):
+    crowd(shop, partner={"containers": [SLOW]}, landingTimeout="20s")
+
+    run_until_a_plan_ends(shop)
+
+    assert ([plan.phase for plan in plans(shop)], shop.evicted()) == (["Aborted"], [])
+    assert (shop.places("big"), shop.places("small")) == ({"n1": 1}, {"n2": 1})
+    assert not [pod for pod in shop.server.all("pods", "shop") if DETACHED in pod["metadata"]["labels"]]
+
+
+def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
+    crowd(shop, mode="observe")
+
+    shop.run(50)
+
+    assert ([plan.observing for plan in plans(shop)], shop.evicted()) == ([True], [])
+    assert [raw["status"]["state"] for raw in shop.server.all("evictionrecords")] == ["Observed"] * 2
