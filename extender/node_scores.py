@@ -91,6 +91,7 @@ class NodeScoreCache:
         self._compiled_policies = compiled_policies
         self._freed = freed
         self._computed: _Computed | None = None
+        self._expiry: tuple[SignalHistory, float] | None = None
         self._renewing = threading.RLock()  # serialises polls and ageing
         self._lock = threading.Lock()  # guards the scores, which pod events also update
 
@@ -121,7 +122,10 @@ class NodeScoreCache:
 
     def expires(self) -> float:
         """Return when (Unix seconds) the next value becomes stale."""
-        return next_expiry(self.readings.history, stale_after=self._policy(self.readings.history).signals.stale_after)
+        history, known = self.readings.history, self._expiry
+        if known is None or known[0] is not history:  # a policy change replaces the history too
+            known = self._expiry = history, next_expiry(history, stale_after=self._policy(history).signals.stale_after)
+        return known[1]
 
     def turn(self, node: str) -> None:
         """Recompute a node's scores after a pod was bound to it or terminated."""

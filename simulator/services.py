@@ -70,10 +70,13 @@ class WatchPollTrigger:
     def __init__(self, server: ApiServer) -> None:
         self._server = server
         self._seen, self._at = -1, 0.0
+        self._newest = self._urgent = -1  # the versions of the last write, and of the last one that triggers a poll
 
     def any(self) -> bool:
         """Return whether a poll is due, and if so mark it as done."""
-        version, now = max(map(self._server.changed, _URGENT)), self._server.monotonic()
+        if (newest := self._server.version) != self._newest:
+            self._newest, self._urgent = newest, max(map(self._server.changed, _URGENT))
+        version, now = self._urgent, self._server.monotonic()
         if version == self._seen and now - self._at < _IDLE_POLL_INTERVAL:
             return False
         self._seen, self._at = version, now

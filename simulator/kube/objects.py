@@ -30,7 +30,12 @@ def merged(target: Any, patch: Any) -> Any:  # noqa: ANN401  # any JSON values
 
 def timestamp(seconds: float) -> str:
     """Format Unix seconds as an API timestamp, truncated to whole seconds like the API server's."""
-    return datetime.fromtimestamp(int(seconds), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    return _formatted(int(seconds))
+
+
+@lru_cache(maxsize=1024)
+def _formatted(seconds: int) -> str:
+    return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def seconds(text: str) -> float:

@@ -26,7 +26,7 @@ from sources.policy_file import read_yaml_text
 from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
 
 _Amount = Annotated[Number, Field(ge=0, le=1e15)]
-_MAX_REPLICAS: Final = 1_000  # the simulated controllers take time quadratic in a workload's size
+
 _ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi", "changeNode")
 
 
@@ -83,7 +83,7 @@ class WorkloadSpec(Section):
 
     name: Name = Field(examples=["web"])
     namespace: Namespace = "default"
-    replicas: Count = Field(le=_MAX_REPLICAS, examples=[1])
+    replicas: Count = Field(le=MAX_PODS, examples=[1])
     requests: PodRequests = Field(default_factory=PodRequests)
     usage: PodUsage = Field(default_factory=PodUsage)
     latency: ServiceLatency | None = None
@@ -100,7 +100,7 @@ class ScaleAction(Section):
     """Sets the replicas of a workload."""
 
     workload: Name = Field(examples=["web"])
-    replicas: Count = Field(le=_MAX_REPLICAS, examples=[1])
+    replicas: Count = Field(le=MAX_PODS, examples=[1])
 
 
 class SurgeAction(PodUsage):

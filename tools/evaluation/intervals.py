@@ -48,6 +48,18 @@ def paired(treated: ResultSet, baseline: ResultSet, figure: str, *, by: Sequence
     return mean_interval([ours[pair] - theirs[pair] for pair in ours if pair in theirs])
 
 
+def paired_ratio(treated: ResultSet, baseline: ResultSet, figure: str) -> MeanInterval:
+    """Return the ratio of the two means over the seeds that both have, with its interval by the delta method."""
+    ours, theirs = _by_pair(treated, figure, ()), _by_pair(baseline, figure, ())
+    pairs = [(ours[seed], theirs[seed]) for seed in ours if seed in theirs]
+    total = sum(other for _, other in pairs)
+    if not total:
+        return MeanInterval(math.nan, math.nan, 0)
+    ratio = sum(mine for mine, _ in pairs) / total
+    residuals = mean_interval([(mine - ratio * other) * len(pairs) / total for mine, other in pairs])
+    return MeanInterval(ratio, residuals.margin, len(pairs))
+
+
 def _by_pair(results: ResultSet, figure: str, by: Sequence[str]) -> dict[tuple[Setting, ...], float]:
     found = {(one.run.seed, *(one.run.settings[name] for name in by)): one.figures[figure] for one in results}
     if len(found) < len(results):

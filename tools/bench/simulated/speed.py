@@ -1,7 +1,8 @@
-"""Processor time and memory of three runs of the simulated cluster, each in a process of its own."""
+"""Processor time and memory of runs of the simulated cluster, each in a process of its own."""
 
 import logging
 import multiprocessing
+import random
 import resource
 import time
 from collections.abc import Callable, Iterable
@@ -14,10 +15,10 @@ from typing import Final
 import yaml
 
 from policies.model.presets import preset_text
-from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.kube.writes import PODS
-from simulator.loads import DemandModel, Machine, Profile
+from simulator.loads import CPU, DemandModel, Machine, Profile
 from simulator.story.scenario import FRONTEND, PRESET
 from simulator.story.scenario import policy as story_policy
 from simulator.traces.generator import NODE, SEEDS, FleetWorkload, Shape, trace
@@ -25,6 +26,8 @@ from simulator.traces.generator import NODE, SEEDS, FleetWorkload, Shape, trace
 _REPLICAS: Final = 10
 _WARM_UP: Final = 600.0  # pods get old enough to be evicted
 _HOT_EVERY: Final = 20
+_USUAL_CORES: Final = 0.5
+_BUSY_WORKLOADS: Final = 6
 _USED: Final = 0.7  # of what a pod of a trace requests
 
 
@@ -66,6 +69,41 @@ def steady(nodes: int) -> SimulatedCluster:
     return cluster
 
 
+def eventful(nodes: int) -> SimulatedCluster:
+    """Return a cluster with 20 pods a node under `recommended`, in which a workload's load shifts every 10 minutes."""
+    apps, chance = [f"app-{at}" for at in range(4 * nodes)], random.Random(1)  # noqa: S311  # repeatable, no secret
+    profiles = dict.fromkeys(apps, Profile(cores=_USUAL_CORES))
+    cluster = SimulatedCluster(loads=DemandModel(profiles=profiles))
+    cluster.server.put(*(node(f"node-{at}") for at in range(nodes)))
+    for at, app in enumerate(apps):
+        raw = deployment(app, namespace=f"team-{at // 10}", replicas=5, cores=0.6)
+        raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
+        cluster.server.put(raw, budget(app, namespace=f"team-{at // 10}"))
+
+    def shift(busy: list[str]) -> None:
+        busy = [*busy, chance.choice(apps)][-_BUSY_WORKLOADS:]
+        profiles.update(dict.fromkeys(apps, Profile(cores=_USUAL_CORES)) | dict.fromkeys(busy, Profile(cores=3.5)))
+        cluster.clock.call_after(_WARM_UP, partial(shift, busy))
+
+    shift([])
+    cluster.run(_WARM_UP)
+    policy = yaml.safe_load(story_policy(preset_text("recommended")))
+    others = dict.fromkeys(policy["signals"]["resources"].keys() - {CPU})
+    changes = {"plan": None, "slos": None, "scope": {"enrolment": False}, "signals": {"resources": others}}
+    cluster.install(yaml.safe_dump(merged(policy, changes)))
+    return cluster
+
+
+def starting(workloads: int, replicas: int) -> SimulatedCluster:
+    """Return a cluster without Bayplan in which Deployments, each with a PDB, are about to start in one namespace."""
+    cluster = SimulatedCluster()
+    cluster.server.put(*(node(f"node-{at}") for at in range(workloads * replicas // _REPLICAS)))
+    for name in (f"app-{at}" for at in range(workloads)):
+        objects = deployment(name, namespace="shop", replicas=replicas, cores=1.0), budget(name, namespace="shop")
+        cluster.clock.call_after(0, partial(cluster.server.put, *objects))
+    return cluster
+
+
 def traced(shape: Shape) -> SimulatedCluster:
     """Return a cluster in which the workloads of a trace will come and go; plans are off, so no solver runs."""
     stays = trace(shape, SEEDS[0])
@@ -95,6 +133,11 @@ SCENARIOS: Final = (
     Scenario(name="10 min, 100 nodes, 1,000 pods", build=partial(steady, 100), lasts=600, seconds=5),
     Scenario(name="2 h, trace on 32 nodes", build=partial(traced, Shape()), lasts=7200, seconds=45),
     Scenario(name="10 min, 1,000 nodes, 10,000 pods", build=partial(steady, 1000), lasts=600, seconds=120, memory=1024),
+    Scenario(name="24 h, 50 nodes, 1,000 pods", build=partial(eventful, 50), lasts=86400, seconds=180),
+    Scenario(name="start 50 Deployments of 10 pods", build=partial(starting, 50, 10), lasts=10, seconds=1.5),
+    Scenario(name="start 500 Deployments of 10 pods", build=partial(starting, 500, 10), lasts=10, seconds=15),
+    Scenario(name="start 1 Deployment of 500 pods", build=partial(starting, 1, 500), lasts=10, seconds=1.5),
+    Scenario(name="start 1 Deployment of 5,000 pods", build=partial(starting, 1, 5000), lasts=10, seconds=15),
 )
 
 

@@ -50,12 +50,14 @@ def read_bitbrains(folder: Path) -> UsageTrace:
     ]
     start, slots = min((table[0, 0] for table in tables), default=0), _BITBRAINS_DAYS * SLOTS_PER_DAY
     use, request = np.full((len(tables), slots), np.nan), np.zeros(len(tables))
+    middles = start + STEP * (np.arange(slots) + 0.5)
     for row, table in enumerate(tables):
         times, cores, percentages = table.T
-        at = np.round((times - start) / STEP).astype(np.intp)
-        running = (at < slots) & (cores > 0)
-        use[row, at[running]] = (_PER_PERCENT * cores * percentages)[running]
-        request[row] = 1000 * cores[running].max(initial=0)
+        # The VMs' clocks drift, so each slot takes the newest sample up to its middle, unless one was skipped.
+        at = np.searchsorted(times, middles) - 1
+        running = (at >= 0) & (middles - times[at] < 1.5 * STEP) & (cores[at] > 0)
+        use[row, running] = (_PER_PERCENT * cores * percentages)[at[running]]
+        request[row] = 1000 * cores[at[running]].max(initial=0)
     return UsageTrace(use=use[request > 0], request=request[request > 0])
 
 

@@ -90,7 +90,8 @@ class _Meter:
             "hot_pod_time": 100 * self.hot_pods / self.pods,
             "excess": 100 * self.excess / self.demand,
             "moves": 100 * len(moves) / pod_days,
-            "landed": 100 * float(np.mean(landed)) if landed else None,
+            "replacements": len(landed),
+            "on_checked_node": sum(landed),
             "pending_pod_time": 100 * self.pending_pods / self.pods,
         }
 

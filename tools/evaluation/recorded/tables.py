@@ -1,0 +1,97 @@
+"""The tables on recorded load."""
+
+import math
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from evaluation import pages
+from evaluation.experiments import ResultSet
+from evaluation.intervals import mean_interval, paired_ratio
+from evaluation.recorded.runs import DAYS, MAIN, OTHER_KINDS
+from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, PEERS, RECOMMENDED, STOCK
+from evaluation.recorded.traces import TRACES
+
+FIGURES: Final = {"hot_pod_time": "hot pod time", "excess": "excess", "moves": "moves"}
+TOOLS: Final = tuple(dict.fromkeys(name.split()[0] for name in PEERS))
+
+
+def results_of(results: pages.ResultsByName, name: str) -> ResultSet:
+    """Return the runs of `recorded-model` or `recorded-services`, with those of the preset `recommended`."""
+    return ResultSet([*results[name], *results[f"{name}-rule"]])
+
+
+def mean(results: ResultSet, strategy: str, figure: str) -> float:
+    """Return a strategy's mean of a figure, or NaN if it has not run."""
+    return mean_interval(results.where(strategy=strategy).values(figure)).mean
+
+
+def best_setting(results: ResultSet, name: str) -> str:
+    """Return the setting of another tool that had the least hot pod time. Any other name is returned as it is."""
+    settings = [peer for peer in PEERS if peer.split()[0] == name] or [name]
+    return min(settings, key=lambda peer: mean(results, peer, "hot_pod_time"))
+
+
+def rounded(value: float) -> str:
+    """Format a figure with two significant digits, but no more than two decimals."""
+    if math.isnan(value):
+        return "n/a"
+    return f"{value:.{min(2, max(0, 1 - math.floor(math.log10(value)))) if value else 0}f}"
+
+
+def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
+    """Return the tables, and the figures that stand inside sentences."""
+    model, services = results_of(results, "recorded-model"), results_of(results, "recorded-services")
+    main, titles = model.where(cluster=MAIN, hours=0), [*TRACES.values()]
+    names = (STOCK, *TOOLS, BASELINE, RECOMMENDED, CLAIRVOYANT)
+    removed = (1 - paired_ratio(*_pair(main, trace, STOCK), "hot_pod_time").mean for trace in TRACES)
+    return {
+        "recorded-strategies": pages.table(["", *titles], ([_label(name), *_cells(main, name)] for name in names)),
+        "recorded-ratios": pages.table(["cluster", "ratio of", "to", *titles], _ratios(model.where(hours=0))),
+        "recorded-days": pages.table(["cluster", "", *titles], _days(model, services)),
+        "recorded-removed": _listed([f"{100 * share:.0f}" for share in removed]),
+        "recorded-moves": _listed([rounded(mean(main.where(trace=trace), RECOMMENDED, "moves")) for trace in TRACES]),
+        "recorded-landed": f"{_landed(services, RECOMMENDED):.0f}",
+        "recorded-landed-before": f"{_landed(services, BASELINE):.0f}",
+    }
+
+
+def _label(name: str) -> str:
+    return f"`{name}`" if name in {BASELINE, RECOMMENDED} else name
+
+
+def _listed(texts: list[str]) -> str:
+    return f"{', '.join(texts[:-1])} and {texts[-1]}"
+
+
+def _cells(results: ResultSet, name: str) -> Iterator[str]:
+    for trace in TRACES:
+        runs = results.where(trace=trace)
+        yield " / ".join(rounded(mean(runs, best_setting(runs, name), figure)) for figure in FIGURES)
+
+
+def _pair(results: ResultSet, trace: str, baseline: str) -> tuple[ResultSet, ResultSet]:
+    return results.where(trace=trace, strategy=RECOMMENDED), results.where(trace=trace, strategy=baseline)
+
+
+def _ratios(results: ResultSet) -> Iterator[list[str]]:
+    rows = [(MAIN, figure, BASELINE) for figure in FIGURES]
+    rows += [(kind, "hot_pod_time", BASELINE if kind in OTHER_KINDS[:3] else STOCK) for kind in OTHER_KINDS]
+    for kind, figure, baseline in rows:
+        ratios = (paired_ratio(*_pair(results.where(cluster=kind), trace, baseline), figure) for trace in TRACES)
+        yield [kind, FIGURES[figure], _label(baseline), *(f"{ratio:.2f}" for ratio in ratios)]
+
+
+def _days(model: ResultSet, services: ResultSet) -> Iterator[list[str]]:
+    for at, (kind, hours) in enumerate(DAYS):
+        played, modelled = (one.where(cluster=kind, hours=hours) for one in (services, model))
+        names = (STOCK, BASELINE, RECOMMENDED)
+        rows = [[_label(name), *_cells(played, name)] for name in names if played.where(strategy=name)]
+        beside = (RECOMMENDED, *TOOLS, CLAIRVOYANT) if at == 0 else (RECOMMENDED,)
+        rows += [[f"model: {_label(name)}", *_cells(modelled, name)] for name in beside]
+        yield from ([f"{kind}, {hours} h" if row is rows[0] else "", *row] for row in rows)
+
+
+def _landed(services: ResultSet, strategy: str) -> float:
+    """Return the percentage of all replacements that landed on the node that was checked."""
+    runs = services.where(strategy=strategy)
+    return 100 * sum(runs.values("on_checked_node")) / max(sum(runs.values("replacements")), 1)
