@@ -87,7 +87,7 @@ CHANGES = {
     "a pod has left n1 since it was measured": lambda cluster: replace(
         cluster, pods={uid: pod for uid, pod in cluster.pods.items() if pod.node != "n1"}
     ),
-    "the measurements behind the swap are 1 h old": lambda cluster: replace(cluster, now=cluster.now + 3601),
+    "the measurements behind the swap are 60 min old": lambda cluster: replace(cluster, now=cluster.now + 3601),
 }
 
 
