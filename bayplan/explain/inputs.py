@@ -23,6 +23,7 @@ from descheduler.plans.store import PlanStore
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import overdue_records
+from policies.eviction.rules import violations
 from policies.eviction.what_if import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
@@ -177,6 +178,9 @@ class LiveInputs:
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
         self._read_for_cluster_stop()
+        if any(type(rule) in violations.CHECKS and rule.enabled for rule in policy.rules.values()):
+            self._objects.read_constraints(pods)
+            self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"
         if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
         owners = {ref for pod in pods for ref in controller_refs(pod)}

@@ -109,6 +109,10 @@ class RelatedObjects:
         self.read(named(listing.VOLUMES, claim.volume) for claim in self.cluster().claims.values() if claim.volume)
         return frozenset(unknown)
 
+    def read_constraints(self, pods: Collection[Pod]) -> None:
+        """Read what the pods' hard constraints refer to: all nodes, and the pods that their selectors match."""
+        self.read(query for pod in pods for query in _constrained_by(pod))
+
     def _read_owners(self, pods: Collection[Pod]) -> None:
         self.read(_controllers(WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name) for pod in pods if pod.owner))
         known = self.cluster().workload_of
@@ -131,6 +135,20 @@ class RelatedObjects:
 
 def _controllers(refs: Iterable[WorkloadRef]) -> list[ObjectQuery]:
     return [named(CONTROLLERS[ref.kind], ref.name, ref.namespace) for ref in refs if ref.kind in CONTROLLERS]
+
+
+def _constrained_by(pod: Pod) -> Iterator[ObjectQuery]:
+    own = pod.constraints
+    if own.node_selector or own.node_terms is not None or own.spread or own.affinity or own.anti_affinity:
+        yield ObjectQuery(listing.NODES)
+    for selector in filter(None, (one.counting for one in own.spread)):
+        yield ObjectQuery(listing.PODS, pod.namespace, labels=selector_query(selector))
+    for term in (*own.affinity, *own.anti_affinity):
+        if term.namespace_selector is not None:
+            yield ObjectQuery(listing.NAMESPACES)
+        for namespace in sorted(term.namespaces) if term.namespace_selector is None else [""]:
+            if term.selector is not None:
+                yield ObjectQuery(listing.PODS, namespace, labels=selector_query(term.selector))
 
 
 def _referenced(pod: Pod) -> Iterator[ObjectQuery]:

@@ -192,6 +192,22 @@ def test_rails_are_asked_without_extender_prometheus_or_a_list_of_all_pods(api, 
     assert all(query.get("fieldSelector") or query.get("labelSelector") for query in lists)
 
 
+@pytest.mark.parametrize(("canaries", "wanted"), [((), True), (("n3", "n3"), False)])
+def test_spread_is_judged_with_the_pods_of_other_workloads_that_it_counts(api, canaries, wanted):
+    selector = {"matchExpressions": [{"key": "app", "operator": "In", "values": ["api", "canary"]}]}
+    spread = {"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}
+    spec = {"spec": {"topologySpreadConstraints": [spread | {"labelSelector": selector, "nodeTaintsPolicy": "Honor"}]}}
+    made = raw_workload("api", nodes=("n1", "n1", "n2"))
+    api.server.put(*(merged(one, spec) if one["kind"] == "Pod" else one for one in made))
+    api.server.put(*raw_workload("canary", nodes=canaries))
+    api.answers["configmaps"] = {"data": {"policy.yaml": POLICY + "rules: {topologySpread: {}}"}}
+
+    text = explain("pod", "default/api-0")
+
+    assert ("topologySpread wants it moved" in text) is wanted
+    assert all(query for path, query in api.asked if path.endswith("/pods"))
+
+
 @pytest.mark.parametrize("kind", ["poddisruptionbudgets", "evictionrecords"])
 def test_what_may_not_be_read_is_not_taken_for_empty(api, kind):
     api.answers[kind] = Forbidden(403)
