@@ -61,6 +61,8 @@ def probe_signals(
 ) -> Report:
     """Run every query, and compare the answers with the listed nodes and pods."""
     targets = Targets.of(policy, nodes=listed.nodes, pods=listed.pods.values(), at=listed.now)
+    if policy.signals.source == "none":
+        return Report(policy=policy)
     logging.disable(logging.WARNING)  # the report has every warning of the readers
     try:
         if policy.signals.source == "metrics-server":

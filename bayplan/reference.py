@@ -9,7 +9,11 @@ from policies.eviction.rails import reference
 from policies.model import reference as policy
 
 FOLDER: Final = Path("docs/reference")
-PAGES: Final[Mapping[str, Callable[[], str]]] = {"policy.md": policy.render, "rails.md": reference.render}
+PAGES: Final[Mapping[str, Callable[[], str]]] = {
+    "policy.md": policy.render,
+    "rails.md": reference.render,
+    "rules.md": policy.render_rules,
+}
 
 
 def write(folder: Path) -> None:

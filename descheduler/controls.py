@@ -46,8 +46,8 @@ class ControlsReader:
 
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
-        pod = candidate.pod
-        enrolled = frozenset({pod.namespace} if relies_on_enrolment(pod, policy) else ())
+        pod, steered = candidate.pod, not policy.serves_every_scheduler(candidate.rule)
+        enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
         cluster = Cluster(now=0.0, enrolled=enrolled)
         context = EvictionContext(cluster=cluster, policy=policy, observing=False, controls=self.read(policy))
         return first_halt(candidate, context) or (self._check_enrolment(pod.namespace) if enrolled else None)

@@ -40,6 +40,8 @@ class CycleSignals:
     def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy) -> CycleState:
         """Read and analyse the current signals."""
         policy = loaded.policy
+        if not policy.needs_extender:
+            return observing.without_signals(cluster, ledger, policy)
         reader = self._reader(
             cluster, loaded, observing.history_scope(cluster, ledger, policy) if self._scoped else None
         )
@@ -59,6 +61,8 @@ class CycleSignals:
 
     def score_destinations(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Score the nodes as destinations."""
+        if not state.policy.needs_extender:
+            return state
         use = self.workload_use(state, loaded)
         failures = self._reader(state.cluster, loaded).failures()
         with self._timed("evaluate"):

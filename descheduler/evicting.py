@@ -21,7 +21,17 @@ from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.rules.departures import DESTINATION, GRACE, requests_of
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import EvictionRecord, RecordState, Refusal, Scope, Verification, Victim
+from policies.values.evictions import (
+    ACTION_KEYS,
+    UNREADY,
+    EvictionRecord,
+    Landing,
+    RecordState,
+    Refusal,
+    Scope,
+    Verification,
+    Victim,
+)
 from policies.values.surges import SurgePhase
 from sources.kube import api
 from sources.runtime import Clock
@@ -298,6 +308,9 @@ def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
     candidate = victim.candidate
     pod, owner = candidate.pod, candidate.pod.owner
     headroom = {} if victim.destination_headroom is None else {DESTINATION: victim.destination_headroom}
+    marks = {ACTION_KEYS[candidate.action]: 1.0} if candidate.action in ACTION_KEYS else {}
+    if not pod.ready and not pod.ended and not candidate.needs_extender:
+        marks[UNREADY] = 1.0
     return EvictionRecord(
         name=pod.uid,
         pod_uid=pod.uid,
@@ -312,9 +325,10 @@ def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
         destination=victim.destination,
         alternatives=victim.alternatives,
         policy_hash=policy_hash,
-        evidence={**candidate.evidence, GRACE: pod.grace_seconds, **requests_of(pod.requests), **headroom},
+        evidence={**candidate.evidence, GRACE: pod.grace_seconds, **requests_of(pod.requests), **headroom, **marks},
         verification=Verification(
-            before={name: candidate.evidence[name] for name in _BEFORE if name in candidate.evidence}
+            landing=Landing.SCALED_DOWN if pod.ended else Landing.PENDING,  # nothing replaces a pod that has ended
+            before={name: candidate.evidence[name] for name in _BEFORE if name in candidate.evidence},
         ),
     )
 

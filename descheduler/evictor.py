@@ -319,7 +319,7 @@ def check_unchanged(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
         return EvictionAnswer(AnswerKind.REPLACED, f"{pod} now has UID {metadata.get('uid')}, expected {pod.uid}")
     if metadata.get("deletionTimestamp"):
         return EvictionAnswer(AnswerKind.TERMINATING, f"{pod} is already being deleted")
-    if phase in {Phase.SUCCEEDED, Phase.FAILED}:
+    if phase in {Phase.SUCCEEDED, Phase.FAILED} and not pod.ended:
         return EvictionAnswer(AnswerKind.GONE, f"{pod} has ended ({phase})")
     if (DETACHED in (metadata.get("labels") or {})) != (pod.detached is not None):
         return EvictionAnswer(AnswerKind.VETOED, f"{pod} was {'given back' if pod.detached else 'detached'}")

@@ -6,7 +6,7 @@ outcome. If that process never does, the record keeps counting against the limit
 
 import logging
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from threading import Event
 from typing import Final, TypeAlias
@@ -16,10 +16,11 @@ from policies.eviction.benefit import unjudged
 from policies.eviction.rails.history import RECORDED
 from policies.eviction.rails.resting import REMEMBER_FOR
 from policies.eviction.replacement_health import LandingTimes, can_judge, has_failed
+from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import Cluster
-from policies.values.evictions import EvictionRecord, Landing, RecordState, Refusal, Verification
+from policies.values.evictions import Action, EvictionRecord, Landing, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
@@ -41,6 +42,7 @@ _SETTLE_EVERY: Final = 5.0
 _ATTEMPT_FIELDS: Final = frozenset({"state", "answer", "endedAt"})
 _LANDING_FIELDS: Final = frozenset({"landing", "replacement", "node", "readyAt", "after"})
 # A backlog is deleted over several cycles, to keep each cycle short. The number is arbitrary.
+_KEEP_CLEAN_UPS: Final = 3600.0  # seconds; arbitrary: long enough to look one up
 _FORGET_AT_ONCE: Final = 100
 
 
@@ -86,11 +88,15 @@ def retention(policy: Policy) -> float:
     eviction, plans = policy.eviction, policy.plan.eviction
     limits = (*eviction.limits, *plans.limits) if policy.plan.active else eviction.limits
     longest = max(eviction.cool_down.max, plans.cool_down.max) if policy.plan.active else eviction.cool_down.max
-    windows = [limit.window for limit in limits]
+    windows = [limit.window for limit in (*limits, *_rule_limits(policy))]
     windows += [purpose.looks_back for purpose in enabled_purposes(policy)]
     if eviction.rest_after:
         windows.append(REMEMBER_FOR)
     return max(*windows, 2 * longest, policy.steering.avoid_source, eviction.landing_timeout, 0.0)
+
+
+def _rule_limits(policy: Policy) -> Iterator[Limit]:
+    return (limit for settings in policy.rules.values() for limit in settings.limits)
 
 
 def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: float) -> tuple[EvictionRecord, ...]:
@@ -100,15 +106,20 @@ def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: f
     them to count how many moves in a row did not help.
     """
     horizon = now - retention(policy)
+    # Only the limits need the record of a clean-up, and there can be thousands.
+    cleaned = now - max(
+        [_KEEP_CLEAN_UPS, *(limit.window for limit in (*policy.eviction.limits, *_rule_limits(policy)))]
+    )
     newest: dict[object, float] = {}
     by_age = sorted(records, key=lambda record: record.at)
     for record in by_age:
-        if record.state is not RecordState.REFUSED:
+        if record.state is not RecordState.REFUSED and record.action is not Action.CLEAN_UP:
             newest[_series(record)] = record.at
     old = [
         record
         for record in by_age
-        if record.at < horizon and newest.get(_series(record), -math.inf) < horizon and not is_open(record)
+        if (record.at < horizon and newest.get(_series(record), -math.inf) < horizon and not is_open(record))
+        or (record.at < cleaned and record.action is Action.CLEAN_UP)
     ]
     awaiting_verdict = {record.name for record in unjudged(old, now=now, settled_after=0.0)}
     return tuple(record for record in old if record.name not in awaiting_verdict)

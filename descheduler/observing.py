@@ -9,6 +9,8 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, TypeAlias
 
+import numpy as np
+
 from descheduler import verifying
 from descheduler.ledger import Ledger, LedgerUnreadable
 from policies.eviction.context import EvictionContext
@@ -186,6 +188,14 @@ def evaluate(
     seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, bound_pods=bound_pods)
     ready = [name for name in seen.saturation.nodes if cluster.nodes[name].ready]
     return replace(state, analysis=seen, coverage=coverage(seen.saturation, among=ready))
+
+
+def without_signals(cluster: Cluster, ledger: Ledger, policy: Policy) -> CycleState:
+    """Return the state of a cycle whose policy measures nothing."""
+    history = SignalHistory(times=np.array([cluster.now]), step=policy.signals.step)
+    return CycleState(
+        cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
+    )
 
 
 def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[Cluster, Ledger]:

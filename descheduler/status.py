@@ -55,7 +55,7 @@ def _halts(context: EvictionContext) -> Iterator[Refusal]:
     """Check the cluster-wide rails with a dummy pod that has only a scheduler name."""
     for scheduler in context.policy.scope.scheduler_names:
         pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
-        candidate = Candidate(pod=pod, node="", rule="", reason="")
+        candidate = Candidate(pod=pod, node="", rule="", reason="", needs_extender=context.policy.needs_extender)
         yield from filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS))
 
 
@@ -131,5 +131,7 @@ def _namespaces_in_scope(context: EvictionContext) -> set[str]:
     policy = context.policy
     scope = PodScope.of(policy.scope, context.own_namespace, context.cluster)
     named = policy.scope.namespaces.include
-    namespaces = named or (pod.namespace for pod in context.cluster.pods.values() if scope.exemption(pod) is None)
+    every = any(map(policy.serves_every_scheduler, policy.rules))
+    pods = context.cluster.pods.values()
+    namespaces = named or (pod.namespace for pod in pods if scope.exemption(pod, any_scheduler=every) is None)
     return set(namespaces) - set(policy.eviction.protected_namespaces)

@@ -8,7 +8,7 @@ from policies.enrolment import next_scheduler, opts_out, was_enrolled
 from policies.model.scope import Scope
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.enrolment import ENROLL
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import Action, EvictionRecord, RecordState
 from policies.values.pods import Owner, Pod
 from policies.values.resources import LabelSelector
 
@@ -134,7 +134,8 @@ def _deployment(owner: Owner, template_hash: str | None) -> str | None:
 
 def steers(record: EvictionRecord, *, now: float, avoid_source: float) -> bool:
     """Return whether an eviction record still keeps the workload's pods away from the source node."""
-    return record.state in STEERING_STATES and now < record.at + avoid_source
+    recent = record.state in STEERING_STATES and now < record.at + avoid_source
+    return recent and record.action is not Action.CLEAN_UP
 
 
 def steered_nodes(records: Iterable[EvictionRecord], *, now: float, avoid_source: float) -> Mapping[str, float]:

@@ -16,12 +16,14 @@ from policies.eviction.rails.history import IN_FLIGHT, STARTING
 from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.surge import DETACHED
+from policies.eviction.rails.window import WINDOW
 from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, ROLLOUT, SOURCE_NODE
+from policies.eviction.rules.registry import typical_candidate
 from policies.eviction.surge import why_no_surge
 from policies.node_scope import EXCLUDED
 from policies.scope import PodScope, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
-from policies.values.evictions import Candidate, Refusal
+from policies.values.evictions import Refusal
 from policies.values.pods import Pod
 from sources.kube.workloads import ScaleReader
 from sources.signals.reader import first_and_count
@@ -31,7 +33,7 @@ _USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter m
 _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
-_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, IN_FLIGHT, STARTING, DETACHED})
+_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, IN_FLIGHT, STARTING, DETACHED, WINDOW})
 _LASTING_RAILS: Final = tuple(rail for rail in order.RAILS if rail.name not in _TRANSIENT)
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
 _FIXES: Final = {
@@ -162,8 +164,7 @@ def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
 
 
 def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
-    workload = context.cluster.workload_of.get(pod.uid)
-    candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
+    candidate = typical_candidate(pod, context)
     candidate = replace(candidate, surge=why_no_surge(candidate, context) is None)
     lasting = {
         SOURCE_NODE: context.view.left_out.get(candidate.node) == EXCLUDED,  # a drain ends, and series may appear

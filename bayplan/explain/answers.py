@@ -12,13 +12,14 @@ from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.replacement import replacement_differences
 from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.reservations import landed_on
+from policies.eviction.rule_reasons import why_not_proposed
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
 from policies.eviction.what_if import EvictionCase, EvictionVerdict, judge_eviction, nearest_changes
 from policies.scope import PodScope
 from policies.scoring.slack import slacks_of
 from policies.values.cluster import RECORDS
-from policies.values.evictions import EvictionRecord, Verdict
+from policies.values.evictions import Action, Candidate, EvictionRecord, Verdict
 from policies.values.pods import Pod
 from policies.values.signals import Traces
 from sources.kube.custom_resources import encode_benefit
@@ -166,12 +167,21 @@ def _eviction(case: EvictionCase, pod: Pod) -> Json:
         "node": pod.node,
         "verdict": _outcome(verdict),
         "proposed": verdict.proposed,
-        "rules": [{"rule": one.rule, "reason": one.reason, "rank": rank} for one, rank in verdict.wanted],
+        "rules": [
+            {"rule": one.rule, "reason": one.reason, "rank": rank} | _action(one) for one, rank in verdict.wanted
+        ],
         "declined": [{"rule": one.rule, "trouble": one.trouble, "why": str(one.refusal)} for one in verdict.declined],
+        "notProposed": [{"rule": rule, "why": why} for rule, why in why_not_proposed(case, pod, verdict)]
+        if case.context.policy.rules
+        else [],
         "rails": [{"rail": one.rail, "message": one.message} for one in verdict.refusals],
         "destination": verdict.destination,
         "surge": _surge(case, pod, verdict),
     }
+
+
+def _action(candidate: Candidate) -> Json:
+    return {} if candidate.action is Action.MOVE else {"action": candidate.action.value}
 
 
 def _surge(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Json | None:

@@ -11,6 +11,7 @@ _BARS: Final = "▁▂▃▄▅▆▇█"
 _WIDTH: Final = 60
 _SHOWN: Final = 5  # nodes of a group, and records
 _STEP: Final = ("action", "pod", "from", "to", "reason")
+_ACTIONS: Final = {None: "moved", "restart": "restarted", "clean-up": "removed"}
 _VERDICTS: Final = {
     "stays": "it stays",
     "evictable": "it can be evicted if another node fits it",
@@ -108,12 +109,16 @@ def _some(names: Sequence[str]) -> str:
 
 
 def _rules(eviction: _Json) -> list[str]:
-    lines = [f"{one['rule']} wants it moved (candidate {one['rank']}): {one['reason']}" for one in eviction["rules"]]
+    lines = [
+        f"{one['rule']} wants it {_ACTIONS[one.get('action')]} (candidate {one['rank']}): {one['reason']}"
+        for one in eviction["rules"]
+    ]
     lines += [
         f"{one['rule']} sees {one['trouble']}, but does not propose moving it ({one['why']})"
         for one in eviction["declined"]
     ]
-    return lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
+    lines = lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
+    return [*lines, *(f"{one['rule']} does not apply: {one['why']}" for one in eviction.get("notProposed", ()))]
 
 
 def _rails(eviction: _Json) -> list[str]:

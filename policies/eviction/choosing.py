@@ -23,9 +23,10 @@ from policies.eviction.gains import UNSAFE_LANDING, check_landing, check_needed
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
-from policies.eviction.rails.order import first_refusal
+from policies.eviction.rails.order import first_refusal, waived_for
 from policies.eviction.rules.departures import DESTINATION, requests_in
 from policies.eviction.surge import explain_no_surge, why_no_surge
+from policies.feasibility.pod_filters import why_infeasible
 from policies.scope import PodScope
 from policies.values.evictions import (
     ONLY_IF,
@@ -94,7 +95,7 @@ def recheck(
     counted = tuple(each for each in context.victims if chosen.hypothetical or not each.candidate.hypothetical)
     context = replace(context, hypothetical=chosen.hypothetical, victims=counted)
     refusal = first_refusal(candidate, context)
-    if refusal is not None or candidate.action is not Action.MOVE:
+    if refusal is not None or candidate.action is Action.CLEAN_UP:
         return refusal
     forecast = forecast_cluster(context, standings, troubled)
     victim = replace(victim, candidate=candidate)
@@ -109,6 +110,8 @@ def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal |
         return None
     if victim.destination is None and _waits_for_new_node(candidate, context):
         return None
+    if victim.destination is None and candidate.action is Action.RESTART:
+        return _check_own_node(candidate, forecast)
     if victim.destination is None or victim.destination not in context.cluster.nodes:
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
     found = search_destinations(candidate, forecast, only=victim.destination)
@@ -185,7 +188,7 @@ def _check_candidate(candidate: Candidate, forecast: ClusterForecast, stops: _St
         return stopped
     answer = (
         _surge_or_evict(candidate, forecast)
-        if context.policy.eviction.surge.enabled and candidate.action is Action.MOVE
+        if context.policy.eviction.surge.enabled and (candidate.action is Action.MOVE or candidate.pod.ready)
         else _check_move(candidate, forecast)
     )
     if isinstance(answer, Refusal) and answer.scope is not Scope.POD:
@@ -221,7 +224,8 @@ def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Ref
 
 
 def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
-    if candidate.action is not Action.MOVE:
+    in_place = candidate.action is Action.RESTART and not candidate.surge
+    if candidate.action is Action.CLEAN_UP or (in_place and _check_own_node(candidate, forecast) is None):
         return Victim(candidate=candidate, destination=None)
     if isinstance(candidate.gain, OverloadGain) and (refusal := candidate.gain.check_worth(candidate, forecast)):
         return refusal
@@ -247,6 +251,13 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     )
 
 
+def _check_own_node(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+    """Refuse if the candidate's node could not take the replacement, even once the pod is gone."""
+    replacement, vacated = forecast.replacements.of(candidate.pod), forecast.occupancy.vacated_by([candidate.pod])
+    why = why_infeasible(replacement, candidate.node, vacated)
+    return None if why is None else Refusal(NO_DESTINATION, f"its own node cannot take the replacement: {why.message}")
+
+
 def _waits_for_new_node(candidate: Candidate, context: EvictionContext) -> bool:
     """Return whether the candidate's rule evicts pods that fit on no other node."""
     settings = context.policy.rules.get(candidate.rule)
@@ -256,7 +267,7 @@ def _waits_for_new_node(candidate: Candidate, context: EvictionContext) -> bool:
 def _scopes(candidate: Candidate, context: EvictionContext) -> tuple[_StopKey, ...]:
     """Return the keys of cached refusals that apply to a candidate: its cluster, namespace, node and workload."""
     # A rule's own limits, and the rails of one kind of action, say nothing about other candidates.
-    kind = candidate.rule if candidate.rule in context.policy.rules else None, candidate.action
+    kind = candidate.rule if candidate.rule in context.policy.rules else None, waived_for(candidate)
     return (
         (Scope.CLUSTER, None, kind),
         (Scope.NAMESPACE, candidate.pod.namespace, kind),

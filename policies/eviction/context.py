@@ -10,7 +10,7 @@ from policies.node_scope import left_out_nodes
 from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
-from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim
+from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Victim
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 
@@ -114,7 +114,14 @@ class EvictionContext:
         """
         if record.hypothetical and not self.hypothetical:
             return False
-        return record.counts or (self.observing and record.state is RecordState.OBSERVED)
+        observed = self.observing and record.state is RecordState.OBSERVED
+        return record.counts or (observed and record.action is not Action.CLEAN_UP)
+
+    def counts_as_clean_up(self, record: EvictionRecord) -> bool:
+        """Return whether a record counts as a clean-up. Clean-ups are counted apart, so that they delay no move."""
+        if record.state is RecordState.REFUSED or (record.state is RecordState.OBSERVED and not self.observing):
+            return False
+        return record.action is Action.CLEAN_UP
 
     def uses_limits(self, record: EvictionRecord) -> bool:
         """Return whether a record counts against the rolling limits. A surge counts even if it was undone."""
@@ -126,4 +133,5 @@ class EvictionContext:
 
     def is_recorded(self, victim: Victim) -> bool:
         """Return whether a victim already has a record that counts against the limits."""
-        return any(map(self.counts, self.view.pod_records(victim.candidate.pod.uid)))
+        records = self.view.pod_records(victim.candidate.pod.uid)
+        return any(self.counts(record) or self.counts_as_clean_up(record) for record in records)

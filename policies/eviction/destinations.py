@@ -35,7 +35,7 @@ from policies.scoring.node_scores import Standings
 from policies.scoring.overload import NodeLoads
 from policies.scoring.resource_scores import Anchors, amount, below, capacity
 from policies.values.cluster import newly_ready
-from policies.values.evictions import Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
+from policies.values.evictions import Action, Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.signals import Confidence, Floats, NodeStanding
@@ -159,6 +159,8 @@ class ClusterForecast:
     def expect(self, victim: Victim) -> None:
         """Mark a victim as leaving, shift its load to the destination and reserve its requests there."""
         candidate = victim.candidate
+        if victim.destination is None and candidate.action is not Action.MOVE:
+            return  # the pod has ended, or its replacement may take its place
         self.__dict__.pop("vacated", None)
         self.occupancy.leave(candidate.pod)
         self.giving.add(candidate.node)

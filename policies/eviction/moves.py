@@ -21,7 +21,7 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.values.cluster import Workload, why_unusable
-from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Refusal
+from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
 from policies.values.pods import Pod
 from policies.values.surges import Cause, Detachment, Surge, SurgePhase
 
@@ -203,6 +203,7 @@ def candidate_of(record: EvictionRecord, pod: Pod) -> Candidate:
         rule=record.rule,
         reason=record.reason,
         workload=record.workload,
+        action=record.action,
         replacement=record.verification.replacement_uid,
     )
 
@@ -303,7 +304,7 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
     name = None if new is None else new.node or new.nominated_node
     if name is None:
         return None
-    if name == record.node:
+    if name == record.node and record.action is Action.MOVE:
         return Cause.BAD_NODE, f"the replacement landed on the same node, {name}"
     node = state.context.cluster.nodes.get(name)
     if why := ("gone" if node is None else why_unusable(node)):

@@ -10,7 +10,7 @@ from typing import Final
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import EvictionRecord, Landing, RecordState
+from policies.values.evictions import UNREADY, EvictionRecord, Landing, RecordState
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 
@@ -45,11 +45,16 @@ def can_judge(record: EvictionRecord, view: ClusterIndex) -> bool:
 def never_ready(record: EvictionRecord) -> bool:
     """Return whether no replacement has become Ready since the eviction, whether or not the wait has timed out."""
     seen = record.verification
-    if seen.ready_at is not None or not record.counts or record.workload is None:
+    if seen.ready_at is not None or not _took_a_working_pod(record):
         return False
     # A landing is Returned as soon as the replacement is bound, before it starts.
     returned = seen.landing is Landing.RETURNED and seen.replacement_uid is not None
     return returned or seen.landing in {Landing.PENDING, Landing.TIMED_OUT}
+
+
+def _took_a_working_pod(record: EvictionRecord) -> bool:
+    """Return whether a failing replacement would be news. It is not if the evicted pod was already failing."""
+    return record.counts and record.workload is not None and UNREADY not in record.evidence
 
 
 def is_overdue(record: EvictionRecord, now: float, times: LandingTimes) -> bool:
@@ -60,7 +65,7 @@ def is_overdue(record: EvictionRecord, now: float, times: LandingTimes) -> bool:
 def has_failed(record: EvictionRecord, view: ClusterIndex, times: LandingTimes) -> bool:
     """Return whether an eviction removed a pod and no new pod of its workload has become steadily Ready."""
     seen, now = record.verification, view.cluster.now
-    if not record.counts or record.workload is None or seen.landing is Landing.SCALED_DOWN:
+    if not _took_a_working_pod(record) or seen.landing is Landing.SCALED_DOWN:
         return False
     if not (is_overdue(record, now, times) or seen.landing is Landing.MOVED) or _victim_runs(record, view):
         return False

@@ -1,9 +1,11 @@
 """Decides whether a pod is within a rule's own scope."""
 
+import math
 from collections.abc import Callable, Iterator
 from typing import TypeAlias
 
 from policies.model.rules.base import OwnerKinds, RuleNamespaces, RuleScope
+from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
 from policies.values.cluster import NAMESPACES
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
@@ -50,7 +52,8 @@ class CompiledRuleScope:
 
     def _protections(self) -> Iterator[tuple[str, _Test]]:
         scope, view = self._scope, self._view
-        if (threshold := scope.priority_below) is not None:
+        if (below := scope.priority_below) is not None:
+            threshold = below if isinstance(below, int) else self._priority_of(below)
             yield "priorityBelow", lambda pod: pod.priority < threshold
         if scope.min_replicas > 1:
             yield "minReplicas", lambda pod: self._count_replicas(pod) >= scope.min_replicas
@@ -59,8 +62,6 @@ class CompiledRuleScope:
             yield "minPodAge", lambda pod: pod.started_at is not None and pod.started_at <= latest
         if scope.only_with_pdb:
             yield "onlyWithPdb", view.pdbs_of
-        if scope.exclude_storage_classes:
-            yield "excludeStorageClasses", lambda pod: not any(self._is_excluded(pod, name) for name in pod.claims)
 
     def _owner_kinds(self, pod: Pod) -> set[str]:
         owners = (pod.owner, self._view.cluster.workload_of.get(pod.uid))
@@ -76,11 +77,12 @@ class CompiledRuleScope:
             lambda: sum(not one.terminating and one.detached is None for one in self._view.pods_in(ref)),
         )
 
-    def _is_excluded(self, pod: Pod, claim_name: str) -> bool:
-        """Return whether a claim is of an excluded storage class. An unknown claim may be."""
-        excluded = self._scope.exclude_storage_classes
-        claim = self._view.cluster.claims.get(f"{pod.namespace}/{claim_name}")
-        return claim is None or "*" in excluded or claim.storage_class in excluded
+    def _priority_of(self, priority_class: str) -> float:
+        """Return a PriorityClass's value as its pods show it, which needs no permission to read the class."""
+        if priority_class in SYSTEM_CRITICAL:
+            return SYSTEM_PRIORITY
+        pods = self._view.cluster.pods.values()
+        return min((pod.priority for pod in pods if pod.priority_class == priority_class), default=-math.inf)
 
 
 def _admits(lists: RuleNamespaces | OwnerKinds, names: set[str]) -> bool:

@@ -8,6 +8,7 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial, reduce
+from itertools import chain
 from typing import Any, Final
 
 from pydantic.alias_generators import to_snake
@@ -22,7 +23,7 @@ from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
-from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
 from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.model.fields import duration_text
 from policies.model.scratch import MountMatch
@@ -46,7 +47,8 @@ class EvictionCase:
 
     `history` and `pod_use` cover only the nodes in `measured`. `standings` (node scores) and `use` (usage by resource
     and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
-    `siblings_unknown` holds the UIDs of pods whose siblings were not read.
+    `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
+    are reused instead of running the rule again.
     """
 
     context: EvictionContext
@@ -56,6 +58,7 @@ class EvictionCase:
     standings: Mapping[str, NodeStanding] | None = None
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     siblings_unknown: frozenset[str] = frozenset()
+    settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
 
     @cached_property
     def analysis(self) -> SignalAnalysis | None:
@@ -73,7 +76,9 @@ class EvictionCase:
     def proposals(self) -> tuple[Proposal, ...]:
         """The proposals of all rules."""
         given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
-        return tuple(proposal for rule in rules_for(given.policy) for proposal in rule.proposals(given))
+        rules = rules_for(given.policy)
+        found = (self.settled[rule.name] if rule.name in self.settled else rule.proposals(given) for rule in rules)
+        return tuple(chain.from_iterable(found))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -103,7 +108,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
     context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked))
     wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
-    candidate = wanted[0][0] if wanted else _candidate(case, uid)
+    candidate = replace(wanted[0][0], pod=context.cluster.pods[uid]) if wanted else _candidate(case, uid)
     ref, destination = context.ref(candidate), None
     refusals = tuple(_refusals(case, context, candidate))
     overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
@@ -121,7 +126,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
     measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
     return EvictionVerdict(
-        proposed=bool(wanted) if wanted or measured else None,
+        proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
         wanted=wanted,
         declined=() if wanted else tuple(one for one in near if one.refusal is not None),
         refusals=refusals,
@@ -165,7 +170,7 @@ def _candidate(case: EvictionCase, uid: str) -> Candidate:
             full = full_capacity(cluster.nodes[pod.node], name, Anchors(signal.zero, signal.full))
             if full > 0:
                 scores[name] = case.use[name][uid] / full
-    return Candidate(pod=pod, node=pod.node or "", rule="", reason="", scores=scores)
+    return replace(typical_candidate(pod, case.context), scores=scores)
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,6 +201,7 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
     If there is no obstacle, return the smallest changes that would create one. If no single change removes all
     obstacles, the last entry is a combination that removes as many as possible.
     """
+    case = _with_settled_proposals(case, uid)
     before = judge_eviction(case, uid).obstacles
     found = []
     for variation in _variations(case, uid):
@@ -210,6 +216,13 @@ def nearest_changes(case: EvictionCase, uid: str) -> list[EvictionChange]:
                 texts.append(text)
         found += [_change(tuple(texts), before, left)] if len(texts) > 1 else []
     return found
+
+
+def _with_settled_proposals(case: EvictionCase, uid: str) -> EvictionCase:
+    """Fix the proposals of the rules without signals, which would otherwise scan the cluster for each change tried."""
+    names = [rule.name for rule in rules_for(case.context.policy) if not rule.needs_signals]
+    own = [one for one in case.proposals if any(each.pod.uid == uid for each in one.candidates)]
+    return replace(case, settled={name: tuple(one for one in own if one.rule == name) for name in names})
 
 
 def _change(texts: tuple[str, ...], before: frozenset[str], after: frozenset[str]) -> EvictionChange:

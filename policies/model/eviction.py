@@ -340,6 +340,12 @@ class Eviction(Section):
         description="Whether pods with PersistentVolumeClaims may be evicted; pods with node-bound volumes never "
         "are. Default true, as destinations are checked for zones and attach limits.",
     )
+    protected_storage_classes: tuple[str, ...] = Field(
+        default=(), description="Pods with claims of these classes are not evicted. Default none."
+    )
+    evict_pods_with_host_paths: Flag = Field(
+        default=False, description="Whether pods may leave their hostPath volumes behind. Default false."
+    )
     discard_empty_dirs: EmptyDirs = Field(
         default_factory=EmptyDirs,
         description="The emptyDir volumes that may be discarded; any other protects its pod from evictions and "

@@ -59,10 +59,12 @@ _Root = TypeVar("_Root", bound=Section)
 
 _LATER_SETTINGS: Final = (
     ("eviction", "descheduler_annotations"),
+    ("eviction", "evict_pods_with_host_paths"),
     ("eviction", "max_failed_workloads"),
     ("eviction", "min_relief"),
     ("eviction", "move_cost"),
     ("eviction", "placeholder_room"),
+    ("eviction", "protected_storage_classes"),
     ("eviction", "rest_after"),
     ("eviction", "stateful_sets_for_load"),
     ("eviction", "surge"),

@@ -82,6 +82,11 @@ class Policy(Section):
         """Whether plans are executed, which needs `enforce` in both `eviction.mode` and `plan.mode`."""
         return self.eviction.mode == self.plan.mode == "enforce"
 
+    @property
+    def needs_extender(self) -> bool:
+        """Whether anything in the policy needs the extender: measured load, or plans."""
+        return self.signals.source != "none" or self.plan.active
+
     def serves_every_scheduler(self, rule: str) -> bool:
         """Return whether the named rule needs no extender, so that `scope.schedulerNames` does not restrict it."""
         settings = self.rules.get(rule)
@@ -99,10 +104,11 @@ class Policy(Section):
                     message=f"duplicate name {slo.name!r}, already used by slos[{first}]",
                     about=(("slos", first, "name"), ("slos", index, "name")),
                 )
-        if self.signals.source == "metrics-server" and self.slos:
+        if self.signals.source != "prometheus" and self.slos:
+            source = "signals.source: none" if self.signals.source == "none" else self.signals.source
             yield Remark(
                 at=("slos",),
-                message="metrics-server cannot measure SLOs: remove them, or set signals.source: prometheus",
+                message=f"{source} cannot measure SLOs: remove them, or set signals.source: prometheus",
                 about=(("signals", "source"),),
             )
         if self.history_span / self.signals.step > MOST_STEPS:
@@ -192,6 +198,9 @@ class Policy(Section):
             )
 
     def _without_effect(self) -> Iterator[Remark]:
+        if not self.needs_extender and not any(one.enabled and not one.needs_steering for one in self.rules.values()):
+            message = "with none, no pod is evicted unless `rules` lists a rule that needs no signals"
+            yield Remark(at=("signals", "source"), message=message)
         if self.buoyancy.include_slack == "filter" and not self.slos:
             yield Remark(at=("buoyancy", "includeSlack"), message="'filter' has no effect without any SLO")
         if self.slos and not self.signals.resources and self.eviction.only_if_node_below != "off":

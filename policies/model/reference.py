@@ -11,6 +11,8 @@ from policies.model.merging import PRESET
 from policies.model.policy import Policy
 from policies.model.presets import preset_names
 from policies.model.queries import PLACEHOLDERS
+from policies.model.rules.base import RuleSettings
+from policies.model.rules.catalog import RULE_TYPES
 
 
 def json_schema() -> dict[str, Any]:
@@ -79,6 +81,28 @@ objectives. A released preset gains corrections only, never new powers.
 * Unknown and duplicate keys, aliases and tags are rejected. The syntax is YAML 1.2: `off` is a string, `80e9` a number.
 * Valid changes apply without a restart. An invalid one is logged, counted and shown in `/readyz`; the old policy stays.
 """
+_ANY_RULE: Final = {"$ref": "#/$defs/RuleSettings"}
+_RULES_HEAD: Final = """\
+# Rules
+
+<!-- Generated from policies/model/rules by `python -m bayplan.reference`; change the descriptions there, not here. -->
+
+A rule proposes pods to move, restart or remove, and the [rails](rails.md) decide. List it in the policy to enable it:
+
+```yaml
+rules:
+  nodeTaints: {}
+  restarts-in-dev:  # a name of your own needs a type
+    type: tooManyRestarts
+    threshold: 20
+    scope: {namespaces: {include: [dev]}}
+    limits: [{scope: workload, max: 1, orShare: 25%, window: 1h}]
+    windows: [{days: [Sat, Sun], start: "22:00", end: "06:00", timeZone: Europe/Berlin}]
+```
+
+[Some settings](policy.md#rulesname) are common to all rules. Unless noted, a rule serves every scheduler's pods,
+without the extender or Prometheus, as in the preset `standalone`.
+"""
 _WORDS: Final = {"string": "text", "integer": "whole number", "number": "number", "boolean": "true or false"}
 
 
@@ -89,6 +113,22 @@ def render() -> str:
     placeholders = "\n".join(f"  * `${name}`: {text}" for name, text in PLACEHOLDERS.items())
     head = _HEAD.format(placeholders=placeholders)
     return "\n".join([head, *(line for part in parts for line in _prose(part, parts))])
+
+
+def render_rules() -> str:
+    """Render the page of rules: each type with the settings that only it has."""
+    definitions = json_schema()["$defs"]
+    common = definitions[RuleSettings.__name__]["properties"]
+    lines = [_RULES_HEAD]
+    for name, settings in RULE_TYPES.items():
+        schema = definitions[settings.__name__]
+        own = {key: field for key, field in schema["properties"].items() if key not in common}
+        needs = " Needs signals and the extender." if settings.needs_steering else ""
+        first, space, rest = schema["description"].partition("\n\n")
+        schema = schema | {"properties": own, "description": f"{first}{needs}{space}{rest}"}
+        parts = list(_parts(name, schema, definitions))
+        lines += (line for part in parts for line in _prose(part, parts))
+    return "\n".join(lines).replace("\n\n\n", "\n\n").rstrip() + "\n"
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +159,9 @@ def _inner(field: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield (path suffix, section name) for each section nested in a field. The suffix is `[]` for a list."""
     if "$ref" in field:
         yield "", field["$ref"].rpartition("/")[2]
-    for member in field.get("anyOf", ()):
+    members = field.get("anyOf", [])
+    # Each type of rule has its own section in rules.md.
+    for member in [_ANY_RULE] if _ANY_RULE in members else members:
         yield from _inner(member)
     for key, suffix in (("items", "[]"), ("additionalProperties", ".<name>")):
         if isinstance(field.get(key), dict):
@@ -134,7 +176,7 @@ def _kind(field: dict[str, Any]) -> str:
             f"`{value}`" if value != "" else "empty" for value in field.get("enum", [field.get("const")])
         )
     if "anyOf" in field:
-        return " or ".join(_kind(member) for member in field["anyOf"] if member.get("type") != "null")
+        return " or ".join(dict.fromkeys(_kind(member) for member in field["anyOf"] if member.get("type") != "null"))
     if field.get("type") == "array":
         return f"list of {_kind(field['items'])}".replace("of section", "of sections")
     if field.get("type") == "object":

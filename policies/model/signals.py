@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final, Literal
 from urllib.parse import urlsplit
 
-from pydantic import Field
+from pydantic import Field, ValidationInfo, field_validator
 
 from policies.model.fields import (
     FilePath,
@@ -242,10 +242,10 @@ def _field_default(name: str) -> object:
 class Signals(Section):
     """Where metrics come from, how often they are read, and the contended resources."""
 
-    source: Literal["prometheus", "metrics-server"] = Field(
+    source: Literal["prometheus", "metrics-server", "none"] = Field(
         default="prometheus",
-        description="`metrics-server` measures only CPU and memory usage, without history or SLOs. Default "
-        "`prometheus`, the only source that shows contention.",
+        description="`metrics-server` measures only CPU and memory usage, without history or SLOs. `none` measures "
+        "nothing and ignores `resources`. Default `prometheus`, the only source that shows contention.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     step: Seconds = Field(
@@ -300,6 +300,12 @@ class Signals(Section):
         "mean the Kubernetes resources. Default none: copy them from the preset for your exporters.",
     )
 
+    @field_validator("resources")
+    @classmethod
+    def _drop_without_source(cls, resources: dict[str, ResourceSignal], info: ValidationInfo) -> object:
+        """Drop a preset's resources, so that `source: none` is the only change needed."""
+        return {} if info.data.get("source") == "none" else resources
+
     def conflicts(self) -> Iterator[Remark]:
         """Reject resources that the source cannot measure, and a `staleAfter` shorter than `step`."""
         if self.stale_after < self.step:
@@ -319,6 +325,8 @@ class Signals(Section):
 
     def warnings(self) -> Iterator[Remark]:
         """Warn about missing resources or queries, and about timings that do not suit `step`."""
+        if self.source == "none":
+            return
         if not self.resources:
             yield Remark(at=("resources",), message="empty: nothing is measured, so every node's buoyancy is unknown")
         if self.stale_after < 2 * self.step:

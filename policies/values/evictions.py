@@ -49,6 +49,12 @@ class Action(StrEnum):
     CLEAN_UP = "clean-up"  # a pod that has ended is removed, and nothing replaces it
 
 
+# Evidence keys, each with the value 1. A record without any of them is a move of a pod that was Ready.
+ACTION_KEYS: Final = {Action.RESTART: "action.restart", Action.CLEAN_UP: "action.cleanUp"}
+UNREADY: Final = "unready"
+_CLEAN_UP: Final = ACTION_KEYS[Action.CLEAN_UP]
+
+
 class Gain(Protocol):
     """A rule's own test of destinations: a `PlacementGain` or a `ForecastGain`."""
 
@@ -275,6 +281,11 @@ class EvictionRecord:
     surge: Surge | None = None
 
     @property
+    def action(self) -> Action:
+        """What the eviction was meant to achieve."""
+        return next((action for action, key in ACTION_KEYS.items() if key in self.evidence), Action.MOVE)
+
+    @property
     def surging(self) -> bool:
         """Whether the record is for a surge that has not ended yet."""
         return self.surge is not None and self.state is RecordState.INTENT and self.surge.phase not in FINAL_PHASES
@@ -286,8 +297,8 @@ class EvictionRecord:
 
     @property
     def counts(self) -> bool:
-        """Whether the record counts against limits in enforce mode. Refused and observed evictions do not."""
-        return self.state not in {RecordState.REFUSED, RecordState.OBSERVED}
+        """Whether a live pod may have been evicted. Refused and observed evictions and clean-ups do not count."""
+        return self.state not in {RecordState.REFUSED, RecordState.OBSERVED} and _CLEAN_UP not in self.evidence
 
     @property
     def hypothetical(self) -> bool:

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final
 
+from policies.values.health import PodHealth
 from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
 from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
@@ -249,7 +250,7 @@ class Pod:
     `detached` is set while a surge has detached the pod. `owner` and `labels` then keep their earlier values. `static`
     covers static and mirror pods. `preempts` is False for `preemptionPolicy: Never`. `soft_spread` means that the pod
     has a `ScheduleAnyway` spread constraint. `pauses` means that it runs only the pause image, which is checked only
-    for pods with negative priority.
+    for pods with negative priority. `health` is None for a pod that is unbound, or Ready and has never restarted.
     """
 
     namespace: str
@@ -289,6 +290,7 @@ class Pod:
     as_created: bool = field(default=False, compare=False)
     soft_spread: bool = False
     detached: Detachment | None = None
+    health: PodHealth | None = None
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

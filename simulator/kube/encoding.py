@@ -5,6 +5,7 @@ from typing import Final
 
 from policies.values import pods
 from policies.values.cluster import Cluster, Node
+from policies.values.health import PodHealth
 from policies.values.pods import (
     Constraints,
     Group,
@@ -21,6 +22,7 @@ from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, StorageClass, Volume
 from simulator.kube.objects import Raw, kind_named, timestamp
 from sources.kube.decode_fields import in_tree_source
+from sources.kube.decode_health import STATUS_LISTS
 
 _LWS: Final = "leaderworkerset.sigs.k8s.io"
 # The annotations for a group's name and size, by its kind.
@@ -185,7 +187,26 @@ def _pod_status(pod: Pod) -> Raw:
         status["startTime"] = timestamp(pod.started_at)
     if pod.nominated_node:
         status["nominatedNodeName"] = pod.nominated_node
+    if pod.health is not None:
+        _add_health(status, pod.health)
     return status
+
+
+def _add_health(status: Raw, health: PodHealth) -> None:
+    if health.state:
+        status["reason"] = health.state
+    for number, one in enumerate(health.containers):
+        state: Raw = {"waiting": {"reason": one.state}} if one.state else {"running": {}}
+        if one.exit_code is not None:
+            state = {"terminated": {"reason": one.state, "exitCode": one.exit_code}}
+        container = {"name": f"{one.role}-{number}", "restartCount": one.restarts, "state": state}
+        status.setdefault(STATUS_LISTS[one.role], []).append(container)
+    if health.conditions:
+        status["conditions"] = [
+            {"type": one.type, "status": one.status, "reason": one.cause}
+            | ({} if one.since is None else {"lastTransitionTime": timestamp(one.since)})
+            for one in health.conditions
+        ]
 
 
 def _placement(limits: Constraints) -> Raw:

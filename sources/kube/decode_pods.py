@@ -57,6 +57,7 @@ from sources.kube.decode_fields import (
     unix_seconds,
     unix_seconds_or_none,
 )
+from sources.kube.decode_health import decode_health
 
 _ONE_SLOT: Final = Resources({PODS: 1})
 _POD_LEVEL: Final = ("cpu", "memory", "hugepages-")  # the resources that pod-level requests may name
@@ -375,6 +376,7 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.soft_spread = has_soft_spread(spec)
     pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
     pod.devices = _devices(spec, status)
+    pod.health = decode_health(status, ready=pod.ready) if pod.node else None
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
     if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
         pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))

@@ -35,7 +35,8 @@ _CONTAINER: Final = _keep(
     ports=[_keep("hostPort hostIP protocol")],
     volumeMounts=[_keep("name mountPath bindMountOptions")],
 )
-_CONTAINER_STATUS: Final = _keep("name allocatedResources", resources=_REQUESTS)
+_STATE: Final = _keep("", waiting=_keep("reason"), terminated=_keep("reason exitCode"))
+_CONTAINER_STATUS: Final = _keep("name allocatedResources restartCount", resources=_REQUESTS, state=_STATE)
 _VOLUME: Final = _keep("name", **dict.fromkeys(STORAGE_SOURCES))
 _POD: Final = {
     "metadata": _METADATA,
@@ -50,10 +51,11 @@ _POD: Final = {
         volumes=[_VOLUME],
     ),
     "status": _keep(
-        "phase startTime nominatedNodeName allocatedResources extendedResourceClaimStatus",
+        "phase reason startTime nominatedNodeName allocatedResources extendedResourceClaimStatus",
         conditions=[_keep("type status reason message lastTransitionTime")],
         containerStatuses=[_CONTAINER_STATUS],
         initContainerStatuses=[_CONTAINER_STATUS],
+        ephemeralContainerStatuses=[_keep("restartCount", state=_STATE)],
         resources=_REQUESTS,
     ),
 }

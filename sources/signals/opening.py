@@ -7,6 +7,7 @@ from sources.runtime import Clock
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.unmeasured import EmptyReader
 
 
 def open_signals(
@@ -22,6 +23,8 @@ def open_signals(
     if policy.signals.source == "prometheus":
         source = PrometheusSource(policy.signals.prometheus, clock=clock)
         return NarrowingReader(policy, source, inventory, clock=clock)
+    if policy.signals.source == "none":
+        return EmptyReader(policy.signals.step)
     if api is None:
         raise ValueError("the metrics-server source requires a Kubernetes API client")
     return MetricsServerReader(policy, api, inventory)

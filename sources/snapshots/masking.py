@@ -21,6 +21,7 @@ from policies.model.scratch import MountMatch
 from policies.node_scope import KIND_MARKS
 from policies.values.cluster import SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
+from policies.values.health import STANDARD_CONDITIONS
 from policies.values.pods import MOVE_FOR_LOAD, POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
 from policies.values.resources import RequestParts
 from policies.values.surges import SURGE
@@ -31,7 +32,7 @@ from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
 _VERBATIM: Final = frozenset(
     {"phase", "operator", "effect", "protocol", "state", "landing", "confidence", "contested", "access_modes"}
-    | {"node_features", "declared_features", "cause", "status"}
+    | {"node_features", "declared_features", "cause", "status", "role"}
 )
 _KINDS: Final = frozenset(
     {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController", "Node"}
@@ -81,6 +82,7 @@ _WORDS: Final = frozenset(
         *TEMPORARY_PREFIXES,
         *TEMPORARY_NAMES,
         *VETO_KEYS,
+        *STANDARD_CONDITIONS,
         SURGE,
         MOVE_FOR_LOAD,
     }

@@ -209,6 +209,12 @@ SCENARIOS: Final = (
         values=({}, {"all": True}),
         prepare=edit("pods", "web-0", {"spec": {"volumes": [{"name": "tmp", "emptyDir": {}}]}}),
     ),
+    Scenario(setting="eviction.protectedStorageClasses", values=(["fast"], ["disk"]), prepare=claimed),
+    Scenario(
+        setting="eviction.evictPodsWithHostPaths",
+        values=(False, True),
+        prepare=edit("pods", "web-0", {"spec": {"volumes": [{"name": "logs", "hostPath": {"path": "/var/log"}}]}}),
+    ),
     Scenario(setting="eviction.moveCost", values=({}, {"claims": 3}), prepare=claimed),
     Scenario(setting="eviction.statefulSetsForLoad", values=("always", "opt-in"), prepare=database),
     Scenario(

@@ -36,6 +36,7 @@ WARNINGS = {
         "plan.eviction.minReadyReplicas",
     ],
     "recommended": [],
+    "standalone": [],
 }
 # The hashes of the released presets without their queries. Users who name a preset get each change with an upgrade.
 RELEASED = {

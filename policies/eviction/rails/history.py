@@ -7,7 +7,7 @@ from policies.eviction.benefit import is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope, Verdict
+from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope, Verdict
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 
@@ -23,7 +23,7 @@ def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | 
     if any(victim.candidate.pod.uid == uid for victim in context.victims):
         return Refusal(RECORDED, f"{candidate.pod} was already chosen in this cycle")
     for record in context.view.pod_records(uid):
-        if context.counts(record) or (context.observing and record.hypothetical):
+        if context.counts(record) or context.counts_as_clean_up(record) or (context.observing and record.hypothetical):
             return Refusal(RECORDED, f"record {record.name} already exists for this pod: {record.state}")
     return None
 
@@ -71,7 +71,7 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
 def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str]:
     """Yield a description of each in-flight eviction of a workload."""
     for victim in context.victims:
-        if context.ref(victim.candidate) == ref and not context.is_recorded(victim):
+        if context.ref(victim.candidate) == ref and not victim.candidate.pod.ended and not context.is_recorded(victim):
             yield f"{victim.candidate.pod} of {ref} was chosen in this cycle"
     for record in context.view.workload_records(ref):
         if record.surging:
@@ -152,6 +152,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
         record
         for record in records
         if record.node == candidate.node and context.counts(record) and record.pod_uid not in together
+        if record.action is Action.MOVE
     ]
     if not pair:
         return None
@@ -236,7 +237,7 @@ def describe_move_count(moves: int) -> str:
 def _moves(uid: str, context: EvictionContext) -> list[EvictionRecord]:
     """Return the chain of moves that resulted in this pod, newest first."""
     moves: list[EvictionRecord] = []
-    while (record := context.view.origin_of(uid)) is not None and record not in moves:
+    while (record := context.view.origin_of(uid)) and record.action is Action.MOVE and record not in moves:
         moves.append(record)
         uid = record.pod_uid
     return moves

@@ -9,10 +9,10 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import LimitKey, frees_at, limit_key, limit_usage
 from policies.model.eviction import Limit
 from policies.values.cluster import Pdb
-from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope
+from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex
-from policies.values.pods import Pod
+from policies.values.pods import Phase, Pod
 
 PER_CYCLE: Final = "victims-per-node"
 
@@ -20,7 +20,9 @@ PER_CYCLE: Final = "victims-per-node"
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """At most `eviction.victimsPerNode` pods are evicted from a node per cycle; the rest wait for fresh samples."""
     most = context.policy.eviction.victims_per_node
-    chosen = sum(1 for victim in context.victims if victim.candidate.node == candidate.node)
+    chosen = sum(
+        1 for victim in context.victims if victim.candidate.node == candidate.node and not victim.candidate.pod.ended
+    )
     if chosen < most:
         return None
     pods = format_count(chosen, "pod")
@@ -42,10 +44,16 @@ def evictions_in_window(
     key = limit_key_of(candidate, limit, context)
     begin = context.now - limit.window
     recent = takewhile(lambda record: record.at > begin, reversed(records))
-    counted = (record for record in recent if context.uses_limits(record) and rule in {None, record.rule})
+    cleans = candidate.action is Action.CLEAN_UP
+    counts = context.counts_as_clean_up if cleans else context.uses_limits
+    counted = (record for record in recent if counts(record) and rule in {None, record.rule})
     at = limit_usage(limit, counted, now=context.now).get(key, [])
     chosen = (victim.candidate for victim in context.unrecorded_victims() if rule in {None, victim.candidate.rule})
-    at += [context.now for other in chosen if limit_key_of(other, limit, context) == key]
+    at += [
+        context.now
+        for other in chosen
+        if (other.action is Action.CLEAN_UP) == cleans and limit_key_of(other, limit, context) == key
+    ]
     return sorted(at)
 
 
@@ -98,7 +106,7 @@ _WIDTH: Final = {"cluster": 0, "namespace": 1, "node": 2, "workload": 3}
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
-    A rule's own `limits` count only that rule's evictions.
+    A rule's own `limits` count only that rule's evictions. Clean-ups are counted apart from other evictions.
     All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
     Evictions with an unknown outcome count; observed ones count only while observing.
     The refusal names the exhausted limit and when it allows the next eviction.
@@ -145,7 +153,8 @@ def check_pdb(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     A surge can start when the PDB allows no disruption, because the replacement adds a healthy pod first.
     """
     budgets = budgets_of(candidate.pod, context)
-    if not budgets:
+    # The Eviction API ignores PDBs for a Pending pod.
+    if not budgets or (candidate.action is Action.RESTART and candidate.pod.phase is Phase.PENDING):
         return None
     if len(budgets) > 1:
         return Refusal(PDB, f"several PDBs: {', '.join(sorted(map(str, budgets)))} select {candidate.pod}")
@@ -181,5 +190,5 @@ def _draws_on(pdb: Pdb, pod: Pod, context: EvictionContext) -> bool:
     The API server has already deducted victims that are terminating or gone.
     """
     known = context.cluster.pods.get(pod.uid)
-    standing = known is not None and not known.terminating
+    standing = known is not None and not known.terminating and not known.ended
     return standing and pdb in budgets_of(pod, context) and not exempt_from_pdb(pod, pdb)

@@ -16,6 +16,7 @@ from types import MappingProxyType
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.back_off import BACK_OFF, check_back_off
 from policies.eviction.rails.cluster import (
     LEDGER,
     NO_EXTENDER,
@@ -189,6 +190,7 @@ RAILS: Final[tuple[Rail, ...]] = (
     _rail(STARTING, check_starting),
     _rail(COOL_DOWN, check_cool_down),
     _rail(JUST_MOVED, check_just_moved),
+    _rail(BACK_OFF, check_back_off),
     _rail(RESTING, check_resting),
     # Budgets.
     _rail(WINDOW, check_window),
@@ -200,17 +202,31 @@ RAILS: Final[tuple[Rail, ...]] = (
 # The rails that do not apply to each kind of action. A new rail applies to all of them.
 WAIVED: Final[Mapping[Action, frozenset[str]]] = {
     Action.MOVE: frozenset(),
-    Action.RESTART: frozenset({PENDING}),
-    Action.CLEAN_UP: frozenset({PENDING, COMPLETED}),
+    Action.RESTART: frozenset({PENDING, COOL_DOWN, JUST_MOVED}),
+    # A pod that has ended serves nobody, and no replacement has to start.
+    Action.CLEAN_UP: frozenset(
+        {PODS_NOT_STARTING, COMPLETED, PENDING, NODE_BOUND_VOLUME, DEVICE_CLAIMS, ROLLOUT, REVISION, TEMPLATE}
+        | {STATEFUL_SET_ORDER, READY_FLOOR, MIN_AGE, FAILED_SURGE, IN_FLIGHT, FAILED_REPLACEMENT, STARTING}
+        | {COOL_DOWN, JUST_MOVED, PER_CYCLE, PDB}
+    ),
 }
-_RAILS_BY_ACTION: Final = {
-    action: tuple(rail for rail in RAILS if rail.name not in waived) for action, waived in WAIVED.items()
+# These wait for a workload to recover, which is what restarting an unready pod is for. `back-off` takes their place.
+WAIVED_IF_UNREADY: Final = frozenset({FAILED_REPLACEMENT, STARTING})
+_UNREADY_RESTART: Final = WAIVED[Action.RESTART] | WAIVED_IF_UNREADY
+_RAILS_WITHOUT: Final = {
+    waived: tuple(rail for rail in RAILS if rail.name not in waived) for waived in (*WAIVED.values(), _UNREADY_RESTART)
 }
+
+
+def waived_for(candidate: Candidate) -> frozenset[str]:
+    """Return the names of the rails that do not apply to a candidate's kind of action."""
+    stuck = candidate.action is Action.RESTART and not candidate.pod.ready
+    return _UNREADY_RESTART if stuck else WAIVED[candidate.action]
 
 
 def rails_for(candidate: Candidate) -> tuple[Rail, ...]:
     """Return the rails that apply to a candidate's kind of action, in order."""
-    return _RAILS_BY_ACTION[candidate.action]
+    return _RAILS_WITHOUT[waived_for(candidate)]
 
 
 def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:

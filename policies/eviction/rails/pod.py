@@ -8,7 +8,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope
 from policies.values import pods
-from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_duration
 from policies.values.pods import (
     DO_NOT_DISRUPT,
@@ -143,18 +143,25 @@ _JOB_KINDS: Final = frozenset({"Job", "CronJob"})
 
 
 def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Job and CronJob pods are never evicted: their work would be lost."""
+    """Job and CronJob pods are never evicted while they run: their work would be lost.
+
+    After they have ended, a rule may remove them if its `scope.ownerKinds.include` names their kind.
+    """
+    settings = context.policy.rules.get(candidate.rule)
+    if candidate.action is Action.CLEAN_UP and settings and _JOB_KINDS & {*settings.scope.owner_kinds.include}:
+        return None
     ref, owner = context.ref(candidate), candidate.pod.owner
     if not _JOB_KINDS & {ref.kind if ref else "", owner.kind if owner else ""}:
         return None
-    return Refusal(JOB, f"{candidate.pod} runs a Job and would lose its work", Scope.WORKLOAD)
+    loss = "has run a Job and would lose its logs" if candidate.pod.ended else "runs a Job and would lose its work"
+    return Refusal(JOB, f"{candidate.pod} {loss}", Scope.WORKLOAD)
 
 
 COMPLETED: Final = "completed"
 
 
 def check_completed(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Succeeded and Failed pods are left alone: they hold no resources."""
+    """Succeeded and Failed pods are not moved: they hold no resources."""
     if not candidate.pod.ended:
         return None
     return Refusal(COMPLETED, f"{candidate.pod} has finished: phase {candidate.pod.phase}")
@@ -174,7 +181,7 @@ PENDING: Final = "pending"
 
 
 def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods that are not Running are left alone, even on an unready node: they cause no contention."""
+    """Pods that are not Running are not moved, even on an unready node: they cause no contention."""
     if candidate.pod.node is None:
         return Refusal(PENDING, f"{candidate.pod} is not bound to a node")
     if candidate.pod.phase is not Phase.RUNNING:

@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 from typing import Final
 
-from policies.eviction.rails.order import RAILS
+from policies.eviction.rails.order import RAILS, WAIVED, WAIVED_IF_UNREADY
+from policies.values.evictions import Action
 
 _HEAD: Final = """\
 # Rails
@@ -84,4 +85,14 @@ def render() -> str:
 
 def _sections() -> Iterator[str]:
     for rail in RAILS:
-        yield f"## `{rail.name}`\n\n{rail.prose.strip()}\n"
+        yield f"## `{rail.name}`\n\n{rail.prose.strip()}\n{_exceptions(rail.name)}"
+
+
+def _exceptions(rail: str) -> str:
+    kinds = (
+        ("restarts", WAIVED[Action.RESTART]),
+        ("restarts of unready pods", WAIVED_IF_UNREADY),
+        ("clean-ups", WAIVED[Action.CLEAN_UP]),
+    )
+    names = [name for name, waived in kinds if rail in waived]
+    return f"\nNot for {' or '.join(names)}.\n" if names else ""

@@ -5,7 +5,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.cost import is_stateful
-from policies.values.evictions import Candidate, Refusal
+from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.plans import RELIEF
 from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, volume_names
 from policies.values.volumes import Volume
@@ -24,9 +24,12 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
       `matching` by mount path, volume name and owner kind.
     * The pod annotation `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`, for the named
       emptyDir and hostPath volumes; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` for all of them.
+    * `eviction.evictPodsWithHostPaths`.
     """
     pod = candidate.pod
     released = context.policy.eviction.descheduler_annotations.release(pod.annotations)
+    # The kubelet has already given up the volumes of a pod that has ended.
+    released = released or candidate.action is Action.CLEAN_UP
     if pod.local_storage and not released and (kept := _kept_volumes(candidate, context)):
         return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {_described(kept, pod)}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
@@ -44,7 +47,8 @@ def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, l
     discarded, kind = context.policy.eviction.discard_empty_dirs, ref.kind if ref else ""
     kept: dict[str, list[str]] = {name: [] for name in pod.local_storage}
     for volume in pod.node_volumes:
-        if safe or volume.name in named or discarded.cover(volume, owner_kind=kind):
+        allowed = safe or (volume.host_path and context.policy.eviction.evict_pods_with_host_paths)
+        if allowed or volume.name in named or discarded.cover(volume, owner_kind=kind):
             kept.pop(volume.name, None)
         else:
             kept[volume.name] = [*filter(None, discarded.unmatched(volume, owner_kind=kind))]
@@ -73,17 +77,19 @@ CLAIMS: Final = "claims"
 def check_claims(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """With `eviction.evictPodsWithClaims: false`, no pod that uses a PersistentVolumeClaim is evicted.
 
-    Otherwise its volumes must be attachable at the destination, given zone, node affinity, access mode and CSINode
-    attach limit.
+    `eviction.protectedStorageClasses` does the same for some classes. Otherwise the pod's volumes must be attachable at
+    the destination, given zone, node affinity, access mode and CSINode attach limit.
     """
-    claims, eviction = candidate.pod.claims, context.policy.eviction
-    if (
-        not claims
-        or eviction.evict_pods_with_claims
-        or eviction.descheduler_annotations.release(candidate.pod.annotations)
-    ):
+    pod, eviction = candidate.pod, context.policy.eviction
+    if not pod.claims or eviction.descheduler_annotations.release(pod.annotations):
         return None
-    return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod uses PVC {', '.join(claims)}")
+    if not eviction.evict_pods_with_claims:
+        return Refusal(CLAIMS, f"eviction.evictPodsWithClaims is false and the pod uses PVC {', '.join(pod.claims)}")
+    for name in pod.claims if eviction.protected_storage_classes else ():
+        claim = context.cluster.claims.get(f"{pod.namespace}/{name}")  # `node-bound-volume` refuses an unknown one
+        if claim is not None and claim.storage_class in eviction.protected_storage_classes:
+            return Refusal(CLAIMS, f"PVC {name} has the class {claim.storage_class} (eviction.protectedStorageClasses)")
+    return None
 
 
 STATEFUL_SET: Final = "stateful-set"

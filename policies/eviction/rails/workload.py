@@ -5,7 +5,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
 from policies.values.pods import Pod
 
@@ -132,14 +132,20 @@ MIN_AGE: Final = "min-age"
 def check_min_age(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Pods that last became Ready less than `eviction.minPodAge` ago are left alone.
 
-    Warm-up usage is not representative, and acting on it can cause eviction loops.
+    Warm-up usage is not representative, and acting on it can cause eviction loops. To be restarted, an unready pod
+    must have been on its node for that long.
     """
     pod, least = candidate.pod, context.policy.eviction.min_pod_age
-    known = [at for at in (pod.started_at, pod.ready_since) if at is not None]
+    stuck = candidate.action is Action.RESTART and not pod.ready
+    times = (pod.created_at, pod.bound_at) if stuck else (pod.started_at, pod.ready_since)
+    known = [at for at in times if at is not None]
     if not known:
         return Refusal(MIN_AGE, "too young: not started yet")
     age = context.now - max(known)
     if age >= least:
         return None
     setting = f"{context.section}.minPodAge"
-    return Refusal(MIN_AGE, f"too young: Ready for {format_duration(age)}, {setting} is {format_duration(least)}")
+    return Refusal(
+        MIN_AGE,
+        f"too young: {'bound' if stuck else 'Ready'} for {format_duration(age)}, {setting} is {format_duration(least)}",
+    )

@@ -4,13 +4,17 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from policies.eviction.rules import buoyancy, expected_overload, soft_slo, violations
+from policies.eviction.context import EvictionContext
+from policies.eviction.rules import buoyancy, expected_overload, soft_slo, stuck, violations
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
+from policies.values.evictions import Candidate
+from policies.values.pods import Pod
 
-__all__ = ["BUILDERS", "RULES", "Rule", "RuleInput", "rules_for"]
+__all__ = ["BUILDERS", "RULES", "Rule", "RuleInput", "rules_for", "typical_candidate"]
 
 # These run unless the policy disables them. A breached objective comes first, so that contention alone does not use up
 # the limits before it.
@@ -25,6 +29,9 @@ BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
     # Placement that is no longer allowed.
     **dict.fromkeys(violations.CHECKS, violations.build),
     # Stuck pods.
+    TooManyRestarts: stuck.build_too_many_restarts,
+    PodLifetime: stuck.build_pod_lifetime,
+    FailedPods: stuck.build_failed_pods,
     # Placement that could be better.
 }
 
@@ -37,4 +44,19 @@ def rules_for(policy: Policy, built_in: Iterable[Rule] = RULES) -> tuple[Rule, .
         # By name, because the order of keys is not part of the policy's hash.
         names = sorted(name for name, settings in listed.items() if type(settings) is kind)
         rules += [replace(build(listed[name]), name=name, settings=listed[name]) for name in names]
-    return tuple(rule for rule in rules if rule.settings is None or rule.settings.enabled)
+    enabled = (rule for rule in rules if rule.settings is None or rule.settings.enabled)
+    return tuple(rule for rule in enabled if policy.signals.source != "none" or not rule.needs_signals)
+
+
+def typical_candidate(pod: Pod, context: EvictionContext) -> Candidate:
+    """Return a candidate for a pod that no rule has proposed, to find out which rails would protect it.
+
+    It is a move for load. If the policy needs no extender, it is a move by the first rule whose scope covers the pod.
+    """
+    workload, policy = context.cluster.workload_of.get(pod.uid), context.policy
+    candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
+    rules = () if policy.needs_extender else rules_for(policy)
+    given = RuleInput(context.cluster, policy, None, context)
+    covering = (rule for rule in rules if replace(given, settings=rule.settings).covers(pod))
+    rule = next(covering, rules[0] if rules else None)
+    return candidate if rule is None else replace(candidate, rule=rule.name, needs_extender=False)

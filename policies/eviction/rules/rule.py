@@ -13,7 +13,7 @@ from policies.model.rules.base import RuleSettings
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Gain, Proposal
-from policies.values.pods import Pod
+from policies.values.pods import PREFER_NO_EVICTION, Pod
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,21 +53,26 @@ class RuleInput:
         )
 
     def covers(self, pod: Pod) -> bool:
-        """Return whether a pod is within the running rule's scope.
+        """Return whether a pod is within the running rule's scope."""
+        return self.why_not_covered(pod) is None
+
+    def why_not_covered(self, pod: Pod) -> str | None:
+        """Return why a pod is outside the running rule's scope, or None if it is within it.
 
         A rule that serves every scheduler also skips the pods outside the policy's scope, such as those of DaemonSets.
         For other rules, the rails report such pods.
         """
         settings, context = self.settings, self.context
         if settings is None:
-            return True
+            return None
         if not settings.needs_steering:
             scope = context.view.memo(
                 (PodScope, id(self.policy.scope)), lambda: PodScope.of(self.policy.scope, context.own_namespace)
             )
-            if scope.exemption(pod, any_scheduler=True) is not None:
-                return False
-        return CompiledRuleScope.of(settings.scope, context.view).excluded_by(pod) is None
+            if (why := scope.explained(pod, any_scheduler=True)) is not None:
+                return why
+        excluded = CompiledRuleScope.of(settings.scope, context.view).excluded_by(pod)
+        return None if excluded is None else f"out of the rule's scope (scope.{excluded})"
 
     def candidate(self, pod: Pod, reason: str, *, gain: Gain | None = None, **evidence: float) -> Candidate:
         """Return a candidate for a bound pod. `gain` takes the place of the rule's own for this pod."""
@@ -85,7 +90,9 @@ class Rule:
     `needs_signals` is skipped if there is no signal history. `gain` tests whether a destination is an improvement. If
     it is None, measured headroom decides, and both the source and the destination must be fully measured.
 
-    `rules_for` sets `name` and `settings` from the policy.
+    `otherwise` tells `bayplan explain` what is true of a pod that the rule does not propose. If the rule `is_local`, it
+    looks only at the pod, so that command need not read the whole cluster. `rules_for` sets `name` and `settings` from
+    the policy.
     """
 
     name: str = ""
@@ -93,6 +100,8 @@ class Rule:
     needs_signals: bool = True
     gain: Gain | None = None
     action: Action = Action.MOVE
+    otherwise: str = "it finds no reason to evict the pod"
+    is_local: bool = False
     settings: RuleSettings | None = None
 
     def proposals(self, given: RuleInput) -> tuple[Proposal, ...]:
@@ -106,6 +115,11 @@ class Rule:
     def _marked(self, given: RuleInput) -> Iterator[Proposal]:
         for proposal in self.propose(given):
             candidates = tuple(self.mark(one) for one in proposal.candidates if given.covers(one.pod))
+            if (
+                given.policy.eviction.descheduler_annotations.no_eviction_policy == "Preferred"
+                and proposal.overload is None
+            ):
+                candidates = tuple(sorted(candidates, key=_asks_to_go_last))
             if candidates or not proposal.candidates:
                 yield replace(proposal, rule=self.name, candidates=candidates)
 
@@ -119,3 +133,7 @@ class Rule:
             # A pod that has ended cannot be restarted.
             action=Action.CLEAN_UP if self.action is Action.RESTART and candidate.pod.ended else self.action,
         )
+
+
+def _asks_to_go_last(candidate: Candidate) -> bool:
+    return candidate.pod.annotations.get(PREFER_NO_EVICTION, "false") != "false"

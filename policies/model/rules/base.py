@@ -3,12 +3,21 @@
 from collections.abc import Iterator
 from typing import Annotated, ClassVar
 
-from pydantic import Field, Strict
+from pydantic import BeforeValidator, Field
 
 from policies.model.eviction import Limit, duplicate_limits
-from policies.model.fields import Count, Flag, KindName, Namespace, Remark, Seconds, Section
+from policies.model.fields import Count, Flag, KindName, Namespace, Remark, Seconds, Section, shown
 from policies.model.rules.windows import TimeWindow
 from policies.model.scope import Selector
+
+
+def _priority(value: object) -> object:
+    if isinstance(value, bool) or not isinstance(value, int | str):
+        raise ValueError(f"expected a whole number or the name of a PriorityClass, got {shown(value)}")  # noqa: TRY004
+    return int(value) if isinstance(value, str) and value.removeprefix("-").isdecimal() else value
+
+
+Priority = Annotated[int | str, BeforeValidator(_priority)]
 
 
 class RuleNamespaces(Section):
@@ -33,15 +42,13 @@ class RuleScope(Section):
     pod_selector: Selector = Field(default_factory=Selector, description="Its labels.")
     node_selector: Selector = Field(default_factory=Selector, description="Its node's labels.")
     owner_kinds: OwnerKinds = Field(default_factory=OwnerKinds, description="Its owners.")
-    priority_below: Annotated[int, Strict()] | None = Field(
-        default=None, description="Only lower priorities. Default: all."
+    priority_below: Priority | None = Field(
+        default=None,
+        description="Only lower priorities. A PriorityClass's name matches no pod while no pod has it. Default: all.",
     )
     min_replicas: Count = Field(default=0, description="Only workloads with this many pods, Ready or not. Default 0.")
     min_pod_age: Seconds = Field(default=0.0, description="Only pods that started this long ago. Default 0s.")
     only_with_pdb: Flag = Field(default=False, description="Only pods with a PodDisruptionBudget. Default false.")
-    exclude_storage_classes: tuple[str, ...] = Field(
-        default=(), description="No pods with claims of these classes; `*` means any. Default none."
-    )
 
 
 class RuleSettings(Section):

@@ -9,3 +9,19 @@
 - name: a pod of a Deployment
 - name: a bare pod
   pod: {owner: null}
+- name: a Job's pod that has failed
+  pod: {owner: {kind: Job, name: report-1}, phase: Failed}
+  candidate: {action: clean-up, rule: failedPods}
+  rules: {failedPods: {}}
+  refused: has run a Job and would lose its logs
+  scope: workload
+- name: a rule that names Jobs removes it
+  pod: {owner: {kind: Job, name: report-1}, phase: Failed}
+  candidate: {action: clean-up, rule: failedPods}
+  rules: {failedPods: {scope: {ownerKinds: {include: [Job]}}}}
+- name: but no rule restarts one that runs
+  pod: {owner: {kind: Job, name: report-1}}
+  candidate: {action: restart, rule: tooManyRestarts}
+  rules: {tooManyRestarts: {scope: {ownerKinds: {include: [Job]}}}}
+  refused: runs a Job
+  scope: workload

@@ -77,7 +77,7 @@ def test_a_failed_replacement_is_lifted_by_a_new_pod_and_not_by_time():
 
 def test_the_effect_on_a_rail_that_it_has_never_heard_of_is_found(monkeypatch):
     night = Rail("night", lambda _, context: Refusal("night", "") if context.now < NOW + 77 else None, "")
-    monkeypatch.setattr(what_if, "RAILS", (*RAILS, night))
+    monkeypatch.setattr(what_if, "rails_for", lambda _: (*RAILS, night))
     assert leaves(make_case()) == {"77s pass": ()}
 
 

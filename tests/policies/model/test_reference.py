@@ -8,7 +8,7 @@ import yaml
 from policies.model.fields import Section
 from policies.model.loading import field_at, fields_by_yaml_key, section_at
 from policies.model.policy import Policy
-from policies.model.reference import default_text, json_schema, render
+from policies.model.reference import default_text, json_schema, render, render_rules
 
 
 def sections(kind: type[Section]) -> Iterator[type[Section]]:
@@ -37,7 +37,7 @@ def section_at_annotation(annotation: object) -> type[Section] | None:
 
 @pytest.mark.parametrize("kind", ALL, ids=lambda kind: kind.__name__)
 def test_every_setting_stands_on_the_page(kind: type[Section]) -> None:
-    page = render()
+    page = render() + render_rules()
 
     assert all(f"* **`{key}`** (" in page for key in fields_by_yaml_key(kind))
 

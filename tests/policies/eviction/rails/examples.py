@@ -18,7 +18,7 @@ from policies.model.rules.catalog import Rules
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster, Node, Pdb, Taint, Workload
 from policies.values.controls import Controls, Pause
-from policies.values.evictions import Benefit, Candidate, EvictionRecord, Landing, RecordState, Verdict, Victim
+from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, Landing, RecordState, Verdict, Victim
 from policies.values.pods import Group, Owner, Phase, Pod
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Cause, Detachment, Strategy, Surge, SurgePhase
@@ -43,6 +43,7 @@ KEYS = frozenset(
         "policy",
         "prometheus",
         "rules",
+        "candidate",
         "observing",
         "records",
         "victims",
@@ -92,7 +93,9 @@ class Example:
             victims=tuple(_victim(named[name]) for name in given.get("victims", [])),
             proposed=frozenset(f"uid-{name}" for name in given.get("proposed", [])),
         )
-        return make_candidate(subject, node=subject.node or "n1", surge=given.get("surge", False)), situation
+        more = given.get("candidate", {})
+        more = more | {"action": Action(more.get("action", "move")), "surge": given.get("surge", False)}
+        return make_candidate(subject, node=subject.node or "n1", **more), situation
 
 
 def read_examples() -> list[Example]:

@@ -1,0 +1,53 @@
+"""What a pod's status says about restarts and failures. Nothing is kept for a healthy pod."""
+
+from collections.abc import Container
+from dataclasses import dataclass
+from typing import Final, Literal, TypeAlias
+
+Role: TypeAlias = Literal["main", "init", "ephemeral"]
+STANDARD_CONDITIONS: Final = frozenset(
+    {"PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready", "DisruptionTarget"}
+)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ContainerHealth:
+    """A container that has restarted, is waiting or has terminated.
+
+    `state` is the reason why it is waiting or has terminated, and empty while it runs. `exit_code` is None unless it
+    has terminated.
+    """
+
+    role: Role = "main"
+    restarts: int = 0
+    state: str = ""
+    exit_code: int | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PodCondition:
+    """A condition of a pod. `cause` is its reason, and `since` its last transition in Unix seconds."""
+
+    type: str
+    status: str
+    cause: str = ""
+    since: float | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PodHealth:
+    """The details of a bound pod that is not Ready or has restarted.
+
+    `state` is `status.reason`, such as `Evicted`. `conditions` are kept only while the pod is not Ready.
+    """
+
+    state: str = ""
+    containers: tuple[ContainerHealth, ...] = ()
+    conditions: tuple[PodCondition, ...] = ()
+
+    def of(self, roles: Container[Role]) -> list[ContainerHealth]:
+        """Return the containers that have one of these roles."""
+        return [container for container in self.containers if container.role in roles]
+
+
+HEALTHY: Final = PodHealth()
