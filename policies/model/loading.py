@@ -352,7 +352,10 @@ class _RepairedCopy:
 
 
 class _Dumper(yaml.SafeDumper):
-    """Quotes every string that the policy loader would read as another type."""
+    """Quotes every string that the policy loader would read as another type, and writes no aliases."""
+
+    def ignore_aliases(self, data: object) -> bool:  # noqa: ARG002  # PyYAML's signature
+        return True
 
 
 use_core_schema(_Dumper)
@@ -366,6 +369,11 @@ def policy_to_dict(policy: Policy) -> dict[str, Any]:
 def dump(policy: Policy) -> str:
     """Return the whole policy, defaults included, as YAML that loads back to the same policy."""
     return yaml.dump(policy_to_dict(policy), Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=110)
+
+
+def yaml_text(settings: Mapping[str, Any]) -> str:
+    """Return settings as compact YAML: a list or mapping of plain values takes one line."""
+    return yaml.dump(settings, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=110, default_flow_style=None)
 
 
 def content_hash(policy: Policy) -> str:
