@@ -42,5 +42,5 @@ def test_one_run_moves_a_pod_off_a_tainted_node_and_removes_a_failed_pod(scene: 
 
     assert (cycle.code, sorted(scene.evicted())) == (0, sorted(names)), cycle.log
     assert [line["rule"] for line in cycle.printed["decisions"]] == ["nodeTaints", "failedPods"]
-    assert report["status"]["state"] == "Acting"
+    assert report["status"]["state"] == "acting"
     wait_until(web_has_left, "the replacement to be Ready on another node")
