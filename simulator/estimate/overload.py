@@ -16,6 +16,7 @@ from simulator.estimate.history import Indices
 from simulator.estimate.rails import ModelRails
 
 _PARTNER_NODES: Final = 5  # the nodes with the least expected overload, whose pods are tried in swaps
+_SWAPPED_PODS: Final = 8  # of a hot node, those whose leaving relieves it most
 
 
 class OverloadStrategy(ExtenderStrategy):
@@ -28,18 +29,18 @@ class OverloadStrategy(ExtenderStrategy):
         self._expected: tuple[Floats, Floats] | None = None  # of pods and of nodes, computed when first needed
 
     def act(self, cluster: ModelCluster) -> None:
-        """Give each hot node one move or swap if any pays, the node with the most expected overload first."""
+        """Give each hot node one move or swap if any pays, the busiest node first."""
         rails = self._rails = self._rails or ModelRails(cluster, self.policy.eviction)
         self._expected = None
         hot = np.flatnonzero(self.sources(cluster))
-        if not len(hot) or overload.is_cluster_overloaded(nodes := self._nodes(cluster)):
+        if not len(hot) or overload.is_cluster_overloaded(self._nodes(cluster)):
             return
-        for source in hot[np.argsort(-nodes.overload[hot], kind="stable")].tolist():
+        for source in hot[np.argsort(-cluster.load[hot], kind="stable")].tolist():
             recent = len(rails.moves_within(overload.PRICE_WINDOW))
             price = overload.move_price(self.model, recent_moves=recent, pods=len(cluster.node))
             pods = self._worth_moving(cluster, source, price=price)
             if not self._move(cluster, source, rails.evictable(pods), price=price) and self._swaps:
-                self._swap(cluster, source, rails.evictable(pods, together=2), rails=rails, price=price)
+                self._swap(cluster, source, rails.evictable(pods, together=2)[:_SWAPPED_PODS], rails=rails, price=price)
 
     def sources(self, cluster: ModelCluster) -> Flags:
         """Return the nodes that may give pods: those that are hot now."""
@@ -80,15 +81,18 @@ class OverloadStrategy(ExtenderStrategy):
         return NodeLoads(use=self._use(cluster)[1], capacity=cluster.cores, pods=pods, model=self.model)
 
     def _worth_moving(self, cluster: ModelCluster, source: int, *, price: float) -> Indices:
-        """Return the pods whose leaving alone would relieve their node by more than the price."""
+        """Return the pods whose leaving alone would relieve their node by more than the price, the best first."""
         pods = cluster.pods_on(source)
-        return pods[overload.relief(self._nodes(cluster), source, self._use(cluster)[0][pods]) > price]
+        relief = overload.relief(self._nodes(cluster), source, self._use(cluster)[0][pods])
+        return pods[np.argsort(-relief, kind="stable")[: np.count_nonzero(relief > price)]]
 
     def _move(self, cluster: ModelCluster, source: int, pods: Indices, *, price: float) -> bool:
         if not len(pods):
             return False
         gains = overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
-        choice = overload.best_choice(gains, prices=price, allowed=cluster.fits(pods) & cluster.apart(pods))
+        replicas = cluster.siblings[cluster.history.workload[pods]]
+        crowded = replicas >= replicas[:, [source]]
+        choice = overload.best_choice(gains, prices=price * (1 + crowded), allowed=cluster.fits(pods))
         if choice is not None:
             cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
         return choice is not None
@@ -97,7 +101,8 @@ class OverloadStrategy(ExtenderStrategy):
         if not len(pods):
             return
         nodes, use = self._nodes(cluster), self._use(cluster)[0]
-        coolest = np.argsort(nodes.overload, kind="stable")[:_PARTNER_NODES]
+        cool = np.flatnonzero(nodes.load[:, 0] < self.model.limit)
+        coolest = cool[np.argsort(nodes.overload[cool], kind="stable")[:_PARTNER_NODES]]
         partners = rails.evictable(np.flatnonzero(np.isin(cluster.node, coolest)), together=2)
         there = cluster.node[partners]
         gains = overload.swap_gains(nodes, source, use[pods], partner_use=use[partners], partner_nodes=there)
