@@ -364,6 +364,10 @@ def _search(
         useful.close(~(gains > 0), gain.otherwise)
     for closure in _unfit(candidate, forecast):
         useful.close(closure.rows, closure.reason)
+    for closure in gain.rejects(candidate, forecast) if isinstance(gain, ForecastGain) and useful.open.any() else ():
+        useful.close(closure.rows, closure.reason)
+        if not useful.open.any():
+            break
     measured, headroom = useful.open & forecast.whole, np.full(len(rows.nodes), np.nan)
     if measured.any():
         headroom = _reject_unhelpful(candidate, forecast, useful)

@@ -1,9 +1,10 @@
 """A rule's test of destinations that sees the cluster as it will be after the moves already chosen."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.signals import Floats
@@ -22,6 +23,7 @@ class ForecastGain:
     `by_node` is given the mask of the nodes that can take the replacement, and returns a number for each row of
     `forecast.occupancy.rows`. Nodes with a number above 0 are destinations, the highest first. `otherwise` is the
     reason reported for the other nodes. By default, every node that can take the replacement is a destination.
+    `rejects` rules out more nodes, each with its own reason.
 
     `is_needed` returns False if the moves already chosen or in flight solve the problem. `check_landing` may refuse a
     move, with or without a destination, because of the other nodes that kube-scheduler could choose.
@@ -29,6 +31,7 @@ class ForecastGain:
 
     otherwise: str = "no better"
     by_node: "Callable[[Candidate, ClusterForecast, Mask], Floats | Mask]" = lambda _candidate, _forecast, fits: fits
+    rejects: "Callable[[Candidate, ClusterForecast], Iterable[RejectedNodes]]" = lambda _candidate, _forecast: ()
     is_needed: "Callable[[Candidate, ClusterForecast], bool]" = lambda _candidate, _forecast: True
     check_landing: "Callable[[Victim, ClusterForecast], Refusal | None]" = lambda _victim, _forecast: None
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails import cluster as cluster_rails
 from policies.eviction.rails import failed_starts, history, limits, resting, window
 from policies.eviction.rails import surge as surge_rails
@@ -309,6 +310,8 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
     node = state.context.cluster.nodes.get(name)
     if why := ("gone" if node is None else why_unusable(node)):
         return Cause.BAD_NODE, f"the replacement landed on {name}, which is {why}"
+    if landed_badly(record, name):
+        return Cause.BAD_NODE, f"the replacement landed on {name}, where it gains nothing"
     # Only on arrival: later, the replacement's own start-up may be what troubles the node.
     if name != record.verification.node and name in state.troubled and name not in record.alternatives:
         return Cause.BAD_NODE, f"the replacement landed on {name}, which is overloaded"

@@ -16,6 +16,7 @@ import numpy as np
 from policies.feasibility.node_filters import node_affinity_mask, tolerated
 from policies.feasibility.occupancy import Counts, Mask, Occupancy, term_matches_pod
 from policies.feasibility.pod_filters import eligible_nodes
+from policies.feasibility.violations.base import remains
 from policies.values.cluster import Node, Taint
 from policies.values.pods import Constraints, Pod, PodTerm, Preferences, SpreadConstraint
 from policies.values.resources import Label, LabelSelector, NodeSelectorTerm
@@ -31,11 +32,6 @@ PodFilter: TypeAlias = Callable[[Pod], bool]
 def preferences_of(pod: Pod) -> Preferences:
     """Return a pod's soft constraints, which may be empty."""
     return pod.constraints.preferences or NO_PREFERENCES
-
-
-def is_settled(pod: Pod, occupancy: Occupancy) -> bool:
-    """Return whether a pod will still be on its node once the moves that are chosen or under way have ended."""
-    return pod.detached is None and occupancy.stays(pod)
 
 
 def avoids(constraints: Constraints, taint: Taint) -> bool:
@@ -128,7 +124,7 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
         if not term_matches_pod(term, pod, occupancy.cluster, unknown=False):
             continue
         eligible = spread_nodes(carrier, constraint, occupancy, together=preferences_of(carrier).spread)
-        others = (one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and is_settled(one, occupancy))
+        others = (one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and remains(one, occupancy))
         counts = count_by_domain(others, term.topology_key, occupancy, on=eligible)
         _, first = np.unique(occupancy.rows.codes(term.topology_key)[eligible], return_index=True)
         sizes = np.sort(counts[eligible][first])
@@ -143,14 +139,14 @@ def duplicate_excess(pod: Pod, occupancy: Occupancy) -> Counts:
     controller = _controller(pod)
     planned = (one for one in occupancy.planned_pods() if _controller(one) == controller)
     siblings = (*pods_by_controller(occupancy).get(controller, ()), *planned)
-    rows = [occupancy.row_of(one) for one in siblings if one.uid != pod.uid and is_settled(one, occupancy)]
+    rows = [occupancy.row_of(one) for one in siblings if one.uid != pod.uid and remains(one, occupancy)]
     counts = np.bincount(np.array(rows, np.intp), minlength=len(occupancy.rows.nodes))
     return np.maximum(counts + 1 - even_share(pod, len(rows) + 1, occupancy), 0)
 
 
 def even_share(pod: Pod, replicas: int, occupancy: Occupancy) -> int:
     """Return the most replicas on one node if they were spread evenly over the nodes that allow the pod."""
-    return math.ceil(replicas / max(1, np.count_nonzero(allowed_nodes(pod, occupancy))))
+    return math.ceil(replicas / max(1, int(np.count_nonzero(allowed_nodes(pod, occupancy)))))
 
 
 def pods_by_controller(occupancy: Occupancy) -> Mapping[object, Sequence[Pod]]:
@@ -202,7 +198,7 @@ class Aim:
 
 
 def _pod_affinity_cost(pod: Pod, occupancy: Occupancy) -> Counts:
-    return -pod_affinity_weights(pod, occupancy, counts=lambda other: is_settled(other, occupancy))
+    return -pod_affinity_weights(pod, occupancy, counts=lambda other: remains(other, occupancy))
 
 
 TAINTS: Final = Aim("PreferNoSchedule taints", avoided_taints)

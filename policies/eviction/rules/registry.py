@@ -5,11 +5,20 @@ from dataclasses import replace
 from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rules import buoyancy, expected_overload, soft_slo, stuck, violations
+from policies.eviction.rules import (
+    buoyancy,
+    expected_overload,
+    low_utilization,
+    soft_placement,
+    soft_slo,
+    stuck,
+    violations,
+)
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.soft import LowNodeUtilizationRule
 from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
@@ -33,6 +42,8 @@ BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
     PodLifetime: stuck.build_pod_lifetime,
     FailedPods: stuck.build_failed_pods,
     # Placement that could be better.
+    **dict.fromkeys(soft_placement.TYPES, soft_placement.build),
+    LowNodeUtilizationRule: low_utilization.build,
 }
 
 

@@ -1,0 +1,66 @@
+"""What earlier moves mean for an optional move: one that evens out requests, or meets a soft constraint better.
+
+They count for as long as the ledger keeps their records, which is twice `eviction.coolDown.max` or longer.
+"""
+
+from collections.abc import Collection, Iterator
+from typing import Final
+
+from policies.eviction.choosing import MAX_ALTERNATIVES
+from policies.eviction.context import EvictionContext
+from policies.model.rules.catalog import RULE_TYPES
+from policies.values.evictions import Candidate, EvictionRecord
+from policies.values.plans import KEEP_ROOM, RELIEF
+
+OPTIONAL: Final = "optional"  # the key in `evidence` that marks such a move
+
+
+def landed_badly(record: EvictionRecord, node: str | None) -> bool:
+    """Return whether the replacement of an optional move is on a node where it gains nothing.
+
+    A record lists only the best destinations. If its list is full, any node but the source may be a good one.
+    """
+    if OPTIONAL not in record.evidence or node is None or node in record.alternatives:
+        return False
+    return node == record.node or len(record.alternatives) < MAX_ALTERNATIVES
+
+
+def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Collection[str]]]:
+    """Yield each reason in the ledger not to send a pod to some nodes, with the names of those nodes."""
+    view = context.view
+    relieved = view.memo(OPTIONAL, lambda: {one.node for one in view.records if _made_room(one, context)})
+    yield "relieved by an earlier move", relieved
+    earlier = [*_moves_that_led_to(candidate, context)]
+    if any(_made_room(record, context) for record in earlier):
+        yield "that would undo the move that brought the pod here", context.cluster.nodes
+    yield "that the pod was moved off before", {record.node for record in earlier if OPTIONAL in record.evidence}
+    for record in view.workload_records(context.ref(candidate)):
+        if landed_badly(record, record.verification.node) and _has_same_controller(candidate, record):
+            yield f"that the replacement of {record.pod} did not reach", _considered(record, context)
+
+
+def _made_room(record: EvictionRecord, context: EvictionContext) -> bool:
+    """Return whether a move took a pod off its node because of measured load, or to keep room there."""
+    settings = context.policy.rules.get(record.rule) or RULE_TYPES.get(record.rule)
+    return context.counts(record) and (record.rule in {RELIEF, KEEP_ROOM} or bool(settings and settings.needs_steering))
+
+
+def _moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    seen, uid = set[str](), candidate.pod.uid
+    while (record := context.view.origin_of(uid)) is not None and record.name not in seen:
+        if record.counts:
+            yield record
+        seen.add(record.name)
+        uid = record.pod_uid
+
+
+def _has_same_controller(candidate: Candidate, record: EvictionRecord) -> bool:
+    owner = candidate.pod.owner
+    return owner is None or record.controller is None or owner.name == record.controller.name
+
+
+def _considered(record: EvictionRecord, context: EvictionContext) -> Collection[str]:
+    """Return the nodes that were destinations for a move. If its list is full, any node that existed may have been."""
+    if len(record.alternatives) < MAX_ALTERNATIVES:
+        return record.alternatives
+    return [node.name for node in context.cluster.nodes.values() if node.created_at <= record.at]

@@ -1,0 +1,188 @@
+"""Decides where an optional move may go: one that evens out requests, or meets a soft constraint better.
+
+The aims of these moves are ranked. A move must improve its own aim, and may not worsen a higher one or break a hard
+constraint, so the moves come to an end. The ledger keeps them from reversing a move that was made for measured load.
+"""
+
+import math
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import partial
+from typing import Final, TypeAlias
+
+import numpy as np
+
+from policies.enrolment import next_scheduler
+from policies.eviction.destinations import ClusterForecast, search_destinations
+from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
+from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
+from policies.eviction.rules.analysis import is_evictable_kind
+from policies.eviction.rules.rule import RuleInput
+from policies.eviction.surge import detached_labels
+from policies.feasibility import preferences
+from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Counts, Mask
+from policies.feasibility.preferences import DECLARED_AIMS, DUPLICATES, Aim
+from policies.feasibility.scheduler_scores import PodToPlace, score_nodes, scored_share
+from policies.feasibility.violations.affinity import nodes_that_break_affinity
+from policies.feasibility.violations.base import is_movable
+from policies.feasibility.violations.landing import possible_nodes
+from policies.feasibility.violations.spread import nodes_that_break_spread
+from policies.model.rules.soft import DuplicatesRule
+from policies.scope import workload_of
+from policies.scoring.assumed_load import full_capacity
+from policies.scoring.resource_scores import Anchors
+from policies.values.enrolment import SECOND_SCHEDULER
+from policies.values.evictions import Candidate, Gain, Refusal, Victim
+from policies.values.pods import DEFAULT_SCHEDULER, Pod
+from policies.values.signals import Floats
+
+_CERTAIN_ENOUGH: Final = 0.95  # the chance of a good landing that an eviction needs, since it cannot be given back
+
+NodeTest: TypeAlias = Callable[[Candidate, ClusterForecast], Iterator[RejectedNodes]]
+
+
+def may_propose(pod: Pod, given: RuleInput) -> bool:
+    """Return whether a rule may propose an optional move of a pod.
+
+    Its scheduler must be known to be kube-scheduler, since the scores of any other cannot be predicted.
+    """
+    if not is_evictable_kind(pod) or not is_movable(pod, given.occupancy):
+        return False
+    policy, scheduler = given.policy, next_scheduler(pod, given.cluster)
+    known = scheduler in (DEFAULT_SCHEDULER, SECOND_SCHEDULER, *policy.scope.scheduler_names)
+    return (known or any(one.scheduler_name == scheduler for one in policy.scheduler.profiles)) and given.covers(pod)
+
+
+def optional_candidate(pod: Pod, reason: str, given: RuleInput, *, gain: Gain | None = None) -> Candidate:
+    """Return the candidate for an optional move."""
+    return given.candidate(pod, reason, gain=gain, **{OPTIONAL: 1.0})
+
+
+def gain_in(aim: Aim) -> ForecastGain:
+    """Return the gain of a rule that improves one aim. kube-scheduler must also score the new node above the old."""
+
+    def useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+        yield RejectedNodes(f"no better for {aim.name}", _cost_change(aim, candidate, forecast) >= 0)
+        for higher in DECLARED_AIMS if aim is DUPLICATES else DECLARED_AIMS[: DECLARED_AIMS.index(aim)]:
+            yield _worse_for(higher, candidate, forecast)
+        yield RejectedNodes("no better in kube-scheduler's scores", ~_scored_above_source(candidate, forecast))
+        yield from _harmful(candidate, forecast)
+
+    return ForecastGain(by_node=_rank, rejects=useless, check_landing=_check_landing)
+
+
+def gain_in_evenness(useless: NodeTest, is_needed: Callable[[Candidate, ClusterForecast], bool]) -> ForecastGain:
+    """Return the gain of a rule that evens out requests, which worsens no soft constraint."""
+
+    def useless_or_worse(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+        yield from useless(candidate, forecast)
+        rules = forecast.context.policy.rules.values()
+        counts_duplicates = any(isinstance(one, DuplicatesRule) and one.enabled for one in rules)
+        for aim in (*DECLARED_AIMS, DUPLICATES) if counts_duplicates else DECLARED_AIMS:
+            yield _worse_for(aim, candidate, forecast)
+        yield from _harmful(candidate, forecast)
+
+    return ForecastGain(by_node=_rank, rejects=useless_or_worse, is_needed=is_needed, check_landing=_check_landing)
+
+
+def _cost_change(aim: Aim, candidate: Candidate, forecast: ClusterForecast) -> Counts:
+    cost = aim.cost(forecast.replacements.of(candidate.pod), forecast.occupancy.without(forecast.departing))
+    return np.asarray(cost - cost[forecast.occupancy.row_of(candidate.pod)])
+
+
+def _worse_for(aim: Aim, candidate: Candidate, forecast: ClusterForecast) -> RejectedNodes:
+    return RejectedNodes(f"worse for {aim.name}", _cost_change(aim, candidate, forecast) > 0)
+
+
+def _harmful(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    pod, occupancy = candidate.pod, forecast.occupancy
+    replacement = forecast.replacements.of(pod)
+    yield RejectedNodes("without room unless a pod is preempted", ~preferences.with_room(replacement, occupancy))
+    if forecast.context.policy.signals.resources:
+        yield RejectedNodes("not fully measured", ~forecast.whole)
+        yield RejectedNodes("that the pod's load would congest", _congested_by(pod, forecast))
+    yield from nodes_that_break_affinity(pod, replacement, occupancy)
+    yield from nodes_that_break_spread(pod, replacement, occupancy)
+    for reason, names in ruled_out_by_history(candidate, forecast.context):
+        yield RejectedNodes(reason, occupancy.rows.named(names))
+
+
+def _congested_by(pod: Pod, forecast: ClusterForecast) -> Mask:
+    """Return the nodes that would have less headroom than `filterBelow` with this pod and the others on their way."""
+    context, rows = forecast.context, forecast.occupancy.rows
+    congested = rows.named(())
+    for name in forecast.additive & forecast.scores.keys():
+        use = np.full(len(rows.nodes), context.expected.present(pod, workload_of(pod), name))
+        for other in forecast.occupancy.planned_pods():
+            use[forecast.occupancy.row_of(other)] += context.expected.present(other, workload_of(other), name)
+        full = context.view.memo((full_capacity, name), partial(_full_capacities, name, forecast))
+        added = np.divide(use, full, out=np.zeros(len(use)), where=full > 0)
+        congested |= forecast.scores[name] + added > 1 - context.policy.buoyancy.filter_below
+    return congested
+
+
+def _full_capacities(resource: str, forecast: ClusterForecast) -> Floats:
+    signal = forecast.context.policy.signals.resources[resource]
+    anchors = Anchors(signal.zero, signal.full)
+    return np.array([full_capacity(node, resource, anchors) for node in forecast.occupancy.rows.nodes])
+
+
+def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
+    """Refuse a move unless the extender will steer it, or kube-scheduler would choose a useful node by itself."""
+    candidate, context, rows = victim.candidate, forecast.context, forecast.occupancy.rows
+    if victim.destination is None:  # `eviction.destination: off` does not apply
+        return search_destinations(candidate, forecast).refusal()
+    if context.policy.steering.reserve_destination and context.is_steered(candidate.pod):
+        return None
+    useful = rows.named(one.node for one in search_destinations(candidate, forecast).ranked)
+    scores = _landing_scores(candidate, forecast)
+    others = np.where(useful, -1, scores)
+    winners = int(np.count_nonzero(useful & (scores > others.max())))
+    chance = 1 - math.pow(1 - scored_share(len(scores), int(np.count_nonzero(scores >= 0))), winners)
+    if not winners:
+        why = f"kube-scheduler would not prefer {victim.destination} to {rows.nodes[int(others.argmax())].name}"
+    elif not candidate.surge and chance < _CERTAIN_ENOUGH:
+        why = f"kube-scheduler scores only a sample of the nodes, and may miss {victim.destination}"
+    else:
+        return None
+    return Refusal(
+        UNSAFE_LANDING, f"{why}; only the extender can steer the replacement, with steering.reserveDestination"
+    )
+
+
+def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Floats:
+    """Rank the destinations as kube-scheduler would, so that the forecast expects the pod on the right one."""
+    return (_landing_scores(candidate, forecast) + 2).astype(np.float64)  # above 0 for every node
+
+
+def _landing_scores(candidate: Candidate, forecast: ClusterForecast) -> Counts:
+    """Return the scores that kube-scheduler will give when the replacement is created."""
+    pod, occupancy = candidate.pod, forecast.occupancy
+    placing = _placing(pod, forecast)
+    if candidate.surge:
+        placing = replace(placing, original=replace(pod, labels=detached_labels(pod)))
+    elif pod.grace_seconds and pod.owner is not None and pod.owner.kind == "ReplicaSet":
+        placing = replace(placing, original=replace(pod, terminating=True))
+    possible = possible_nodes(pod, placing.pod, occupancy, surge=candidate.surge)
+    if forecast.context.is_steered(pod) and forecast.context.policy.steering.avoid_source:
+        possible[occupancy.row_of(pod)] = False
+    return score_nodes(placing, occupancy, possible)
+
+
+def _scored_above_source(candidate: Candidate, forecast: ClusterForecast) -> Mask:
+    """Return the nodes that kube-scheduler would score above the pod's own, if the pod were scheduled anew."""
+    placing, occupancy = _placing(candidate.pod, forecast), forecast.occupancy
+    possible, source = (
+        possible_nodes(candidate.pod, placing.pod, occupancy, surge=False),
+        occupancy.row_of(candidate.pod),
+    )
+    possible[source] = True
+    scores = score_nodes(placing, occupancy, possible)
+    return np.asarray(scores > scores[source])
+
+
+def _placing(pod: Pod, forecast: ClusterForecast) -> PodToPlace:
+    replacement = forecast.replacements.of(pod)
+    spread, built_in = forecast.replacements.default_spread(pod, replacement.scheduler_name)
+    return PodToPlace(pod=replacement, default_spread=spread, built_in=built_in)
