@@ -210,15 +210,10 @@ def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[C
 
 
 def _expected_use(seen: SignalAnalysis, history: SignalHistory, turns: Sequence[PodTransition]) -> ExpectedUse:
-    """Return the expected use of the workloads whose load is not simply measured.
-
-    Without a history these are the workloads of newly bound pods, so other namespaces are skipped.
-    """
-    pods = [*seen.bound_pods]
-    if all(readings.history is None for readings in history.resources.values()):
-        namespaces = {turn.pod.namespace for turn in turns}
-        pods = [pod for pod in pods if pod.namespace in namespaces] if turns else []
-    return estimate_use_of(pods, history, signals=seen.policy.signals) if pods else ExpectedUse()
+    """Return the expected use of workloads. Only newly bound pods need ratios, so other namespaces get none."""
+    namespaces = {turn.pod.namespace for turn in turns}
+    neighbours = [pod for pod in seen.bound_pods if pod.namespace in namespaces] if turns else []
+    return estimate_use_of(seen.bound_pods.by_node, history, signals=seen.policy.signals, ratios_for=neighbours)
 
 
 def _standings(

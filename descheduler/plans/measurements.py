@@ -49,14 +49,14 @@ def collect_measurements(
     """Collect the node scores of a cycle and the pod and workload usage of each additive resource."""
     if state.analysis is None:
         return NOTHING_MEASURED
-    expected = estimate_use_of(
-        [*state.analysis.bound_pods], state.history_with(workloads), signals=state.policy.signals
-    )
+    bound, history = state.analysis.bound_pods, state.history_with(workloads)
+    expected = estimate_use_of(bound.by_node, history, signals=state.policy.signals, ratios_for=[*bound])
     return LoadMeasurements(
         standings=state.standings,
         use={name: _use(state.analysis, name, grid) for name, grid in pods.items()},
         ratios=expected.ratios,
         replicas=expected.replicas,
+        residents=expected.residents,
         idle=idle_workloads(workloads.get(CPU)),
     )
 

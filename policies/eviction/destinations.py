@@ -9,11 +9,11 @@ An `OverloadGain` is the exception: it comes on top of all tests for load.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import compress
-from typing import Final
+from typing import Any, Final, TypeVar, cast
 
 import numpy as np
 
@@ -32,7 +32,6 @@ from policies.scope import steered_nodes, workload_of
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
 from policies.scoring.node_scores import Standings
-from policies.scoring.overload import NodeLoads
 from policies.scoring.resource_scores import Anchors, amount, below, capacity
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Action, Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
@@ -44,6 +43,8 @@ NO_DESTINATION: Final = "no-destination"
 NO_USEFUL_MOVE: Final = "no-useful-move"
 _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
 
+_Value = TypeVar("_Value")
+
 
 @dataclass(kw_only=True)
 class ClusterForecast:
@@ -53,7 +54,7 @@ class ClusterForecast:
     `unsized` names the nodes that expect a pod of unknown size, and `expecting` the nodes that expect a pod whose load
     is not in their samples yet. `giving` names the nodes that lose a pod in this cycle.
 
-    `shifted` lists the pods that will come to (1) or leave (-1) a node. `node_loads` is a cache for `OverloadGain`.
+    `shifted` lists the pods that will come to (1) or leave (-1) a node.
     """
 
     context: EvictionContext
@@ -64,7 +65,7 @@ class ClusterForecast:
     expecting: set[str] = field(default_factory=set)
     giving: set[str] = field(default_factory=set)
     shifted: list[tuple[Pod, str, int]] = field(default_factory=list)
-    node_loads: dict[OverloadGain, NodeLoads] = field(default_factory=dict)
+    _memos: dict[Hashable, Any] = field(default_factory=dict)
 
     @cached_property
     def replacements(self) -> Replacements:
@@ -156,6 +157,12 @@ class ClusterForecast:
             ratios={name: self._ratios(candidate.node, name) for name in pod},
         )
 
+    def memo(self, key: Hashable, compute: Callable[[], _Value]) -> _Value:
+        """Compute a value once for as long as no further victim is expected."""
+        if key not in self._memos:
+            self._memos[key] = compute()
+        return cast("_Value", self._memos[key])
+
     def expect(self, victim: Victim) -> None:
         """Mark a victim as leaving, shift its load to the destination and reserve its requests there."""
         candidate = victim.candidate
@@ -164,7 +171,7 @@ class ClusterForecast:
         self.__dict__.pop("vacated", None)
         self.occupancy.leave(candidate.pod)
         self.giving.add(candidate.node)
-        self.node_loads.clear()
+        self._memos.clear()
         self.shifted.append((candidate.pod, candidate.node, -1))
         scores = {name: score for name, score in candidate.scores.items() if name in self.additive}
         self._unload(candidate.node, scores)

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Final, TypeAlias
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -13,10 +13,9 @@ from policies.eviction.cost import move_cost
 from policies.model.signals import Signals
 from policies.scope import workload_of
 from policies.scoring import overload
-from policies.scoring.assumed_load import full_capacity
 from policies.scoring.expected_use import expected_use
 from policies.scoring.overload import NodeLoads, RiskModel
-from policies.scoring.resource_scores import Anchors
+from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.formatting import format_share
@@ -30,13 +29,20 @@ GAIN: Final = "overload.gain"  # evidence keys
 PRICE: Final = "overload.price"
 _MOST_COMPARED: Final = 8  # pods of one node that have a destination; later ones relieve it less
 
-_Residents: TypeAlias = tuple[Floats, Floats, NDArray[np.intp]]
+
+class _MeasuredNodes(NamedTuple):
+    """What is known of each node before any move."""
+
+    capacity: Floats
+    pressure: Floats
+    deviation: Floats
+    pods: NDArray[np.intp]
 
 
 def capacities(nodes: Iterable[Node], resource: str, signals: Signals) -> Floats:
     """Return the use at which each node's score is 1. Nodes that declare no capacity are taken to be alike."""
     anchors = Anchors(signals.resources[resource].zero, signals.resources[resource].full)
-    declared = np.array([full_capacity(node, resource, anchors) for node in nodes])
+    declared = np.array([node.allocatable[resource] for node in nodes]) / per_unit(resource) * anchors.span
     return np.where(declared > 0, declared, abs(anchors.span))
 
 
@@ -54,15 +60,7 @@ class OverloadGain:
 
     def nodes(self, forecast: "ClusterForecast") -> NodeLoads:
         """Return the expected use of all nodes once the chosen and in-flight moves are complete."""
-        if self not in forecast.node_loads:
-            policy, nodes = forecast.context.policy, forecast.occupancy.rows.nodes
-            scores = forecast.scores.get(self.resource, np.full(len(nodes), np.nan))
-            pressure = np.array([self.pressure.get(node.name, 0.0) for node in nodes])
-            capacity, deviation, pods = self._residents(forecast)
-            present = overload.present_load(scores, pressure, policy.buoyancy) * capacity
-            use = expected_use(present, deviation)
-            forecast.node_loads[self] = NodeLoads(use=use, capacity=capacity, pods=pods, model=self.model)
-        return forecast.node_loads[self]
+        return forecast.memo(self, lambda: self._nodes(forecast))
 
     def use(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         """Return the expected use of a pod: its own measurement, and the deviations of its workload."""
@@ -84,12 +82,11 @@ class OverloadGain:
         A node that has as many of the workload's pods as the source costs one more move's price, because the
         reservation of a destination overrides kube-scheduler's spreading.
         """
-        rows = forecast.occupancy.rows.row
         replicas = Counter(pod.node or "" for pod in forecast.context.siblings(candidate))
         crowded = forecast.occupancy.rows.named(
             node for node, count in replicas.items() if count > replicas[candidate.node]
         )
-        gains = overload.move_gains(self.nodes(forecast), rows[candidate.node], self.use(candidate, forecast)[None])[0]
+        gains = self._gains(candidate, forecast)
         return np.asarray(gains - self.price(candidate, forecast) - crowded * self._unit_price(candidate, forecast))
 
     def check_worth(self, candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
@@ -109,8 +106,7 @@ class OverloadGain:
         candidate, rows = victim.candidate, forecast.occupancy.rows.row
         if victim.destination is None:
             return victim
-        gains = overload.move_gains(self.nodes(forecast), rows[candidate.node], self.use(candidate, forecast)[None])
-        gain, price = float(gains[0, rows[victim.destination]]), self.price(candidate, forecast)
+        gain, price = float(self._gains(candidate, forecast)[rows[victim.destination]]), self.price(candidate, forecast)
         here = " to ".join(self._time_over(candidate, forecast, candidate.node, sign=-1))
         there = " to ".join(self._time_over(candidate, forecast, victim.destination, sign=1))
         known = forecast.context.expected.has_history(workload_of(candidate.pod), self.resource)
@@ -140,26 +136,36 @@ class OverloadGain:
         before, after = overload.time_over_limit(np.stack([nodes.load[row], nodes.load[row] + change]), self.model)
         return f"{before:.0%}", f"{after:.0%}"
 
-    def _residents(self, forecast: "ClusterForecast") -> _Residents:
-        """Return each node's capacity, the deviations of its pods, and their number."""
+    def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
+        def compute() -> Floats:
+            source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
+            return overload.move_gains(self.nodes(forecast), source, use[None]).ravel()
+
+        return forecast.memo((self, candidate.pod.uid), compute)
+
+    def _nodes(self, forecast: "ClusterForecast") -> NodeLoads:
         context, rows = forecast.context, forecast.occupancy.rows
-
-        def at_present() -> _Residents:
-            pods = (context.view.pods_on.get(node.name, ()) for node in rows.nodes)
-            workloads = [[workload_of(pod) for pod in some if not pod.terminating] for some in pods]
-            return (
-                capacities(rows.nodes, self.resource, context.policy.signals),
-                context.expected.node_deviations(self.resource, workloads),
-                np.array([*map(len, workloads)], np.intp),
-            )
-
-        capacity, deviation, pods = context.view.memo((self, id(context.expected)), at_present)
-        deviation, pods = deviation.copy(), pods.copy()
+        measured = context.view.memo((self, id(context.expected)), lambda: self._measure(forecast))
+        deviation, pods = measured.deviation.copy(), measured.pods.copy()
         for pod, node, sign in forecast.shifted:
             if (row := rows.row.get(node)) is not None:
                 deviation[row] += sign * context.expected.deviation(workload_of(pod), self.resource)
-                pods[row] += sign
-        return capacity, deviation, pods
+                pods[row] = max(0, pods[row] + sign)
+        scores = forecast.scores.get(self.resource, np.full(len(pods), np.nan))
+        present = overload.present_load(scores, measured.pressure, context.policy.buoyancy) * measured.capacity
+        return NodeLoads(use=expected_use(present, deviation), capacity=measured.capacity, pods=pods, model=self.model)
+
+    def _measure(self, forecast: "ClusterForecast") -> _MeasuredNodes:
+        context, nodes = forecast.context, forecast.occupancy.rows.nodes
+        residents = context.expected.residents or context.view.pods_on
+        return _MeasuredNodes(
+            capacity=capacities(nodes, self.resource, context.policy.signals),
+            pressure=np.array([self.pressure.get(node.name, 0.0) for node in nodes]),
+            deviation=context.expected.node_deviations(
+                self.resource, [context.expected.residents.get(node.name, ()) for node in nodes]
+            ),
+            pods=np.array([len(residents.get(node.name, ())) for node in nodes], np.intp),
+        )
 
 
 def _recently_moved(context: EvictionContext) -> frozenset[str]:

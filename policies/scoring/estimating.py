@@ -1,7 +1,9 @@
 """Builds the expected use of workloads from their signals and their pods, for the extender, cycles and plans alike."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from itertools import chain
 from typing import Final
 
 import numpy as np
@@ -36,10 +38,34 @@ def estimate_use(
     return ExpectedUse(ratios=ratios, replicas=by_resource)
 
 
-def estimate_use_of(pods: Collection[Pod], history: SignalHistory, *, signals: Signals) -> ExpectedUse:
-    """Return the expected use of the workloads of some bound pods. Every bound pod of these workloads must be given."""
-    turns = recent_bindings(pods, signals=signals, now=float(history.times[-1]))
-    return estimate_use(history, signals=signals, requested=requested_by_workload(pods), turns=turns)
+def estimate_use_of(
+    by_node: Mapping[str, Sequence[Pod]], history: SignalHistory, *, signals: Signals, ratios_for: Collection[Pod]
+) -> ExpectedUse:
+    """Return the expected use of workloads, given all bound pods by node.
+
+    Adding up requests is the costly part, so it is done only for the workloads whose pods are all in `ratios_for`.
+    """
+    has_history = any(readings.history is not None for readings in history.resources.values())
+    residents = workloads_by_node(by_node) if has_history else {}
+    replicas = Counter(chain.from_iterable(residents.values()))
+    requested = {**{name: {PODS: count} for name, count in replicas.items()}, **requested_by_workload(ratios_for)}
+    if not requested:
+        return ExpectedUse()
+    turns = recent_bindings(ratios_for, signals=signals, now=float(history.times[-1]))
+    return replace(estimate_use(history, signals=signals, requested=requested, turns=turns), residents=residents)
+
+
+def workloads_by_node(by_node: Mapping[str, Sequence[Pod]]) -> Mapping[str, Sequence[str]]:
+    """Return the workload of each pod on each node."""
+    known: dict[int, str] = {}  # the pods of one template share their owner, so each is named once
+
+    def name(pod: Pod) -> str:
+        workload = workload_of(pod)
+        if pod.owner is not None and pod.owner.uid:  # without a UID, other namespaces could share it
+            known[id(pod.owner)] = workload
+        return workload
+
+    return {node: [known.get(id(pod.owner)) or name(pod) for pod in pods] for node, pods in by_node.items()}
 
 
 def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> list[PodTransition]:

@@ -85,10 +85,12 @@ class ExpectedUse:
 
     `replicas` holds the workloads with a history, by resource. A pod of any other workload is expected to use its
     request times its entry in `ratios`, which is keyed by workload and resource, or else just its request.
+    `residents` lists the workload of each pod by node, if there is a history and the pods were at hand.
     """
 
     ratios: Mapping[tuple[str, str], float] = field(default_factory=dict)
     replicas: Mapping[str, ReplicaUse] = field(default_factory=dict)
+    residents: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def present(self, pod: Pod, workload: str, resource: str) -> float:
         """Return the use to assume for a pod that has no measurement of its own."""
