@@ -58,6 +58,8 @@ class RuleSettings(Section):
     needs_steering: ClassVar[bool] = False
     # True if the type runs even when the policy does not list it. It then cannot be listed under another name.
     built_in: ClassVar[bool] = False
+    # True if a pod may as well stay where it is, so that only a better node justifies its eviction.
+    needs_destination: ClassVar[bool] = False
 
     type: str = Field(default="", description="Which rule it is. Default: the rule's name.")
     enabled: Flag = Field(default=True, description="Whether the rule runs. Default true.")
@@ -78,5 +80,8 @@ class RuleSettings(Section):
         cls.model_fields["type"].description = RuleSettings.model_fields["type"].description
 
     def conflicts(self) -> Iterator[Remark]:
-        """Reject duplicate limits."""
+        """Reject duplicate limits, and `withoutDestination` for a rule that needs one."""
         yield from duplicate_limits(self.limits)
+        if self.without_destination and self.needs_destination:
+            message = f"expected false, because {self.type} moves a pod only to a better node"
+            yield Remark(at=("withoutDestination",), message=message)

@@ -1,7 +1,7 @@
 """The settings of the rules that even out requests, and of those for placement that is allowed but could be better."""
 
 from collections.abc import Iterator
-from typing import Final, Literal
+from typing import ClassVar, Final, Literal
 
 from pydantic import Field
 
@@ -14,19 +14,10 @@ from policies.values.resources import CPU, MEMORY, PODS, is_extended
 _STANDARD: Final = (CPU, MEMORY, PODS, "ephemeral-storage")
 
 
-class OptionalMoveRule(RuleSettings):
-    """The settings of a rule whose pods may as well stay where they are."""
-
-    def conflicts(self) -> Iterator[Remark]:
-        """Reject eviction without a destination, since the gain lies in the destination."""
-        yield from super().conflicts()
-        if self.without_destination:
-            message = f"expected false, because {self.type} moves a pod only to a better node"
-            yield Remark(at=("withoutDestination",), message=message)
-
-
-class LowNodeUtilizationRule(OptionalMoveRule):
+class LowNodeUtilizationRule(RuleSettings):
     """Moves the fewest pods from nodes above a target to underused nodes, by requests."""
+
+    needs_destination: ClassVar[bool] = True
 
     type: Literal["lowNodeUtilization"] = "lowNodeUtilization"
     thresholds: dict[LabelKey, Share] = Field(
@@ -61,33 +52,43 @@ class LowNodeUtilizationRule(OptionalMoveRule):
                 yield Remark(at=("thresholds", name), message=message, about=about)
 
 
-class PreferNoScheduleRule(OptionalMoveRule):
+class PreferNoScheduleRule(RuleSettings):
     """Moves a pod that does not tolerate a `PreferNoSchedule` taint of its node."""
 
+    needs_destination: ClassVar[bool] = True
+
     type: Literal["preferNoSchedule"] = "preferNoSchedule"
-    included_taints: tuple[TaintName, ...] = Field(default=(), description="As for `nodeTaints`.")
-    excluded_taints: tuple[TaintName, ...] = Field(default=(), description="As for `nodeTaints`.")
+    included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these. Default: all.")
+    excluded_taints: tuple[TaintName, ...] = Field(default=(), description="Not these. Default none.")
 
 
-class PreferredNodeAffinityRule(OptionalMoveRule):
+class PreferredNodeAffinityRule(RuleSettings):
     """Moves a pod to a node that meets more of its preferred node affinity, by weight."""
+
+    needs_destination: ClassVar[bool] = True
 
     type: Literal["preferredNodeAffinity"] = "preferredNodeAffinity"
 
 
-class PreferredPodAffinityRule(OptionalMoveRule):
+class PreferredPodAffinityRule(RuleSettings):
     """Moves a pod whose preferred pod affinity or anti-affinity is better met elsewhere."""
+
+    needs_destination: ClassVar[bool] = True
 
     type: Literal["preferredPodAffinity"] = "preferredPodAffinity"
 
 
-class SoftTopologySpreadRule(OptionalMoveRule):
+class SoftTopologySpreadRule(RuleSettings):
     """Moves a pod whose `ScheduleAnyway` spread constraint exceeds `maxSkew`."""
+
+    needs_destination: ClassVar[bool] = True
 
     type: Literal["softTopologySpread"] = "softTopologySpread"
 
 
-class DuplicatesRule(OptionalMoveRule):
+class DuplicatesRule(RuleSettings):
     """Moves a pod off a node that has more than an even share of its controller's pods."""
+
+    needs_destination: ClassVar[bool] = True
 
     type: Literal["duplicates"] = "duplicates"
