@@ -10,7 +10,7 @@ from descheduler.plans.requests import PlanRequest
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import forecast_cluster
 from policies.eviction.rules.analysis import build_candidate, with_pod_use
-from policies.eviction.swaps import Swap, find_swaps, stuck_candidates
+from policies.eviction.swaps import Swap, find_swaps, stuck_proposals
 from policies.plans.purposes.swap import SwapPods
 from policies.values.evictions import Candidate, Outcome, Refusal
 from policies.values.pods import Pod
@@ -25,7 +25,7 @@ def search(
     open_reader: Callable[[Inventory], SignalReader],
 ) -> tuple[Swap, ...]:
     """Return the swaps for the nodes that have no single move. Only the use of possible partners is queried."""
-    stuck, analysis = stuck_candidates(outcomes, state.policy, now=context.now), state.analysis
+    stuck, analysis = stuck_proposals(outcomes, state.policy, now=context.now), state.analysis
     if not stuck or analysis is None:
         return ()
 

@@ -22,7 +22,7 @@ from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.scope import steered_nodes
 from policies.scoring import overload
 from policies.scoring.moves import UNCOUNTABLE_MARGIN
-from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Victim
+from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Proposal, Victim
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.resources import NOTHING
@@ -62,30 +62,30 @@ def swapping_rules(policy: Policy) -> frozenset[str]:
     return frozenset(name for name, one in rules if isinstance(one, ExpectedOverloadRule) and one.enabled and one.swaps)
 
 
-def stuck_candidates(outcomes: Iterable[Outcome], policy: Policy, *, now: float) -> list[list[Candidate]]:
-    """Return, for each node without a victim, the pods that passed the rails but have no useful destination.
+def stuck_proposals(outcomes: Iterable[Outcome], policy: Policy, *, now: float) -> list[Proposal]:
+    """Return the proposals without a victim, with only the pods that passed the rails but have no useful destination.
 
-    If there are too many such nodes for one cycle, they take turns.
+    If there are too many for one cycle, they take turns.
     """
-    rules, stuck = swapping_rules(policy), list[list[Candidate]]()
+    rules, stuck = swapping_rules(policy), list[Proposal]()
     for outcome in outcomes:
         if outcome.proposal.rule in rules and (outcome.victim is None or outcome.victim.candidate.hypothetical):
             lacking = (one for one, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
             if pods := [one for one in lacking if not one.hypothetical]:
-                stuck.append(pods[:_PODS_PER_NODE])
+                stuck.append(replace(outcome.proposal, candidates=tuple(pods[:_PODS_PER_NODE])))
     first = int(now // policy.signals.step) * _HOT_NODES % len(stuck) if len(stuck) > _HOT_NODES else 0
     return (stuck[first:] + stuck[:first])[:_HOT_NODES]
 
 
-def find_swaps(stuck: Sequence[Sequence[Candidate]], forecast: ClusterForecast, measure: Measure) -> tuple[Swap, ...]:
+def find_swaps(stuck: Sequence[Proposal], forecast: ClusterForecast, measure: Measure) -> tuple[Swap, ...]:
     """Return the best swap that pays for each node of `stuck`. No two swaps have a node in common.
 
     `forecast` includes the cycle's single moves. Each swap is checked as if it were the only one.
     """
     searches = [
-        _SwapSearch(candidates, gain, forecast)
-        for candidates in stuck
-        if isinstance(gain := candidates[0].gain, OverloadGain) and _is_settled(candidates[0].node, forecast)
+        _SwapSearch(proposal, gain, forecast)
+        for proposal in stuck
+        if isinstance(gain := proposal.candidates[0].gain, OverloadGain) and _is_settled(proposal.node or "", forecast)
     ]
     searches = [search for search in searches if search.partner_nodes]
     if not searches:
@@ -107,9 +107,10 @@ def _is_settled(node: str, forecast: ClusterForecast) -> bool:
 class _SwapSearch:
     """Pairs the candidates of one oversubscribed node with the pods of the coolest nodes that they could go to."""
 
-    def __init__(self, candidates: Sequence[Candidate], gain: OverloadGain, forecast: ClusterForecast) -> None:
-        self._candidates, self._gain, self._forecast = candidates, gain, forecast
-        self._hot, self._rows = candidates[0].node, forecast.occupancy.rows
+    def __init__(self, proposal: Proposal, gain: OverloadGain, forecast: ClusterForecast) -> None:
+        self._candidates, self._excess = proposal.candidates, proposal.overload
+        self._gain, self._forecast = gain, forecast
+        self._hot, self._rows = proposal.node or "", forecast.occupancy.rows
         self._loads = gain.nodes(forecast)
         self._allowed: dict[str, Mask] = {}
         self.partner_nodes = self._coolest_nodes()
@@ -140,6 +141,8 @@ class _SwapSearch:
         for row, column in sorted(np.argwhere(gains > prices).tolist(), key=lambda at: prices[*at] - gains[*at]):
             pair = leaving[row], partners[column]
             uid = pair[1].pod.uid
+            if not self._relieves_enough(*pair):
+                continue
             if uid not in protected:
                 protected[uid] = not (self._may_go(pair[1], surge=False) or self._may_go(pair[1], surge=True))
             if not protected[uid] and self._fit(*pair) and (self._has_order(*pair) or self._has_order(*pair[::-1])):
@@ -170,6 +173,13 @@ class _SwapSearch:
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
             self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
         return self._allowed[candidate.pod.uid]
+
+    def _relieves_enough(self, leaving: Candidate, partner: Candidate) -> bool:
+        """Return whether the difference between two pods meets `eviction.minRelief`, as a single pod would have to."""
+        resource, capacity = self._gain.resource, self._loads.capacity
+        coming = partner.scores[resource] * capacity[self._rows.row[partner.node]] / capacity[self._rows.row[self._hot]]
+        difference = replace(leaving, evidence={POD_PREFIX + resource: leaving.scores[resource] - coming})
+        return self._excess is None or self._excess.suffices(difference)
 
     def _fit(self, leaving: Candidate, partner: Candidate) -> bool:
         """Return whether each pod may take the other's place."""

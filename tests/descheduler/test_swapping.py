@@ -1,6 +1,6 @@
 """Which swaps a cycle asks for, and when one is no longer worth starting. Nodes have 4 cores."""
 
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 
 import pytest
 
@@ -11,6 +11,9 @@ from policies.values.plans import SWAP, Plan, PlanAction, PlanEntry
 from policies.values.pods import NO_EVICT
 from simulator.kube.objects import merged
 from tests.builders import make_pod
+from tests.descheduler.builders import make_policy
+from tests.descheduler.scripted import ScriptedSignals
+from tests.descheduler.site import CPU
 from tests.descheduler.test_expected_overload import site_of
 from tests.raw import raw_node
 
@@ -105,3 +108,41 @@ def test_gain_is_checked_again_before_the_first_step_only(refusal):
 
     assert getattr(purpose.check_plan(plan, context), "message", None) == refusal
     assert purpose.check_step(plan, begun) is None
+
+
+@pytest.mark.parametrize(("min_relief", "swaps"), [("50%", True), ("100%", False)])
+def test_difference_between_the_pods_must_remove_enough_of_the_excess(min_relief, swaps):
+    pods = {"big": ("n1", 1.5), "small": ("n2", 0.7)}
+
+    assert bool(swapped(site_of(NODES | {"n1": 1.25, "n2": 0.55}, pods, minRelief=min_relief))) is swaps
+
+
+@dataclass
+class WithMemory(ScriptedSignals):
+    """Signals of `cpu`, and of `memory` from a second script."""
+
+    memory: ScriptedSignals = field(default_factory=ScriptedSignals)
+
+    def history(self, at, *, span):
+        """Return both resources."""
+        cpu, memory = super().history(at, span=span), self.memory.history(at, span=span)
+        return replace(cpu, resources={**cpu.resources, "memory": memory.resources["cpu"]})
+
+    def pods(self, resource, at):
+        """Return what each pod takes of one of them."""
+        return (self.memory if resource == "memory" else super()).pods(resource, at)
+
+
+@pytest.mark.parametrize(("partner_uses", "swaps"), [(0.2, True), (0.5, False), (None, False)])
+def test_swap_for_cpu_leaves_headroom_in_memory(partner_uses, swaps):
+    site = site_of(NODES, {"big": ("n1", 1.5), "small": ("n2", 0.6)})
+    resources = {"cpu": CPU, "memory": CPU | {"podPer": "one"}}
+    site.policy = site.policy.model_copy(
+        update={"signals": make_policy(signals={"resources": resources, "minCoverage": 0.5}).signals}
+    )
+    memory = ScriptedSignals(
+        nodes={"n1": 0.85, "n2": 0.6, "n3": 0.1}, pods_use={"default/big-0": 0.2, "default/small-0": partner_uses}
+    )
+    site.signals = WithMemory(nodes=NODES, pods_use=site.signals.pods_use, memory=memory)
+
+    assert bool(swapped(site)) is swaps
