@@ -31,3 +31,10 @@ def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
     monkeypatch.setattr("descheduler.evictor._check_replacement", lambda *_: None)
 
     assert finds("Ready pods left, expected")
+
+
+def test_interrupted_swaps_leave_no_gap_and_no_plan_open():
+    runs = [run(seed, swaps=True) for seed in (1, 2)]
+
+    assert [finding for one in runs for finding in one.findings] == []
+    assert any(name.startswith("swaps") for one in runs for name in one.counts)

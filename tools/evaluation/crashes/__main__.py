@@ -14,13 +14,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="python -m evaluation.crashes", description=__doc__)
     parser.add_argument("--runs", type=int, default=2000, help="number of runs (default: 2000)")
     parser.add_argument("--seed", type=int, default=1, help="seed of the first run (default: 1)")
+    parser.add_argument("--swaps", action="store_true", help="reserve destinations, and make pods trade places")
     parser.add_argument("--log", action="store_true", help="print the services' logs")
     given = parser.parse_args(arguments)
     logging.basicConfig(level=logging.INFO if given.log else logging.CRITICAL)
     counts: Counter[str] = Counter()
     failed = 0
     for seed in range(given.seed, given.seed + given.runs):
-        result = run(seed)
+        result = run(seed, swaps=given.swaps)
         counts += result.counts
         failed += bool(result.findings)
         for finding in result.findings:

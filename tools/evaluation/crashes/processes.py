@@ -19,7 +19,7 @@ from sources.policy_file import PolicyFile
 LONGEST_OUTAGE: Final = 40.0  # seconds from a death until the successor starts, and of a freeze
 _FATES: Final = ("killed before", "killed after", "no answer", "no answer, then killed", "request lost", "frozen")
 _MOVING: Final = frozenset({"pods", "evictionrecords", "placementplans"})
-_MOST_WRITES: Final = 12
+MOST_WRITES: Final = 12
 
 
 @dataclass
@@ -62,8 +62,15 @@ class Deschedulers:
     """Starts a descheduler, and a successor for each that fails, under one of `policies`; the first has the first."""
 
     def __init__(
-        self, cluster: SimulatedCluster, policies: Sequence[PolicyFile], dice: random.Random, log: RequestLog
+        self,
+        cluster: SimulatedCluster,
+        policies: Sequence[PolicyFile],
+        dice: random.Random,
+        log: RequestLog,
+        *,
+        most_writes: int = MOST_WRITES,
     ) -> None:
+        self._most_writes = most_writes
         self.counts: Counter[str] = Counter()
         self.immortal = False
         self.lives: dict[str, _Life] = {}
@@ -99,7 +106,7 @@ class Deschedulers:
     def _fail(self, life: _Life, serve: Serve, timeout: float) -> ApiResponse:
         fate, wait = self._dice.choice(_FATES), life.process.process.setting.stop.wait
         self.counts[fate] += 1
-        life.writes_left = self._dice.randint(1, _MOST_WRITES)
+        life.writes_left = self._dice.randint(1, self._most_writes)
         if fate == "frozen":
             life.frozen, life.writes_left = True, 0
             self._succeed(after=0.0)
@@ -131,4 +138,4 @@ class Deschedulers:
         process = SimulatedDescheduler(
             cluster.server, cluster.scraper, policy, seed=cluster.seed, pace=cluster.solve_pace, name=name
         )
-        self.lives[name] = _Life(process=process, writes_left=self._dice.randint(1, _MOST_WRITES))
+        self.lives[name] = _Life(process=process, writes_left=self._dice.randint(1, self._most_writes))

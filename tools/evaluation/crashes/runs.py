@@ -3,6 +3,7 @@
 import math
 import random
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from functools import cache, partial
@@ -13,22 +14,26 @@ import yaml
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import ObjectRevision
 from evaluation.crashes.disturbances import DRAIN, LASTS, Disturbances
-from evaluation.crashes.processes import LONGEST_OUTAGE, Deschedulers, RequestLog
+from evaluation.crashes.processes import LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
+from policies.eviction.reservations import RESERVED_FOR, landed_on
 from simulator.clock import ManualClock
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.controllers.standard import DisruptionController, Kubelets, QuotaController
 from simulator.controllers.workloads import Deployments, GarbageCollectorController, ReplicaSets
 from simulator.kube.objects import Raw, merged
-from simulator.kube.server import SimulatedController
+from simulator.kube.server import ApiServer, SimulatedController
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import Writer
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.services import SolvePace, policy_file
+from sources.kube.custom_resources import decode_plan, decode_record
 from sources.policy_file import PolicyFile
 
 _NODES: Final = ("hot-1", "hot-2", "calm-1", "calm-2", "calm-3")
 _CORES: Final = 4
 _TICK: Final = 2.5  # seconds by which watches and kube-scheduler may lag; polling them is most of the cost
+_PLAN_TICK: Final = 1.0  # a plan stops unless it sees the extender renew its Lease every few seconds
+_SWAP_WRITES: Final = 30  # between two failures at most; a whole swap takes about 20
 _TROUBLE: Final = 120.0  # seconds in which deschedulers fail and surges are disturbed
 _LANDING_TIMEOUT: Final = 40
 _LIMITS: Final = {"workload": 1, "node": 2, "cluster": 3}
@@ -71,8 +76,13 @@ class _History:
             self.changes.append(ObjectRevision(change.version, change.kind.name, change.now, gone, self.clock.now()))
 
 
-def run(seed: int) -> CrashRun:
-    """Run until the trouble has passed and the cluster is at rest, then audit all that happened."""
+def run(seed: int, *, swaps: bool = False) -> CrashRun:
+    """Run until the trouble has passed and the cluster is at rest, then audit all that happened.
+
+    With `swaps`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
+    """
+    policy, tick = partial(_policy, swaps=swaps), _PLAN_TICK if swaps else _TICK
+    most_writes = _SWAP_WRITES if swaps else MOST_WRITES
     dice, log = random.Random(seed), RequestLog()  # noqa: S311  # repeatable by design
     loads, pace = DemandModel(profiles={}), SolvePace(resident=False)
     with closing(SimulatedCluster(seed=seed, machine=Machine(cores=_CORES), loads=loads, solve_pace=pace)) as cluster:
@@ -82,31 +92,49 @@ def run(seed: int) -> CrashRun:
         kubelets = Kubelets(start_after=2.0, gets_ready=disturbances.gets_ready)
         others = kubelets, DisruptionController(), QuotaController(), cluster.kube_scheduler
         server.replace_controllers(history, disturbances, *workloads, *others)
-        _populate(cluster, dice)
-        cluster.install_extender(_policy())
+        _populate(cluster, dice, cores=(2.1, 2.1, 0.0, 0.0) if swaps else (1.4,) * 4)
+        if swaps:
+            _fill_calm_nodes(cluster, dice)
+        cluster.install_extender(policy())
         server.faults.add(log, user=DRAIN, times=math.inf)
-        successors = *[_policy()] * 5, _policy(mode="observe"), _policy(paused=True), _policy(surges=False)
-        with closing(Deschedulers(cluster, successors, dice, log)) as deschedulers:
-            _advance(cluster, deschedulers, _TROUBLE)
+        successors = *[policy()] * 5, policy(mode="observe"), policy(paused=True), policy(surges=False)
+        with closing(Deschedulers(cluster, successors, dice, log, most_writes=most_writes)) as deschedulers:
+            _advance(cluster, deschedulers, _TROUBLE, tick=tick)
             deschedulers.immortal = disturbances.stopped = True
             loads.surges = {}
             ends = cluster.clock.monotonic() + _LONGEST_SURGE
             while True:
-                _advance(cluster, deschedulers, LASTS)
+                _advance(cluster, deschedulers, LASTS, tick=tick)
                 audit = audit_evictions(history.changes, log.requests, _rules(frozenset(deschedulers.lives)))
-                records = [one["metadata"]["name"] for one in server.all("evictionrecords") if _is_open(one)]
-                if not (audit.findings or records) or cluster.clock.monotonic() >= ends:
+                unfinished = [*_unfinished(server)]
+                if not (audit.findings or unfinished) or cluster.clock.monotonic() >= ends:
                     break
     counts = Counter(f"surges {surge.end or 'left detached'}" for surge in audit.surges)
-    findings = (*audit.findings, *(f"the record {name} is still open" for name in records))
-    return CrashRun(seed, findings, counts + deschedulers.counts + disturbances.counts)
+    counts += _count_moves(server) if swaps else Counter()
+    return CrashRun(seed, (*audit.findings, *unfinished), counts + deschedulers.counts + disturbances.counts)
 
 
-def _advance(cluster: SimulatedCluster, deschedulers: Deschedulers, seconds: float) -> None:
-    for _ in range(round(seconds / _TICK)):
+def _advance(cluster: SimulatedCluster, deschedulers: Deschedulers, seconds: float, *, tick: float) -> None:
+    for _ in range(round(seconds / tick)):
         cluster.step()
         deschedulers.step()
-        cluster.clock.advance(_TICK)
+        cluster.clock.advance(tick)
+
+
+def _unfinished(server: ApiServer) -> Iterator[str]:
+    for record in filter(_is_open, server.all("evictionrecords")):
+        yield f"the record {record['metadata']['name']} is still open"
+    for plan in map(decode_plan, server.all("placementplans")):
+        if not plan.phase.ended:
+            yield f"the plan {plan.name} is still open"
+
+
+def _count_moves(server: ApiServer) -> Counter[str]:
+    """Count the swaps by their end, and the reserved moves by where their replacements landed."""
+    plans, records = map(decode_plan, server.all("placementplans")), map(decode_record, server.all("evictionrecords"))
+    swaps = Counter(f"swaps {plan.phase.lower()}" for plan in plans if not plan.observing)
+    landings = (landed_on(one, one.verification) for one in records if RESERVED_FOR in one.evidence)
+    return swaps + Counter(f"reserved moves landed on: {node}" for node in landings if node is not None)
 
 
 def _is_open(record: Raw) -> bool:
@@ -126,8 +154,8 @@ def _rules(users: frozenset[str]) -> AuditRules:
     )
 
 
-def _populate(cluster: SimulatedCluster, dice: random.Random) -> None:
-    """Put the first pods of four Deployments on each hot node, 150 % of its CPU, and their siblings elsewhere."""
+def _populate(cluster: SimulatedCluster, dice: random.Random, *, cores: Sequence[float]) -> None:
+    """Put the first pods of four Deployments on each hot node, using these `cores`, and their siblings elsewhere."""
     server, apps = cluster.server, [f"app-{number}" for number in range(8)]
     server.put(*(node(name, cores=_CORES) for name in _NODES))
     for app in apps:
@@ -138,8 +166,26 @@ def _populate(cluster: SimulatedCluster, dice: random.Random) -> None:
         server.bind(first, _NODES[number % 2], app)
         for name in siblings:
             server.bind(name, dice.choice(_NODES[2:]), app)
-        cluster.loads.surges[f"{app}/{first}"] = Profile(cores=1.4, cache=0, bandwidth=0)
+        cluster.loads.surges[f"{app}/{first}"] = Profile(cores=cores[number // 2], cache=0, bandwidth=0)
     cluster.loads.profiles = dict.fromkeys(apps, Profile(cores=0.1, cache=0, bandwidth=0))
+    cluster.clock.advance(60)
+
+
+def _fill_calm_nodes(cluster: SimulatedCluster, dice: random.Random) -> None:
+    """Give each calm node two busy pods, so that at most one of these nodes has headroom for a hot pod."""
+    server, profiles = cluster.server, dict(cluster.loads.profiles)
+    for name, cores in zip(_NODES[2:], (dice.choice((0.1, 1.0, 1.0, 1.0)), 1.0, 1.0), strict=True):
+        for role in "ab":
+            app = f"app-{name}-{role}"
+            server.put(*_workload(app, dice))
+            cluster.clock.advance(5)
+            first, *siblings = (pod["metadata"]["name"] for pod in server.all("pods", app))
+            server.bind(first, name, app)
+            for sibling in siblings:
+                server.bind(sibling, dice.choice(_NODES[:2]), app)
+            profiles[app] = Profile(cores=0.01, cache=0, bandwidth=0)
+            cluster.loads.surges[f"{app}/{first}"] = Profile(cores=cores, cache=0, bandwidth=0)
+    cluster.loads.profiles = profiles
     cluster.clock.advance(60)
 
 
@@ -156,7 +202,7 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
 
 
 @cache
-def _policy(*, mode: str = "enforce", paused: bool = False, surges: bool = True) -> PolicyFile:
+def _policy(*, mode: str = "enforce", paused: bool = False, surges: bool = True, swaps: bool = False) -> PolicyFile:
     cpu = {"node": "node_cpu", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
     eviction = {
         "mode": mode,
@@ -167,7 +213,7 @@ def _policy(*, mode: str = "enforce", paused: bool = False, surges: bool = True)
         "readyFor": "5s",
         "landingTimeout": f"{_LANDING_TIMEOUT}s",
         "coolDown": {"initial": "30s", "max": "1m"},
-        "minRelief": "0%",
+        "minRelief": "50%" if swaps else "0%",
     }
     signals = {
         "prometheus": {"url": "http://prometheus.invalid"},
@@ -182,4 +228,6 @@ def _policy(*, mode: str = "enforce", paused: bool = False, surges: bool = True)
         "buoyancy": {"descheduleAfter": "15s"},
         "eviction": eviction,
     }
+    if swaps:
+        policy |= {"rules": {"expectedOverload": {}}, "steering": {"reserveDestination": True}}
     return policy_file(yaml.safe_dump(policy))
