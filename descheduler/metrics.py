@@ -18,6 +18,7 @@ from descheduler.observing import CycleState
 from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import limit_usage
 from policies.eviction.moves import surge_of
+from policies.eviction.rails.limits import sized_for_key
 from policies.eviction.reservations import landed_on
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
@@ -205,7 +206,7 @@ def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
 def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """Export one usage value per eviction limit, so that the number of series does not grow with the cluster.
 
-    For a per-node limit, for example, this is the highest usage of any node.
+    For a per-node limit, for example, this is the usage of the node with the fewest evictions left.
     """
     metrics.budget_used.clear()
     metrics.budget_max.clear()
@@ -213,5 +214,7 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     for limit in context.policy.eviction.limits:
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"
-        metrics.budget_used.labels(limit.scope, window).set(max(map(len, usage.values()), default=0))
-        metrics.budget_max.labels(limit.scope, window).set(limit.max)
+        pairs = [(len(usage.get(key, ())), sized_for_key(limit, key, context.view).max) for key in usage or (None,)]
+        used, most = max(pairs, key=lambda pair: pair[0] - pair[1])
+        metrics.budget_used.labels(limit.scope, window).set(used)
+        metrics.budget_max.labels(limit.scope, window).set(most)

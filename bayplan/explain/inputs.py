@@ -24,6 +24,7 @@ from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import overdue_records
 from policies.eviction.rules import violations
+from policies.eviction.rules.registry import rules_for
 from policies.eviction.what_if import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
@@ -169,7 +170,8 @@ class LiveInputs:
                     self.missing["policy"] = f"the extender uses policy {page['policyHash']}, not {self.loaded.hash}"
                 return page | {"extender": str(replica)}
             cause = f"extender {replica}: {page.get('error', 'the response is not an explanation')}"
-        self.missing["node verdicts"] = cause
+        if self.loaded.policy.needs_extender:
+            self.missing["node verdicts"] = cause
         return None
 
     def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
@@ -178,6 +180,11 @@ class LiveInputs:
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
         self._read_for_cluster_stop()
+        if any(rule.scope.namespace_selector.compiled().requirements for rule in policy.rules.values()):
+            self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
+        wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
+        if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
+            self._objects.read(map(ObjectQuery, (listing.NODES, listing.PODS, *CONTROLLERS.values())))
         if any(type(rule) in violations.CHECKS and rule.enabled for rule in policy.rules.values()):
             self._objects.read_constraints(pods)
             self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"
@@ -198,6 +205,8 @@ class LiveInputs:
         cluster = replace(cluster, nodes={**others, **cluster.nodes}, unreadable=unreadable)
         self.missing["whole-cluster checks"] = (
             "only the descheduler checks the destination, signal coverage, mixed clusters and recently removed load"
+            if policy.needs_extender
+            else "only the descheduler checks the destination"
         )
         with_series = cluster.nodes.keys() - {row["node"] for row in rows if row.get("leftOut")}
         context = _context(cluster, policy, records, self.namespace, measured=with_series)
@@ -241,6 +250,8 @@ class LiveInputs:
 
     def _with_signals(self, case: EvictionCase) -> EvictionCase:
         policy, cluster = case.context.policy, case.context.cluster
+        if policy.signals.source == "none":
+            return case
         if policy.signals.source != "prometheus":
             self.missing["rules and history"] = f"{policy.signals.source} keeps no history"
             return case

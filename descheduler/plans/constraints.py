@@ -16,7 +16,7 @@ import numpy as np
 from descheduler.plans.layout import ProblemLayout, ResourceDemand, grouped
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of
+from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of, sized_limit
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
 from policies.feasibility.occupancy import Mask, PodIndex, term_matches_pod
 from policies.feasibility.pod_filters import ANTI_AFFINITY, CSI_DRIVERS, VOLUMES, eligible_nodes
@@ -332,7 +332,7 @@ def most_disruptions(layout: ProblemLayout) -> int:
     policy = layout.context.policy
     most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.records)]
     nobody = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")
-    limits = [limit for limit in policy.eviction.limits if limit.scope == "cluster"]
+    limits = [sized_limit(one, nobody, layout.context) for one in policy.eviction.limits if one.scope == "cluster"]
     most += [limit.max - len(evictions_in_window(nobody, limit, layout.context)) for limit in limits]
     return max(0, min(most))
 
@@ -395,7 +395,8 @@ def _limits(layout: ProblemLayout) -> Iterator[Budget]:
         )
         for name, group in members.items():
             candidate = _candidate(layout.pods[group[0]])
-            left = limit.max - len(evictions_in_window(candidate, limit, layout.context))
+            most = sized_limit(limit, candidate, layout.context).max
+            left = most - len(evictions_in_window(candidate, limit, layout.context))
             yield Budget(name=f"{limit.scope} limit of {name}", members=group, allowed=max(0, left))
 
 

@@ -98,7 +98,7 @@ class FrameReader:
             "decisions": [*map(timeline.describe_record, self._each(records[-MAX_RECORDS:])), *self._refusals.entries],
             "benefits": timeline.describe_benefits(self._each(records)),
             "rails": timeline.describe_rails(report),
-            "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now))],
+            "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now, pods=len(memory.cache)))],
             "plans": [*map(timeline.describe_plan, self._each(plans))],
             "noPlan": report.no_plan,
         }

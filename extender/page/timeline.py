@@ -10,7 +10,7 @@ from policies.eviction.limit_usage import frees_at, limit_usage
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.model.slos import Slo
-from policies.values.evictions import EvictionRecord, RecordState, Verdict
+from policies.values.evictions import Action, EvictionRecord, RecordState, Verdict
 from policies.values.formatting import format_duration
 from policies.values.plans import Plan
 
@@ -166,11 +166,12 @@ def describe_plan(plan: Plan) -> Json:
     }
 
 
-def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
+def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float, pods: int = 0) -> Iterator[Json]:
     """Yield the remaining evictions under each rolling limit.
 
     Each entry is for the workload, namespace or node that has used most of the limit. Evictions that were recorded but
-    not carried out count in observe mode but not in enforce mode, as in the `limits` rail.
+    not carried out count in observe mode but not in enforce mode, as in the `limits` rail. `pods` is the cluster's
+    size; the `orShare` of narrower limits is not shown.
     """
     sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
     if policy.plan.active:
@@ -178,11 +179,11 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     for section, limits, enforced in sections:
         counted = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
         for limit in limits:
-            yield {"section": section} | _budget(limit, counted, now)
+            yield {"section": section} | _budget(limit.for_size(pods if limit.scope == "cluster" else 0), counted, now)
 
 
 def _observed_in_scope(record: EvictionRecord) -> bool:
-    return record.state is RecordState.OBSERVED and not record.hypothetical
+    return record.state is RecordState.OBSERVED and not record.hypothetical and record.action is not Action.CLEAN_UP
 
 
 def _budget(limit: Limit, records: Sequence[EvictionRecord], now: float) -> Json:

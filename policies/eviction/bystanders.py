@@ -15,7 +15,7 @@ from typing import Final, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import ClusterForecast
 from policies.eviction.placeholders import PREEMPTS
-from policies.eviction.rails.limits import evictions_in_window, limit_key_of
+from policies.eviction.rails.limits import evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.departures import NODE_PREFIX
 from policies.scoring.resource_scores import above, below
@@ -145,7 +145,7 @@ class _Allowance:
         siblings = sum(context.ref(member) == context.ref(candidate) for member in self._members)
         if siblings * eviction.cool_down.initial >= SET_WITHIN:
             return False
-        for limit in eviction.limits:
+        for limit in (sized_limit(one, candidate, context) for one in eviction.limits):
             key = limit_key_of(candidate, limit, context)
             used = sum(limit_key_of(member, limit, context) == key for member in self._members)
             # Evictions drop out of a short window long before the set is complete.

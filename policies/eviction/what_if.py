@@ -18,7 +18,7 @@ from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, check_failed_replacement
 from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
-from policies.eviction.rails.limits import evictions_in_window
+from policies.eviction.rails.limits import evictions_in_window, sized_limit
 from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
@@ -431,7 +431,10 @@ def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
     limits, candidate = case.context.policy.eviction.limits, _candidate(case, pod.uid)
     needed = [(one, len(evictions_in_window(candidate, one, case.context)) + 1) for one in limits]
-    raised = tuple(_updated(one, "max", max(one.max, count)) for one, count in needed)
+    raised = tuple(
+        one if count <= sized_limit(one, candidate, case.context).max else _updated(one, "max", count)
+        for one, count in needed
+    )
     texts = (f"{one.max} per {one.scope} in {duration_text(one.window)}" for one in raised if one not in limits)
     return _Variation(f"eviction.limits allows {' and '.join(texts)}", partial(_set, "eviction.limits"), (raised,))
 

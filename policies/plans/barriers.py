@@ -13,8 +13,9 @@ from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.cost import move_cost
+from policies.eviction.limit_usage import LimitKey
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of
+from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of, sized_for_key
 from policies.eviction.rails.order import under_plan
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
@@ -162,13 +163,17 @@ class _BarrierFinder:
             yield _spans("plan.eviction.minPodAge", plan.eviction.min_pod_age, max(0, math.floor(min(ages))))
 
     def _limit(self, limit: Limit) -> Iterator[Barrier]:
-        groups = Counter[object]()
-        used: dict[object, int] = {}
+        groups = Counter[LimitKey]()
+        used: dict[LimitKey, int] = {}
         for victim in self.victims:
             member = limit_key_of(victim, limit, self.context)
             groups[member] += 1
             used.setdefault(member, len(evictions_in_window(victim, limit, self.context)))
-        needed = max((count + used[member] for member, count in groups.items()), default=0)
+        totals = {member: count + used[member] for member, count in groups.items()}
+        over = (
+            total for member, total in totals.items() if total > sized_for_key(limit, member, self.context.view).max
+        )
+        needed = max(over, default=0)
         if needed > limit.max:
             where = "in total" if limit.scope == "cluster" else f"per {limit.scope}"
             says = f"allow {format_count(limit.max, 'eviction')} {where} in {duration_text(limit.window)}"

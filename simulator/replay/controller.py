@@ -71,7 +71,7 @@ class ReplayController:
                     self._remove(uid, writer)
             for uid, pod in state.pods.items():
                 if uid not in before.pods:
-                    scheduled = pod.node is None or not (uid in self._already_bound or pod.static)
+                    scheduled = pod.node is None or not (uid in self._already_bound or pod.static or pod.ended)
                     self._put(uid, _pending(pod, writer.clock.now()) if scheduled else pod, writer)
                 elif pod != before.pods[uid]:
                     self._update(pod, writer)
@@ -89,7 +89,7 @@ class ReplayController:
         if change.type == "DELETED":
             del self._counterparts[uid]
         pod = self.state.pods[uid]
-        if pod.owner is None or pod.terminating:
+        if pod.owner is None or pod.terminating or pod.ended:
             return
         if change.type == "DELETED" or ("deletionTimestamp" in meta and pod.owner.kind != "StatefulSet"):
             del self._origins[meta["uid"]]
@@ -141,7 +141,7 @@ class ReplayController:
         for uid, pod in self.state.pods.items():
             raw = self._counterparts.get(uid)
             if raw is None or "deletionTimestamp" in raw["metadata"]:
-                if not pod.terminating:
+                if not pod.terminating and not pod.ended:
                     yield DisplacedPod(pod, str(pod), None)
             elif (raw["metadata"]["name"], raw["spec"].get("nodeName")) != (pod.name, pod.node):
                 yield DisplacedPod(pod, "/".join(key_of(raw)), raw["spec"].get("nodeName"))
@@ -191,6 +191,8 @@ class ReplayController:
             return
         if live.phase is Phase.RUNNING and pod.node is not None and live.ready != pod.ready:
             live = replace(live, ready=pod.ready, ready_since=writer.clock.now())
+        if pod.ended:
+            live = replace(live, phase=pod.phase, ready=False, health=pod.health)
         copied = ("labels", "annotations", "requests", "constraints", "gated", "terminating")
         self._put(pod.uid, replace(live, **{name: getattr(pod, name) for name in copied}), writer)
 
@@ -215,4 +217,5 @@ def _pending(pod: Pod, now: float) -> Pod:
         started_at=None,
         ready_since=None,
         unschedulable_since=None,
+        health=None,
     )

@@ -33,6 +33,7 @@ class NodeChanges:
         return sum(
             spec["nodeName"] in unfit or not spec.get("nodeSelector", {}).items() <= labels[spec["nodeName"]].items()
             for spec in specs
+            if spec["nodeName"] in labels
         )
 
     def _undo(self, change: NodeChange) -> None:

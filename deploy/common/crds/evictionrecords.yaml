@@ -66,7 +66,7 @@ spec:
               controller:
                 <<: *reference
                 description: The pod's direct controller (ReplicaSet, StatefulSet …); absent for a bare pod.
-              rule: {type: string, description: "The rule that proposed the eviction: soft-slo or buoyancy."}
+              rule: {type: string, description: The rule that proposed the eviction.}
               reason: {type: string, description: Human-readable reason with the measurements behind it.}
               destination: {type: string, description: The node that was expected to take the replacement.}
               alternatives:

@@ -8,7 +8,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import LimitKey, frees_at, limit_key, limit_usage
 from policies.model.eviction import Limit
-from policies.values.cluster import Pdb
+from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex
@@ -66,13 +66,20 @@ def sized_limit(limit: Limit, candidate: Candidate, context: EvictionContext) ->
     """Return a limit with its `orShare` turned into a `max` for the candidate's workload, namespace or node."""
     if limit.or_share is None:
         return limit
+    return sized_for_key(limit, limit_key_of(candidate, limit, context), context.view)
+
+
+def sized_for_key(limit: Limit, key: LimitKey, view: ClusterIndex) -> Limit:
+    """Return a limit with its `orShare` turned into a `max` for one of its keys."""
+    if limit.or_share is None:
+        return limit
     if limit.scope == "workload":
-        workload = context.workload(candidate)
+        workload = view.cluster.workloads.get(key) if isinstance(key, WorkloadRef) else None
         return limit.for_size(0 if workload is None else workload.wanted or 0)
-    return limit.for_size(count_pods(limit, context.view)[limit_key_of(candidate, limit, context)])
+    return limit.for_size(_count_pods(limit, view)[key])
 
 
-def count_pods(limit: Limit, view: ClusterIndex) -> Counter[LimitKey]:
+def _count_pods(limit: Limit, view: ClusterIndex) -> Counter[LimitKey]:
     """Count the live, bound pods under each key of a limit."""
 
     def count() -> Counter[LimitKey]:
@@ -83,7 +90,7 @@ def count_pods(limit: Limit, view: ClusterIndex) -> Counter[LimitKey]:
             if pod.node is not None and not pod.ended
         )
 
-    return view.memo((count_pods, limit.scope), count)
+    return view.memo((_count_pods, limit.scope), count)
 
 
 def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tuple[EvictionRecord, ...]:
