@@ -8,12 +8,16 @@ import gc
 import importlib
 import os
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any, Final, cast
 
 import click
 
+from bayplan.interrupts import INTERRUPTED, interruptible
+from bayplan.terminal import writing
+from policies.values.formatting import printable
 from sources.runtime import COLLECTOR
 
 
@@ -54,6 +58,36 @@ class LazyGroup(click.Group):
             formatter.write_dl([(name, lazy.help) for name, lazy in self.table.items()])
 
 
+class _RootGroup(LazyGroup):
+    """The outermost group, which gives every command the same endings."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        with _plain_endings():  # `--help` is printed from here
+            return super().parse_args(ctx, args)
+
+    def invoke(self, ctx: click.Context) -> Any:  # noqa: ANN401  # click's signature
+        with _plain_endings():
+            return super().invoke(ctx)
+
+
+@contextmanager
+def _plain_endings() -> Iterator[None]:
+    """End with status 130 on Ctrl-C, and with one harmless line on an error such as a full disk."""
+    try:
+        yield
+    except KeyboardInterrupt:
+        raise click.exceptions.Exit(INTERRUPTED) from None
+    except click.ClickException as error:
+        if type(error).show in {click.ClickException.show, click.UsageError.show}:  # others print several lines
+            error.message = printable(error.message)
+        raise
+    except OSError as error:
+        with suppress(click.ClickException), writing():
+            sys.stdout.flush()  # it may be what failed
+        cause = ": ".join(str(part) for part in (error.filename, error.strerror or error) if part)
+        raise click.ClickException(printable(cause)) from error
+
+
 COMMANDS: Final = {
     "demo": LazyCommand("bayplan.demo", "demo", "Run a demo on a simulated cluster."),
     "extender": LazyCommand(
@@ -83,7 +117,7 @@ COMMANDS: Final = {
 }
 
 
-@click.group(cls=LazyGroup, table=COMMANDS, context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(cls=_RootGroup, table=COMMANDS, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(package_name="bayplan", prog_name="bayplan")
 def main() -> None:
     """Place and move pods based on node contention and SLOs, alongside an unmodified kube-scheduler."""
@@ -94,7 +128,8 @@ def run() -> None:
     # OpenBLAS starts a spinning thread for each core of the node, whatever the pod's limit; our arrays are small.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     atexit.register(gc.freeze)  # otherwise the interpreter scans every object several times as it exits
-    main(prog_name="kubectl bayplan" if sys.argv[0].endswith("kubectl-bayplan") else None)
+    with interruptible():  # a service installs handlers of its own
+        main(prog_name="kubectl bayplan" if sys.argv[0].endswith("kubectl-bayplan") else None)
 
 
 PLAN_COMMANDS: Final[dict[str, LazyCommand]] = {

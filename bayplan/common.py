@@ -20,8 +20,12 @@ from typing import Any, Final, TextIO, TypeVar
 import click
 from rich.console import Console
 
+from bayplan import interrupts
+from bayplan.tables import FilteredConsole
+from bayplan.terminal import LogHandler, echo, escape_document
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.fields import seconds
+from policies.values.formatting import printable
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
 DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
@@ -291,12 +295,12 @@ def console() -> Console:
     Its width comes from `COLUMNS` or the terminal. If there is neither, the width is unlimited.
     """
     wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH
-    return Console(highlight=False, emoji=False, width=wide)
+    return FilteredConsole(width=wide)
 
 
 def set_up_logging(level: LogLevel, log_format: LogFormat, *, stream: TextIO | None = None) -> None:
     """Send messages at `level` and above to `stream` (default: standard error), replacing existing handlers."""
-    handler = logging.StreamHandler(stream or sys.stderr)
+    handler = LogHandler(stream or sys.stderr)
     handler.setFormatter(JsonLines() if log_format is LogFormat.JSON else TextLines())
     root = logging.getLogger()
     for old in tuple(root.handlers):
@@ -324,7 +328,8 @@ class TextLines(logging.Formatter):
         """Return the record as one line, followed by its traceback if it has one."""
         extras = "".join(f" {name}={value}" for name, value in _extras(record).items())
         line = f"{_log_timestamp(record)} {record.levelname:<7} {record.name}: {record.getMessage()}{extras}"
-        return f"{line}\n{self.formatException(record.exc_info)}" if record.exc_info else line
+        traceback = self.formatException(record.exc_info).split("\n") if record.exc_info else ()
+        return "\n".join(map(printable, (line, *traceback)))
 
 
 class JsonLines(logging.Formatter):
@@ -340,7 +345,7 @@ class JsonLines(logging.Formatter):
         }
         if record.exc_info:
             fields["exception"] = self.formatException(record.exc_info)
-        return json.dumps(fields, default=str, ensure_ascii=False)
+        return escape_document(json.dumps(fields, default=str, ensure_ascii=False))
 
 
 class Exit(IntEnum):
@@ -360,7 +365,7 @@ class Exit(IntEnum):
     BAD_SIGNALS = 8
     UNHEALTHY = 9
     UNCHECKED = 10
-    INTERRUPTED = 130
+    INTERRUPTED = interrupts.INTERRUPTED
 
 
 class BadPolicy(click.ClickException):
@@ -373,7 +378,7 @@ class BadPolicy(click.ClickException):
 
     def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
         """Print the errors without click's prefix, so that editors can parse file and line."""
-        click.echo(self.format_message(), err=True)
+        echo(*self.format_message().split("\n"), err=True)
 
 
 @contextmanager
@@ -404,7 +409,7 @@ class BadSnapshot(click.ClickException):
 
     def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
         """Print the errors without click's prefix."""
-        click.echo(self.format_message(), err=True)
+        echo(*self.format_message().split("\n"), err=True)
 
 
 class NotInstalled(click.ClickException):

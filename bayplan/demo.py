@@ -27,6 +27,7 @@ from simulator.story.observations import GroundTruth
 from simulator.story.results import minutes, picture, scenario_assertions
 from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, STEP, ScenarioFrame, ScenarioRun
 from simulator.trials.comparison import format_elapsed
+from sources.output_files import write_whole
 
 _BAR_WIDTH: Final = 24
 _FULL_BAR: Final = 1.5
@@ -161,7 +162,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
     out.print(comparison_table(alone, ours), render_assertions(found), sep="\n")
     if file is not None:
         with _writing(file):
-            file.write_text(picture(alone, ours), encoding="utf-8")
+            write_whole(picture(alone, ours).encode(), file)
         out.print(f"\nWrote a chart of both runs to {file}", markup=False)
     if html is not None:
         runs = [run.recorder for run in (ours, alone) if run.recorder is not None]
@@ -170,7 +171,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
                 html, runs, title=_PAGE_TITLE, notes=_PAGE_NOTES, summary=RunSummary(totals=[*_rows(ours, alone)])
             )
         out.print(f"\nTo step through both runs, open {html.resolve().as_uri()}", markup=False, soft_wrap=True)
-    out.print(f"\n{_NEXT_STEPS.format(preset=scenario.DEMO_PRESET)}", markup=False)
+    out.print("", *_NEXT_STEPS.format(preset=scenario.DEMO_PRESET).split("\n"), sep="\n", markup=False)
     if not all(claim.true for claim in found):
         raise SystemExit(Exit.INTERNAL)
 

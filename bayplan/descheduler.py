@@ -32,6 +32,7 @@ from bayplan.common import (
     set_up_logging,
     stop_on_signals,
 )
+from bayplan.terminal import echo, echo_document
 from descheduler import printing
 from descheduler.decisions import CycleResult
 from descheduler.process import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy
@@ -121,7 +122,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
                 result = _once(made)
             _print(result, made.planned, output)
             if not made.installed:
-                click.echo(
+                echo(
                     "Bayplan's CRDs are not installed, so this run assumed no past evictions and wrote nothing",
                     err=True,
                 )
@@ -217,7 +218,7 @@ def _require_signals(result: CycleResult) -> None:
 
 def _print(result: CycleResult, planned: PlanningResult | None, output: str) -> None:
     if output == "json":
-        click.echo(printing.as_json(result, planned))
+        echo_document(printing.as_json(result, planned))
         return
     wide = console()
     printing.print_table(result, wide)

@@ -10,6 +10,7 @@ import click
 
 from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
+from bayplan.terminal import echo
 from descheduler.enrolment import recreate_stranded
 from descheduler.evictor import AnswerKind
 from policies.enrolment import STOPPED
@@ -42,15 +43,15 @@ def stop(*, kubeconfig: Path | None, namespace: str) -> None:
     wait = threading.Event().wait
     with cluster_connection(kubeconfig) as api:
         installed = _set_stopped(api, namespace, stopped=True)
-        click.echo("Enrolment is stopped" if installed else f"Enrolment is not installed in {namespace}")
+        echo("Enrolment is stopped" if installed else f"Enrolment is not installed in {namespace}")
         for _ in range(_ATTEMPTS):
             wait(_SETTLE_SECONDS)
             answers = recreate_stranded(api, wait=wait)
             if not answers:
-                click.echo("No enrolled pods are waiting for a node")
+                echo("No enrolled pods are waiting for a node")
                 return
             for pod, answer in answers:
-                click.echo(f"{pod}: {'deleted, to be recreated' if answer.kind is AnswerKind.ACCEPTED else answer}")
+                echo(f"{pod}: {'deleted, to be recreated' if answer.kind is AnswerKind.ACCEPTED else answer}")
         if left := sorted(map(str, kube.stranded_pods(api))):
             raise ClusterUnreachable(f"enrolled pods are still waiting for a node: {', '.join(left)}")
 
@@ -63,7 +64,7 @@ def start(*, kubeconfig: Path | None, namespace: str) -> None:
     with cluster_connection(kubeconfig) as api:
         if not _set_stopped(api, namespace, stopped=False):
             raise click.UsageError(f"enrolment is not installed in {namespace}; set --namespace to Bayplan's namespace")
-        click.echo("Enrolment can resume after the descheduler's next run")
+        echo("Enrolment can resume after the descheduler's next run")
 
 
 def _set_stopped(api: KubeApi, namespace: str, *, stopped: bool) -> bool:

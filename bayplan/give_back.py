@@ -7,6 +7,7 @@ import click
 
 from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
+from bayplan.terminal import echo
 from descheduler import detaching
 from descheduler.ledger import LedgerKeeper
 from descheduler.undoing import Undoer
@@ -29,12 +30,12 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str) -> None
     with cluster_connection(kubeconfig) as api:
         if dry_run:
             lines = [f"{pod} would be given back" for pod in detaching.list_detached(api)]
-            click.echo("\n".join(lines) or "No pod is detached")
+            echo(*lines or ["No pod is detached"])
             return
         keeper = LedgerKeeper(api, namespace=namespace, writer="", clock=SystemClock())
         undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
         given_back, left = undoer.give_back_all("`bayplan give-back` was run")
     lines = [*(f"{pod} was given back" for pod in given_back), *(f"{pod} is still detached" for pod in left)]
-    click.echo("\n".join(lines) or "No pod is detached")
+    echo(*lines or ["No pod is detached"])
     if left:
         sys.exit(1)

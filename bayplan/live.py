@@ -2,7 +2,7 @@
 
 import secrets
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -19,6 +19,7 @@ from bayplan.common import (
     namespace_option,
     policy_option,
 )
+from bayplan.terminal import echo, progress
 from descheduler.live_snapshot import take_live_snapshot
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.loading import LoadedPolicy, content_hash
@@ -59,10 +60,8 @@ def cluster_connection(kubeconfig: Path | None) -> Iterator[KubeClient]:
         raise ClusterUnreachable(f"no kubeconfig found, and not in a pod with a ServiceAccount: {hint}")
     try:
         api = connect(kubeconfig)
-        try:
+        with closing(api), progress("reading the cluster"):
             yield api
-        finally:
-            api.close()
     except NotFound as problem:
         # Callers handle missing objects themselves, so this 404 means a missing CRD.
         text = f"{_credentials_source(kubeconfig)}: resource type not found; is Bayplan installed? {problem}"
@@ -94,7 +93,7 @@ def live_snapshot(whence: ClusterAccess, policy: Policy) -> Snapshot:
             raise ClusterUnreachable(f"the {kind} cannot be listed: {snapshot.cluster.unreadable[kind]}")
     for step, text in troubles.items():
         if not step.startswith("signal"):  # signal errors are already logged
-            click.echo(f"warning: incomplete data ({step}): {text}", err=True)
+            echo(f"warning: incomplete data ({step}): {text}", err=True)
     return snapshot
 
 
@@ -126,4 +125,4 @@ def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | No
     except OSError as problem:
         raise click.UsageError(f"{file} cannot be written: {problem.strerror or problem}") from problem
     cluster = taken.cluster
-    click.echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods saved to {file}")
+    echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods saved to {file}")

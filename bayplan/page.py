@@ -12,6 +12,7 @@ import click
 from flask import Flask, Response, redirect, request
 
 from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option, stop_on_signals
+from bayplan.terminal import echo
 from extender.admin import AdminServer
 from extender.page.live import error_response, loopback_blueprint
 from sources.kube.api import ApiError, Unreachable
@@ -101,7 +102,7 @@ def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool
     except OSError as error:
         raise click.ClickException(f"cannot listen on {_HOST} port {port}; omit --port to use any free port") from error
     stop, url = stop_on_signals(), f"http://{_HOST}:{server.port}/page/"
-    click.echo(f"The page of extender {forwarder.replica} is at {url} (press Ctrl-C to stop)")
+    echo(f"The page of extender {forwarder.replica} is at {url} (press Ctrl-C to stop)")
     if not no_browser:
         # In a thread, because some browsers' commands return only when their window is closed.
         threading.Thread(target=webbrowser.open, args=(url,), daemon=True).start()

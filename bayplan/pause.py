@@ -7,6 +7,7 @@ import click
 
 from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
+from bayplan.terminal import echo
 from policies.values.controls import Pause
 from sources.kube import leases, reviews
 from sources.kube.api import AlreadyExists, ApiError, Conflict, KubeApi, NotFound
@@ -32,11 +33,11 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str) -> None:
         try:
             created = api.request("POST", leases.leases_path(namespace), body=body).body
         except (AlreadyExists, Conflict):
-            click.echo(f"Evictions are already {_read_pause(api, namespace) or 'paused'}")
+            echo(f"Evictions are already {_read_pause(api, namespace) or 'paused'}")
         except NotFound as error:
             raise click.UsageError(f"nothing was paused: {error.message}; {_NAMESPACE_HINT}") from error
         else:
-            click.echo(f"Evictions are {leases.decode_pause(created)}")
+            echo(f"Evictions are {leases.decode_pause(created)}")
         _warn_if_no_descheduler(api, namespace)
 
 
@@ -50,9 +51,9 @@ def resume(*, kubeconfig: Path | None, namespace: str) -> None:
         try:
             api.request("DELETE", leases.leases_path(namespace, leases.PAUSE))
         except NotFound:
-            click.echo(f"There is no pause in {namespace}")
+            echo(f"There is no pause in {namespace}")
         else:
-            click.echo(f"Evictions may resume; they were {ended or 'paused'}")
+            echo(f"Evictions may resume; they were {ended or 'paused'}")
 
 
 def _read_pause(api: KubeApi, namespace: str) -> Pause | None:
@@ -71,6 +72,6 @@ def _warn_if_no_descheduler(api: KubeApi, namespace: str) -> None:
     try:
         api.request("GET", leases.leases_path(namespace, _LEADER_LEASE))
     except NotFound:
-        click.echo(f"warning: no descheduler has ever run in {namespace}; {_NAMESPACE_HINT}", err=True)
+        echo(f"warning: no descheduler has ever run in {namespace}; {_NAMESPACE_HINT}", err=True)
     except ApiError:
         pass  # the pause holds either way

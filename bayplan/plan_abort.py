@@ -6,6 +6,7 @@ import click
 
 from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
+from bayplan.terminal import echo
 from descheduler.plans.store import PlanStore, SlotKeeper
 from policies.plans.purposes.registry import purpose_of
 from policies.values.plans import Plan
@@ -31,7 +32,7 @@ def abort(name: str | None, *, reason: str, kubeconfig: Path | None, namespace: 
     with cluster_connection(kubeconfig) as api:
         plan = request_plan_abort(api, namespace, name=name, reason=reason)
     switch_off = purpose_of(plan.trigger).switch_off
-    click.echo(
+    echo(
         f"abort requested: plan {plan.name} ({plan.phase}) will evict no more pods. A new plan may start in 5 min; "
         'to prevent that, set plan.trigger: "off" and plan.relief: false in the policy'
         + (f", and {switch_off}" if switch_off else "")

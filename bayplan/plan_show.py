@@ -6,6 +6,7 @@ import click
 
 from bayplan.common import console, kubeconfig_option, namespace_option, output_option
 from bayplan.live import cluster_connection
+from bayplan.terminal import echo_document
 from descheduler.plans.printing import plans_as_json, print_plan, print_plans
 from descheduler.plans.store import PlanStore
 from policies.values.plans import Plan
@@ -43,7 +44,7 @@ def find_plans(api: KubeApi, namespace: str, name: str | None) -> tuple[Plan, ..
 def output_plans(plans: tuple[Plan, ...], *, single: bool, output: str) -> None:
     """Print plans as JSON or as a table. With `single`, print the first plan in detail."""
     if output == "json":
-        click.echo(plans_as_json(plans))
+        echo_document(plans_as_json(plans))
     elif single:
         print_plan(plans[0], console())
     else:

@@ -18,6 +18,7 @@ from bayplan.common import (
     stop_on_signals,
 )
 from bayplan.live import ClusterAccess, live_snapshot, policy_or_default
+from bayplan.terminal import echo, echo_document, progress
 from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.printing import as_json, print_room, print_tables
 from descheduler.solver import protocol
@@ -25,10 +26,11 @@ from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.opening import replay as replay_lines
 from descheduler.solver.solution import LARGEST
 from policies.model.policy import Policy
+from policies.values.formatting import printable
+from sources.input_files import InputError, read_input
 from sources.runtime import SystemClock
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
 from sources.snapshots.snapshot import Snapshot
-from sources.text_files import read_utf8
 
 solver_option: Final = click.option(
     "--solver",
@@ -151,12 +153,13 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         clock=SystemClock(),
         seed=seed,
     )
-    computed = bench.attempt(stop)
-    verdict = bench.explain(computed, stop)
-    points = tuple(bench.curve(computed, stop)) if computed.solution is not None and not alone else ()
-    room = bench.attempt_room(stop)
+    with progress("solving"):
+        computed = bench.attempt(stop)
+        verdict = bench.explain(computed, stop)
+        points = tuple(bench.curve(computed, stop)) if computed.solution is not None and not alone else ()
+        room = bench.attempt_room(stop)
     if output == "json":
-        click.echo(as_json(computed, points, verdict, room=room))
+        echo_document(as_json(computed, points, verdict, room=room))
     else:
         print_tables(computed, points, console(), verdict)
         if room is not None:
@@ -165,7 +168,8 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 
 def _read(path: Path) -> Snapshot:
     try:
-        return read_snapshot(path)
+        with progress(f"reading {path}"):
+            return read_snapshot(path)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
 
@@ -181,9 +185,12 @@ def replay(problem: Path, *, policy: Path | None, solver: str | None) -> None:
     validated too. No cluster is needed.
     """
     try:
-        saved = protocol.decode_rejected(read_utf8(problem))
+        saved = protocol.decode_rejected(read_input(problem))
+    except InputError as error:
+        raise BadSnapshot(printable(f"{problem}: {error}")) from error
     except protocol.MalformedError as malformed:
-        raise BadSnapshot("\n".join(f"{problem}: {fault}" for fault in malformed.faults)) from malformed
+        raise BadSnapshot("\n".join(printable(f"{problem}: {fault}") for fault in malformed.faults)) from malformed
     wanted = with_plan_overrides(policy_or_default(policy).policy, {"solver": solver})
-    for line in replay_lines(saved, require_solver(wanted), stop_on_signals()):
-        click.echo(line)
+    with progress("solving"):
+        for line in replay_lines(saved, require_solver(wanted), stop_on_signals()):
+            echo(line)

@@ -10,6 +10,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from bayplan.common import BadPolicy, Exit, console, live_kubeconfig_option, output_option
+from bayplan.terminal import echo, echo_document
 from policies.model.differences import changed_settings
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.eviction import Limit
@@ -77,7 +78,7 @@ def check(  # noqa: PLR0913  # one for each option
     )
     fields = {"valid": True, "errors": []} | _as_json(loaded)
     if output != "json" and effective:
-        click.echo(dump(loaded.policy), nl=False)
+        echo_document(dump(loaded.policy))
     elif output != "json":
         _print_tables(loaded, str(file or preset_name))
     if live:
@@ -130,10 +131,10 @@ def preset(name: str | None) -> None:
     To use one, write `preset: NAME` in your policy, followed by what differs.
     """
     if name is None:
-        click.echo("\n".join(preset_names()))
+        echo(*preset_names())
     else:
         _require_preset(name)
-        click.echo(preset_text(name), nl=False)
+        echo_document(preset_text(name))
 
 
 def _require_preset(name: str) -> None:
@@ -171,7 +172,7 @@ def _differences(loaded: LoadedPolicy) -> dict[str, tuple[object, object]]:
 
 
 def _print_json(value: dict[str, Any]) -> None:
-    click.echo(json.dumps(value, indent=2, ensure_ascii=False))
+    echo_document(json.dumps(value, indent=2, ensure_ascii=False))
 
 
 def _print_tables(loaded: LoadedPolicy, name: str) -> None:

@@ -3,7 +3,9 @@
 import importlib.util
 import json
 import logging
+from collections.abc import Callable
 from dataclasses import asdict, replace
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -13,6 +15,7 @@ from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
 from bayplan.common import BadSnapshot, NotInstalled, console, duration, exit_on_bad_policy
+from bayplan.terminal import echo, echo_document, progress
 from policies.model.policy import DEFAULT_SCHEDULER, Policy
 from simulator.traces.files import (
     MAX_NODES,
@@ -24,13 +27,15 @@ from simulator.traces.files import (
     read_trace,
 )
 from simulator.traces.generator import REPLICAS, SEEDS, Shape
+from simulator.traces.monitor import TraceMetrics
 from simulator.traces.playback import TRACE_PACE, TracePlayback
-from sources.policy_file import read_policy
-from sources.text_files import read_utf8
+from sources.output_files import write_whole
+from sources.policy_file import read_policy, read_yaml_text
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _OUTPUT: Final = click.Path(dir_okay=False, writable=True, allow_dash=True, path_type=Path)
 _MAX_ARRIVALS: Final = MAX_PODS // (max(REPLICAS) + 1)
+_TITLES: Final = {"default": "kube-scheduler alone", "bayplan": "with Bayplan"}
 _ROWS: Final = (
     ("usage", "usage", ".2%"),
     ("usage_bound", "min(1, demand)", ".2%"),
@@ -73,15 +78,18 @@ def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: floa
         allowed = f"at most {MAX_SECONDS / 3600:.0f}h and {_MAX_ARRIVALS:,} times --gap"
         raise click.UsageError(f"expected a --duration of {allowed}, got {lasts:g}s with --gap {gap:g}s")
     try:
-        content = generate_trace(Shape(nodes=nodes, tiers=priorities, gap=gap, lasts=lasts), seed)
+        with progress("generating the trace"):
+            content = generate_trace(Shape(nodes=nodes, tiers=priorities, gap=gap, lasts=lasts), seed)
     except (RuntimeError, ValueError) as error:
         raise click.UsageError(
             f"cannot fill {nodes} nodes to 90% with an arrival every {gap:g}s and pod lifetimes of 2s to 24h; "
             "try another --gap or --seed, or a longer --duration"
         ) from error
+    if str(file) == "-":
+        echo_document(encode_trace(content))
+        return
     try:
-        with click.open_file(file, "w", encoding="utf-8") as output:
-            output.write(encode_trace(content))
+        write_whole(encode_trace(content).encode(), file)
     except OSError as error:
         raise click.UsageError(f"cannot write {file}: {error.strerror}") from error
 
@@ -102,20 +110,26 @@ def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> No
     except TraceFileError as error:
         raise BadSnapshot(str(error)) from error
     logging.getLogger().addHandler(logging.NullHandler())
-    playbacks = {"default": TracePlayback(content, preemption=preemption)}
+    runs = {"default": partial(TracePlayback, content, preemption=preemption)}
     if policy is not None:
         pace = replace(TRACE_PACE, seconds=_checked(policy).plan.time_limit)
-        playbacks["bayplan"] = TracePlayback(content, read_utf8(policy).decode(), preemption=preemption, pace=pace)
-    results = {name: asdict(playback.run()) for name, playback in playbacks.items()}
+        runs["bayplan"] = partial(TracePlayback, content, read_yaml_text(policy), preemption=preemption, pace=pace)
+    results = {name: asdict(_play(name, open_playback)) for name, open_playback in runs.items()}
     if output == "json":
         named = {name: {to_camel(key): value for key, value in one.items()} for name, one in results.items()}
-        click.echo(json.dumps(named, indent=2))
+        echo_document(json.dumps(named, indent=2))
         return
-    heads = ("kube-scheduler alone", "with Bayplan")[: len(results)]
-    table = Table("", *heads, box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
+    table = Table("", *(_TITLES[name] for name in results), box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
     for key, label, spec in _ROWS:
         table.add_row(label, *("n/a" if one[key] is None else format(one[key], spec) for one in results.values()))
     console().print(table)
+
+
+def _play(name: str, open_playback: Callable[[], TracePlayback]) -> TraceMetrics:
+    with progress(_TITLES[name]) as task:
+        playback = open_playback()
+        task.share = lambda: playback.cluster.clock.monotonic() / playback.monitor.trace.seconds
+        return playback.run()
 
 
 def _checked(path: Path) -> Policy:
@@ -130,5 +144,5 @@ def _checked(path: Path) -> Policy:
         f"{DEFAULT_SCHEDULER} in scope.schedulerNames": DEFAULT_SCHEDULER in policy.scope.scheduler_names,
     }
     if missing := [text for text, met in needs.items() if not met]:
-        click.echo(f"warning: {path}: no plan will place a pod without {'; '.join(missing)}", err=True)
+        echo(f"warning: {path}: no plan will place a pod without {'; '.join(missing)}", err=True)
     return policy

@@ -19,6 +19,7 @@ from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import InProcessSlacks, simulated_reader
 from simulator.services import OWN, policy_file
 from sources.kube.informers import ClusterWatch, WatchSettings
+from sources.output_files import write_whole
 from sources.signals.reader import Inventory
 
 MAX_FRAMES: Final = 500
@@ -130,7 +131,7 @@ def write_page(
         "totals": [*map(list, summary.totals)],
         "warnings": [*map(_encodable, summary.warnings)],
     }
-    file.write_text(render_document(_encodable(title), recording), encoding="utf-8")
+    write_whole(render_document(_encodable(title), recording).encode(), file)
 
 
 def _measuring_policy(cluster: SimulatedCluster, text: str | None) -> CompiledPolicy:

@@ -12,8 +12,8 @@ from typing import Final, Protocol
 
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.loading import LoadedPolicy, load
+from sources.input_files import InputError, read_input
 from sources.runtime import Clock, SystemClock
-from sources.text_files import read_utf8
 
 _LOG = logging.getLogger(__name__)
 POLL_EVERY: Final = 5.0  # seconds; the kubelet itself takes up to a minute to sync a changed ConfigMap
@@ -129,12 +129,9 @@ def _time(seconds: float) -> str:
 
 def _read(path: Path) -> bytes:
     try:
-        content = read_utf8(path, most=LARGEST + 1)
-    except OSError as cause:
-        raise _unreadable(path, f"cannot be read: {cause.strerror or cause}") from cause
-    if len(content) > LARGEST:
-        raise _unreadable(path, f"the file exceeds the limit of {LARGEST} bytes")
-    return content
+        return read_input(path, limit=LARGEST)
+    except InputError as cause:
+        raise _unreadable(path, str(cause)) from cause
 
 
 def read_yaml_text(path: Path) -> str:

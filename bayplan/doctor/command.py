@@ -27,6 +27,7 @@ from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unc
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
 from bayplan.live import cluster_connection
 from bayplan.policy import checked_prometheus_url
+from bayplan.terminal import echo, echo_document
 from sources.kube.api import ApiError, Forbidden
 from sources.kube.extender_proxy import get_page
 
@@ -125,5 +126,8 @@ def doctor(
         # Asked first, so that an unreachable cluster is one error, not one for each check.
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         diagnosis = diagnose(installation, skip=skip)
-    click.echo(json.dumps(diagnosis.as_json(), indent=2) if output == "json" else "\n".join(diagnosis.lines()))
+    if output == "json":
+        echo_document(json.dumps(diagnosis.as_json(), indent=2))
+    else:
+        echo(*"\n".join(diagnosis.lines()).split("\n"))  # a finding's further lines are indented
     raise click.exceptions.Exit(diagnosis.exit_code)

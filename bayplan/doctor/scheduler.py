@@ -5,14 +5,15 @@ import re
 from collections.abc import Iterator
 from typing import Any, Final
 
-import yaml
 from pydantic import BaseModel, ConfigDict, ValidationError, field_validator, model_validator
 from pydantic.alias_generators import to_camel
 
 from bayplan.doctor.findings import CannotCheckError, Finding, error, unchecked, warning
 from bayplan.doctor.installation import EXTENDER, REAPPLY, SCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.replicas import ReplicaStatus
+from policies.model.fields import shown
 from policies.values.cluster import NODES
+from sources.input_files import LARGEST_SETTINGS, InputError, parse_foreign_yaml, read_input
 
 _DEFAULT_TIMEOUT: Final = 5.0
 _ALWAYS_SEARCHED: Final = 100  # kube-scheduler's minFeasibleNodesToFind
@@ -49,7 +50,7 @@ class ExtenderEntry(_ConfigurationPart):
     @classmethod
     def _go_duration(cls, text: object) -> float:
         if not isinstance(text, str) or not re.fullmatch(f"0|({_DURATION})+", text):
-            raise ValueError(f"{text!r} is not a duration such as 500ms")
+            raise ValueError(f"{shown(text)} is not a duration such as 500ms")
         return sum(float(number) * _UNITS[unit] for number, unit in re.findall(_DURATION, text)) or _DEFAULT_TIMEOUT
 
 
@@ -91,13 +92,13 @@ def parse_configuration(text: str | bytes, origin: str) -> KubeSchedulerConfigur
         CannotCheckError: the text is not a valid KubeSchedulerConfiguration.
     """
     try:
-        raw = yaml.safe_load(text)
+        raw = next(iter(parse_foreign_yaml(text)), None)  # kube-scheduler reads only the first document
         if isinstance(raw, dict) and raw.get("kind") == "KubeSchedulerConfiguration":
             fields = raw | {"origin": origin, "profiles": raw.get("profiles") or None}
             return KubeSchedulerConfiguration.model_validate(fields)
         why = "it lacks `kind: KubeSchedulerConfiguration`"
-    except yaml.YAMLError as problem:
-        why = " ".join(str(problem).split())
+    except InputError as problem:
+        why = str(problem)
     except ValidationError as problem:
         why = "; ".join(f"{'.'.join(map(str, one['loc']))}: {one['msg']}" for one in problem.errors())
     raise CannotCheckError(
@@ -120,7 +121,11 @@ def mounted_configuration(
 def _given_configuration(installation: InstallationReader) -> KubeSchedulerConfiguration:
     if installation.scheduler_config is None:
         raise CannotCheckError("kube-scheduler's configuration file cannot be read through the API", _GIVE_FILE)
-    return parse_configuration(installation.scheduler_config.read_bytes(), str(installation.scheduler_config))
+    file = installation.scheduler_config
+    try:
+        return parse_configuration(read_input(file, limit=LARGEST_SETTINGS), str(file))
+    except InputError as problem:
+        raise CannotCheckError(f"{file}: {problem}", _GIVE_FILE) from problem
 
 
 def configurations(installation: InstallationReader) -> Iterator[KubeSchedulerConfiguration]:

@@ -14,6 +14,7 @@ from bayplan.policy_live import open_prometheus, probe_signals
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
 from policies.values.cluster import NODES, PODS
+from policies.values.formatting import printable
 from sources.kube.decode_fields import unix_seconds
 from sources.kube.listing import list_raw
 from sources.prometheus.responses import QueryError
@@ -109,8 +110,8 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         direct=bool(installation.prometheus_url),
     )
     if not report.lost:
-        yield from (error(text, _fix(text)) for text in report.errors if not text.startswith(_CLOCK))
-        yield from (warning(text, _fix(text)) for text in report.warnings)
+        yield from (error(printable(text), _fix(text)) for text in report.errors if not text.startswith(_CLOCK))
+        yield from (warning(printable(text), _fix(text)) for text in report.warnings)
         if report.errors:
             return
         if policy.signals.with_history:

@@ -16,6 +16,7 @@ from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, LiveInputs, SavedInputs
 from bayplan.explain.printing import render
 from bayplan.live import cluster_connection
+from bayplan.terminal import echo, echo_document, progress
 from sources.runtime import COLLECTOR
 
 _FORMS: Final = {
@@ -93,7 +94,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
             hint += f"; -n is Bayplan's namespace, not the {subject}'s"
         raise click.UsageError(f"expected `explain {subject} {_FORMS[subject]}`, got {name!r}{hint}")
     if parts[1:] and parts[0] == namespace != DEFAULT_NAMESPACE:
-        click.echo(f"warning: -n is Bayplan's namespace; leave -n out unless Bayplan runs in {namespace}", err=True)
+        echo(f"warning: -n is Bayplan's namespace; leave -n out unless Bayplan runs in {namespace}", err=True)
     if kind is not None and subject != "workload":
         raise click.UsageError(f"--kind applies only to `explain workload`, not `explain {subject}`")
     with _inputs(snapshot, kubeconfig, namespace=namespace, policy=policy) as inputs:
@@ -110,9 +111,9 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
                 found = answers.explain_plan(inputs, name)
     answer = {"kind": subject, "name": name, **found, "missing": inputs.missing}
     if output == "json":
-        click.echo(orjson.dumps(answer, option=orjson.OPT_INDENT_2))
+        echo_document(orjson.dumps(answer, option=orjson.OPT_INDENT_2))
     else:
-        click.echo("\n".join(render(answer, everything=everything)))
+        echo(*render(answer, everything=everything))
 
 
 @contextmanager
@@ -126,7 +127,8 @@ def _inputs(snapshot: Path | None, kubeconfig: Path | None, *, namespace: str, p
     from sources.snapshots.reading import SnapshotErrors, read_snapshot  # noqa: PLC0415  # not needed for a live cluster
 
     try:
-        saved = read_snapshot(snapshot)
+        with progress(f"reading {snapshot}"):
+            saved = read_snapshot(snapshot)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     yield SavedInputs(saved, namespace=namespace, policy=policy)

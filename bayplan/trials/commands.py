@@ -10,9 +10,6 @@ from threading import Event
 from typing import Final, TypeVar
 
 import click
-from rich.console import Console
-from rich.markup import escape
-from rich.progress import Progress
 
 from bayplan.common import (
     BadSnapshot,
@@ -28,6 +25,8 @@ from bayplan.common import (
     set_up_logging,
     stop_on_signals,
 )
+from bayplan.interrupts import interruptible
+from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
@@ -102,14 +101,14 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     """
     if scenario is None:
         if policy or compare or html or print_only:
-            click.echo("warning: nothing was run; pass a scenario file or one of these names", err=True)
+            echo("warning: nothing was run; pass a scenario file or one of these names", err=True)
         _list_scenarios(output)
         return
     path = _scenario_path(scenario)
     with exit_on_bad_policy():
         loaded = read_scenario(path)
     if print_only:
-        click.echo(read_yaml_text(path), nl=False)
+        echo_document(read_yaml_text(path))
         return
     refuse_overwriting(html, inputs=(path, policy, compare))
     first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy())
@@ -146,7 +145,8 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
     refuse_overwriting(html, inputs=(file, policy, compare))
     policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]
     try:
-        recording = read_recording(file)
+        with progress(f"reading {file}"):
+            recording = read_recording(file)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     report = TrialReport(
@@ -164,7 +164,10 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
 def _list_scenarios(output: str) -> None:
     described = {name: read_scenario(path).description for name, path in shipped_scenarios().items()}
     lines = (f"{name:<17}{text}" for name, text in described.items())
-    click.echo(json.dumps(described, indent=2) if output == "json" else "\n".join(lines))
+    if output == "json":
+        echo_document(json.dumps(described, indent=2))
+    else:
+        echo(*lines)
 
 
 def _scenario_path(name: str) -> Path:
@@ -206,35 +209,42 @@ def _run_and_print(
     set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show
     stop, pages = stop_on_signals(), []
     for name, policy in policies:
-        trial = open_trial(policy)
+        with interruptible(), progress(f"{name}: setting up"):
+            trial = open_trial(policy)
         with closing(trial.cluster):
             collector = OutcomeCollector(trial, name=name, policy=policy)
             if html is not None:
                 pages.append(PageRecorder(trial.cluster, name=name, policy=None if policy else dump(trial.policy)))
             _run(trial, name, page=pages[-1] if pages else None, stop=stop)
             report.outcomes.append(collector.finish())
-    if output == "json":
-        click.echo(json.dumps(report_as_dict(report), indent=2))
-    else:
-        print_report(report, console())
-    if html is not None:
-        totals = [*total_rows(report.outcomes)]
-        summary = RunSummary(description=report.description, totals=totals, warnings=[*report.warnings()])
-        try:
-            write_page(html, pages, title=Path(report.source).name, notes=report.notes, summary=summary)
-        except OSError as error:
-            raise click.UsageError(f"{html} cannot be written: {error.strerror or error}") from error
+    try:
+        if html is not None:  # first, so that a closed pipe does not lose the page
+            _write_page(html, pages, report)
+    finally:
+        if output == "json":
+            echo_document(json.dumps(report_as_dict(report), indent=2))
+        else:
+            print_report(report, console())
+
+
+def _write_page(html: Path, pages: Sequence[PageRecorder], report: TrialReport) -> None:
+    totals = [*total_rows(report.outcomes)]
+    summary = RunSummary(description=report.description, totals=totals, warnings=[*report.warnings()])
+    try:
+        write_page(html, pages, title=Path(report.source).name, notes=report.notes, summary=summary)
+    except OSError as error:
+        raise click.UsageError(f"{html} cannot be written: {error.strerror or error}") from error
 
 
 def _run(trial: Trial, name: str, *, page: PageRecorder | None, stop: Event) -> None:
-    """Run a trial to its end, with a progress bar if standard error is a terminal."""
-    errors, clock = Console(stderr=True, emoji=False), trial.cluster.clock
-    with Progress(console=errors, transient=True, disable=not errors.is_terminal) as progress:
-        task, began = progress.add_task(escape(name), total=trial.duration), clock.monotonic()
+    """Run a trial to its end."""
+    clock = trial.cluster.clock
+    began = clock.monotonic()
+    with progress(name) as task:
+        task.share = lambda: (clock.monotonic() - began) / max(1.0, trial.duration)
         for events in trial.steps():
             if stop.is_set():
                 raise click.exceptions.Exit(Exit.INTERRUPTED)
             if page is not None:
                 page.capture(events)
             trial.cluster.server.calls.clear()  # the log would grow with the length of the trial
-            progress.update(task, completed=clock.monotonic() - began)

@@ -13,6 +13,7 @@ from typing import Any, Final, NoReturn
 import yaml
 
 from policies.model.fields import Location, shown, without_login
+from policies.values.formatting import printable
 
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")  # a YAML escape can produce one, but it cannot be encoded
 MAX_YAML_DEPTH: Final = 40  # far beyond any policy; keeps a hostile file from exhausting the stack
@@ -35,7 +36,7 @@ class PolicyProblem:
 
     def __str__(self) -> str:
         place = f"{self.path}: " if self.path else ""
-        return f"{self.file}:{self.line}: {place}{self.message}"
+        return printable(f"{self.file}:{self.line}: {place}{self.message}")
 
 
 class PolicyErrors(Exception):  # noqa: N818  # it holds all errors of a policy

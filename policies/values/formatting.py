@@ -1,14 +1,22 @@
-"""Formats numbers for messages, rounded and in familiar units.
+"""Formats numbers for messages, rounded and in familiar units, and text that must stay on its line.
 
 The results are for people. Nothing parses them, and they must not be stored or compared.
 """
 
 import math
+import re
 
 from policies.values.resources import CPU, MEMORY
 
 _TWO_DIGITS = 10
+# Control characters, line separators, marks that reverse the direction of text, and bytes that were not UTF-8.
+_UNPRINTABLE = re.compile("[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _BYTE_UNITS = (("Ti", 2**40), ("Gi", 2**30), ("Mi", 2**20), ("Ki", 2**10))
+
+
+def printable(text: str) -> str:
+    """Return text with its control characters and line breaks written as escapes, so that a terminal only shows it."""
+    return _UNPRINTABLE.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
 
 
 def format_number(value: float) -> str:

@@ -8,6 +8,7 @@ from typing import Any, TypeAlias
 import orjson
 
 Raw: TypeAlias = dict[str, Any]
+_LAST_SECOND = 253_402_300_799  # of the year 9999; a pod's grace period may be longer
 
 
 def copied(value: Any) -> Any:  # noqa: ANN401  # any JSON value

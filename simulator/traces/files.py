@@ -7,8 +7,9 @@ from typing import Final, Literal
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 from pydantic.alias_generators import to_camel
 
+from policies.values.formatting import printable
 from simulator.traces.generator import NODE, Shape, trace
-from sources.text_files import as_utf8
+from sources.input_files import InputError, read_input
 
 MAX_NODES: Final = 1_000
 MAX_SECONDS: Final = 7 * 86_400.0
@@ -56,7 +57,7 @@ class TraceFileError(ValueError):
     """A trace file is unreadable or invalid; the message has one error per line."""
 
     def __init__(self, path: Path, *errors: str) -> None:
-        super().__init__("\n".join(f"{path}: {error}" for error in errors))
+        super().__init__("\n".join(printable(f"{path}: {error}") for error in errors))
 
 
 def generate_trace(shape: Shape, seed: int) -> WorkloadTrace:
@@ -90,14 +91,9 @@ def read_trace(path: Path) -> WorkloadTrace:
         TraceFileError: with the path and cause of each error.
     """
     try:
-        with path.open("rb") as file:
-            text = file.read(_MAX_BYTES + 1)
-    except OSError as error:
-        raise TraceFileError(path, f"cannot be read: {error.strerror}") from error
-    if len(text) > _MAX_BYTES:
-        raise TraceFileError(path, f"is larger than the limit of {_MAX_BYTES >> 20} MiB")
-    try:
-        content = WorkloadTrace.model_validate_json(as_utf8(text))
+        content = WorkloadTrace.model_validate_json(read_input(path, limit=_MAX_BYTES))
+    except InputError as error:
+        raise TraceFileError(path, str(error)) from error
     except ValidationError as error:
         raise TraceFileError(path, *_field_errors(error)) from error
     if conflicts := [*_conflicts(content)]:

@@ -20,9 +20,10 @@ from kubernetes.config import ConfigException, load_incluster_config
 from kubernetes.config.kube_config import ConfigNode, KubeConfigLoader, KubeConfigMerger
 
 from policies.model.fields import without_login
+from sources.input_files import LARGEST_SETTINGS, parse_foreign_yaml, read_input
 from sources.kube.api import Misconfigured
 from sources.kube.transport import proxy_from_environment
-from sources.text_files import read_token, read_utf8, reject_bom
+from sources.text_files import read_token, reject_bom
 
 _LISTS: Final = ("clusters", "contexts", "users")
 
@@ -97,7 +98,7 @@ class _KubectlMerger(KubeConfigMerger):
     """
 
     def load_config(self, path: str) -> None:
-        config = yaml.safe_load(read_utf8(Path(path)))
+        config = next(iter(parse_foreign_yaml(read_input(Path(path), limit=LARGEST_SETTINGS))), None)
         if not isinstance(config, dict):
             raise ConfigException(f"{path} is not a kubeconfig")
         if self.config_merged is None:

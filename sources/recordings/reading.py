@@ -15,10 +15,10 @@ from pydantic import ValidationError
 from policies.model.document import path_text
 from policies.model.fields import duration_text
 from policies.values.signals import Floats
+from sources.input_files import InputError, read_input
 from sources.recordings.format import (
     MAX_BYTES,
     MAX_DURATION,
-    MAX_TIME,
     ClusterChange,
     HistoryLine,
     RecordingHeader,
@@ -29,7 +29,6 @@ from sources.recordings.format import (
 )
 from sources.snapshots.reading import SnapshotErrors, SnapshotProblem, parse_snapshot, shown
 from sources.snapshots.snapshot import Snapshot
-from sources.text_files import read_utf8
 
 SNAPSHOT_DURATION: Final = 600.0  # how long a snapshot is replayed: enough for a plan
 _SNAPSHOT_STEP: Final = 15.0
@@ -87,10 +86,9 @@ def read_recording(path: Path) -> Recording:
     """
     file = str(path)
     try:
-        _check_limits(file, size=path.stat().st_size)
-        content = read_utf8(path, most=MAX_BYTES)
-    except OSError as error:
-        _refuse(file, f"cannot be read: {error.strerror or error}")
+        content = read_input(path, limit=MAX_BYTES)
+    except InputError as error:
+        _refuse(file, str(error))
     if _HEADER.match(content):
         recording = _RecordingParser(file).parse(io.BytesIO(content))
     else:
@@ -105,25 +103,9 @@ def read_recording(path: Path) -> Recording:
     return recording
 
 
-def _with_checked_times(snapshot: Snapshot, place: str) -> Snapshot:
-    """Reject a snapshot with out-of-range timestamps, such as milliseconds instead of seconds."""
-    cluster = snapshot.cluster
-    members = {"nodes": cluster.nodes.values(), "pods": cluster.pods.values(), "records": snapshot.records}
-    problems = [
-        SnapshotProblem(place, path_text((member, index, name)), f"expected Unix seconds, got {value:g}")
-        for member, objects in members.items()
-        for index, one in enumerate(objects)
-        for name in ("at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since")
-        if abs(value := getattr(one, name, None) or 0) > MAX_TIME
-    ]
-    if problems:
-        raise SnapshotErrors(problems)
-    return snapshot
-
-
 def _from_snapshot(content: bytes, file: str) -> Recording:
     try:
-        snapshot = for_recording(_with_checked_times(parse_snapshot(content, file=file), file))
+        snapshot = for_recording(parse_snapshot(content, file=file))
     except SnapshotErrors as errors:
         first = SnapshotProblem(file, "", "neither a recording (no header line) nor a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors
@@ -252,7 +234,7 @@ def _json_object(line: bytes, place: str) -> dict[str, Any]:
 
 def _snapshot(raw: object, place: str) -> Snapshot:
     try:
-        return _with_checked_times(parse_snapshot(orjson.dumps(raw), file=place), place)
+        return parse_snapshot(orjson.dumps(raw), file=place)
     except orjson.JSONEncodeError:
         _refuse(place, "nested too deeply to be a snapshot")
 

@@ -1,10 +1,11 @@
 """Read and validate a snapshot file, reporting all errors at once.
 
-Each error names the file and path, the expected and the actual value. Truncated, compressed and wrongly encoded files
-are reported as such, rather than with the JSON parser's message.
+Each error names the file and path, the expected and the actual value. Truncated and wrongly encoded files are reported
+as such, rather than with the JSON parser's message.
 """
 
 import json
+import math
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -18,8 +19,9 @@ from pydantic_core import ErrorDetails
 
 from policies.model.document import path_text
 from policies.model.fields import Location
+from policies.values.formatting import printable
+from sources.input_files import InputError, read_input
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
-from sources.text_files import read_utf8
 
 _SHOWN: Final = 60  # characters of a value that a message repeats
 _ALLOWED: Final[Mapping[str, str]] = {
@@ -37,11 +39,10 @@ _ALLOWED: Final[Mapping[str, str]] = {
 }
 
 LARGEST_AMOUNT: Final = 2**62  # two of them still add up in 64 bits
+MAX_TIME: Final = 1e10  # Unix seconds, in the year 2286
+_TIMES: Final = frozenset({"now", "at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since"})
 _WHOLE: Final = "expected a complete file from `bayplan snapshot save`"
 _BEGINNINGS: Final[Mapping[bytes, str]] = {
-    b"\x1f\x8b": "a gzip file instead of JSON; decompress it first",
-    b"\x28\xb5\x2f\xfd": "a zstd file instead of JSON; decompress it first",
-    b"PK\x03\x04": "a zip file instead of JSON; extract it first",
     b"\xef\xbb\xbf": "a byte order mark; expected UTF-8 without one",
     b"\xff\xfe": "UTF-16 or UTF-32; expected UTF-8",
     b"\xfe\xff": "UTF-16; expected UTF-8",
@@ -86,7 +87,7 @@ class SnapshotProblem:
     message: str
 
     def __str__(self) -> str:
-        return f"{self.file}: {self.path}: {self.message}" if self.path else f"{self.file}: {self.message}"
+        return printable(": ".join(filter(None, (self.file, self.path, self.message))))
 
 
 class SnapshotErrors(Exception):  # noqa: N818  # it is all errors of a file at once
@@ -223,9 +224,9 @@ def read_snapshot(path: Path) -> Snapshot:
         SnapshotErrors: the file cannot be read or is not a valid snapshot; lists all errors.
     """
     try:
-        content = read_utf8(path)
-    except OSError as cause:
-        raise SnapshotErrors([SnapshotProblem(str(path), "", f"cannot be read: {cause.strerror or cause}")]) from cause
+        content = read_input(path)
+    except InputError as cause:
+        raise _refused(str(path), str(cause)) from cause
     return parse_snapshot(content, file=str(path))
 
 
@@ -238,6 +239,7 @@ def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
     given = parse_snapshot_json(content, file)
     _check_head(given, file)
     flaws = [*_invalid_values(given, file), *_negative(given, file), *_duplicate_objects(given, file)]
+    flaws += _invalid_times(given, file)
     try:
         found = ADAPTER.validate_json(content, strict=True)
     except ValidationError as invalid:
@@ -295,6 +297,20 @@ def _negative(given: Mapping[str, object], file: str) -> Iterator[SnapshotProble
             if isinstance(amount, int) and amount < 0:
                 place = path_text(("pods", at, "requests", "amounts", name))
                 yield SnapshotProblem(file, place, f"expected 0 or more, got {amount}")
+
+
+def _invalid_times(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:
+    """Yield an error for each timestamp that is out of range, as milliseconds in place of seconds are."""
+    objects: list[tuple[Location, object]] = [((), given)]
+    for member in ("nodes", "pods", "records"):
+        listed = given.get(member)
+        objects += [((member, at), one) for at, one in enumerate(listed if isinstance(listed, list) else ())]
+    for at, one in objects:
+        for name, value in one.items() if isinstance(one, dict) else ():
+            # A huge integer is reported as such.
+            is_number = isinstance(value, float) or (isinstance(value, int) and abs(value) <= LARGEST_AMOUNT)
+            if name in _TIMES and is_number and MAX_TIME < abs(value) < math.inf:
+                yield SnapshotProblem(file, path_text((*at, name)), f"expected Unix seconds, got {value:g}")
 
 
 def _duplicate_objects(given: Mapping[str, object], file: str) -> Iterator[SnapshotProblem]:

@@ -3,9 +3,6 @@
 JSON keys can only be strings, so the cluster's keyed collections of objects are lists in the document.
 """
 
-import errno
-import os
-import tempfile
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -19,6 +16,7 @@ from policies.values.pods import Constraints, Group, Pod
 from policies.values.signals import NodeStanding
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
+from sources.output_files import write_whole
 
 VERSION: Final = 1
 Use = Mapping[str, Mapping[str, float]]
@@ -156,15 +154,4 @@ def write_private(content: bytes, path: Path) -> None:
     Raises:
         OSError: the file cannot be written; nothing is left behind then.
     """
-    path = path.resolve()
-    if path.exists() and not path.is_file():
-        # The rename would replace a device or named pipe with a regular file.
-        raise FileExistsError(errno.EEXIST, "exists and is not a regular file", str(path))
-    handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-    try:
-        with os.fdopen(handle, "wb") as file:
-            file.write(content)
-        Path(name).replace(path)
-    except BaseException:
-        Path(name).unlink(missing_ok=True)
-        raise
+    write_whole(content, path, private=True)

@@ -1,0 +1,133 @@
+"""Write to the terminal: the one filter for control characters, and the line that shows progress.
+
+Labels, error messages and file names come from people whom the reader may not trust. Printed raw, an escape sequence
+would command the terminal, and a line break would forge a line of Bayplan's.
+"""
+
+import logging
+import os
+import re
+import shutil
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from typing import Final, TextIO
+
+import click
+
+from policies.values.formatting import printable
+
+_QUIET_FOR: Final = 1.0  # seconds; quicker work shows no progress
+_REDRAW_AFTER: Final = 0.2
+_ERASE_LINE: Final = "\r\x1b[K"
+# JSON encoders leave these as they are. YAML cannot contain them.
+_DOCUMENT_CONTROLS: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f]")
+
+
+def echo(*lines: str, err: bool = False) -> None:
+    """Print each argument as exactly one line, with its control characters escaped."""
+    _write("".join(f"{printable(line)}\n" for line in lines), err=err)
+
+
+def echo_document(document: str | bytes) -> None:
+    """Print JSON or YAML on standard output. Its value does not change."""
+    text = escape_document(document.decode() if isinstance(document, bytes) else document)
+    _write(text if text.endswith("\n") else f"{text}\n", err=False)
+
+
+def escape_document(text: str) -> str:
+    """Return JSON or YAML with every control character but white space written as an escape."""
+    return _DOCUMENT_CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
+
+
+class LogHandler(logging.StreamHandler[TextIO]):
+    """Writes log lines without running into the progress line."""
+
+    def emit(self, record: logging.LogRecord) -> None:
+        """Write one record."""
+        with _PROGRESS.hidden():
+            super().emit(record)
+
+
+def _write(text: str, *, err: bool) -> None:
+    with writing(err=err):
+        click.echo(text, nl=False, err=err)  # noqa: TID251  # the one place that may
+
+
+@contextmanager
+def writing(*, err: bool = False) -> Iterator[None]:
+    """Keep the progress line out of the block's output, and turn a full disk or a closed pipe into a plain error."""
+    try:
+        with _PROGRESS.hidden():
+            yield
+    except OSError as error:
+        with suppress(OSError, ValueError):  # else Python fails again as it flushes the stream at exit
+            os.dup2(os.open(os.devnull, os.O_WRONLY), (sys.stderr if err else sys.stdout).fileno())
+        name = "error" if err else "output"
+        raise click.ClickException(f"cannot write to standard {name}: {error.strerror or error}") from error
+
+
+@dataclass(slots=True, eq=False)
+class Task:
+    """Work under way. If its owner can tell how much is done, `share` returns that, from 0 to 1."""
+
+    title: str
+    share: Callable[[], float] | None = None
+    began: float = field(default_factory=time.monotonic)
+
+    def __str__(self) -> str:
+        share = "" if self.share is None else f"{min(1.0, max(0.0, self.share())):.0%}, "
+        return f"{printable(self.title)}... {share}{time.monotonic() - self.began:.0f} s"
+
+
+class _ProgressLine:
+    """The last line of the terminal, which shows the innermost task while nothing else is printed."""
+
+    def __init__(self) -> None:
+        self.tasks: list[Task] = []
+        self._lock = threading.RLock()
+        self._shown = False
+        self._quiet_since = 0.0
+
+    @contextmanager
+    def hidden(self) -> Iterator[None]:
+        with self._lock:
+            if self._shown:
+                self._draw("")
+            yield
+            self._quiet_since = time.monotonic()
+
+    def redraw_until(self, ended: threading.Event) -> None:
+        while not ended.wait(_REDRAW_AFTER):
+            with self._lock:
+                if self.tasks and time.monotonic() - max(self._quiet_since, self.tasks[0].began) >= _QUIET_FOR:
+                    self._draw(str(self.tasks[-1])[: shutil.get_terminal_size().columns - 1])
+
+    def _draw(self, text: str) -> None:
+        self._shown = bool(text)
+        with suppress(OSError):  # the terminal is gone
+            sys.stderr.write(_ERASE_LINE + text)
+            sys.stderr.flush()
+
+
+_PROGRESS: Final = _ProgressLine()
+
+
+@contextmanager
+def progress(title: str) -> Iterator[Task]:
+    """Show what the block is doing once it takes long, if standard error is a terminal. Blocks may be nested."""
+    task, ended = Task(title), threading.Event()
+    if not _PROGRESS.tasks and sys.stderr.isatty() and os.environ.get("TERM") != "dumb":
+        threading.Thread(target=_PROGRESS.redraw_until, args=(ended,), name="progress", daemon=True).start()
+    _PROGRESS.tasks.append(task)
+    try:
+        yield task
+    finally:
+        ended.set()
+        _PROGRESS.tasks.remove(task)
+        if not _PROGRESS.tasks:
+            with _PROGRESS.hidden():
+                pass

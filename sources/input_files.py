@@ -1,0 +1,117 @@
+"""Read the YAML and JSON files that users pass in: every kind with the same encodings, compression and limits."""
+
+import gzip
+import zlib
+from collections.abc import Iterable
+from pathlib import Path
+from typing import IO, Any, Final
+
+import yaml
+
+from sources.text_files import as_utf8
+
+LARGEST_DATA: Final = 2**30  # bytes of a snapshot, a recording or the like
+LARGEST_SETTINGS: Final = 2**24  # bytes of a file that people edit
+DEEPEST: Final = 100
+_MOST_ALIASED: Final = 100_000  # values that aliases may add to a file
+_CHUNK: Final = 2**20
+_GZIP: Final = b"\x1f\x8b"
+_ARCHIVES: Final = {b"\x28\xb5\x2f\xfd": "zstd", b"PK\x03\x04": "zip", b"\xfd7zXZ": "xz", b"BZh91AY": "bzip2"}
+_PARSER: Final = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
+
+class InputError(ValueError):
+    """A file cannot be used. The message says why, and the caller adds the file's name."""
+
+
+def read_input(path: Path, *, limit: int = LARGEST_DATA) -> bytes:
+    """Return a file's content as UTF-8 without a byte order mark. A gzip file is unpacked.
+
+    Raises:
+        InputError: the file cannot be read, is another kind of archive, or has more than `limit` bytes once unpacked.
+    """
+    try:
+        with path.open("rb") as file:
+            if path.is_file() and path.stat().st_size > limit:
+                raise _too_large(limit)
+            beginning = file.peek()
+            for mark, name in _ARCHIVES.items():
+                if beginning.startswith(mark):
+                    raise InputError(f"expected text or a gzip file, got a {name} file; unpack it first")
+            return as_utf8(_read_up_to(gzip.GzipFile(fileobj=file) if beginning.startswith(_GZIP) else file, limit))
+    except (gzip.BadGzipFile, EOFError, zlib.error) as error:
+        raise InputError(f"the gzip file is damaged or incomplete: {error}") from error
+    except OSError as error:
+        raise InputError(f"cannot be read: {error.strerror or error}") from error
+
+
+def _read_up_to(file: IO[bytes] | gzip.GzipFile, limit: int) -> bytes:
+    # In chunks, because `read(limit)` allocates the whole limit at once.
+    chunks, size = [], 0
+    while chunk := file.read(_CHUNK):
+        chunks.append(chunk)
+        size += len(chunk)
+        if size > limit:
+            raise _too_large(limit)
+    return b"".join(chunks)
+
+
+def _too_large(limit: int) -> InputError:
+    return InputError(f"the file exceeds the limit of {limit / 2**20:g} MiB")
+
+
+class _Loader(_PARSER):  # type: ignore[misc, valid-type]  # LibYAML's parser is ten times faster, but optional
+    """Reads YAML as Kubernetes' programs do: dates stay strings."""
+
+
+for _tag in ("timestamp", "value"):  # `value` is a bare `=`
+    _Loader.add_constructor(f"tag:yaml.org,2002:{_tag}", yaml.SafeLoader.construct_yaml_str)
+
+
+def parse_foreign_yaml(content: str | bytes) -> list[Any]:
+    """Return the non-empty documents in YAML that was written for another program, which may use aliases.
+
+    Raises:
+        InputError: it is not YAML, is nested too deeply, or grows too much by its aliases.
+    """
+    try:
+        _check_size(yaml.parse(content, _Loader))
+        return [document for document in yaml.load_all(content, _Loader) if document is not None]
+    except yaml.MarkedYAMLError as error:
+        line = f"line {error.problem_mark.line + 1}: " if error.problem_mark else ""
+        raise InputError(f"{line}invalid YAML: {', '.join(filter(None, (error.context, error.problem)))}") from error
+    except InputError:
+        raise
+    except (yaml.YAMLError, ValueError, LookupError) as error:  # a bad byte, or a value that does not fit its tag
+        raise InputError(f"invalid YAML: {' '.join(str(error).split())}") from error
+
+
+def _check_size(events: Iterable[yaml.Event]) -> None:
+    """Count values and levels as they would be with every alias written out, without building anything."""
+    total = aliased = 0
+    anchors: dict[str | None, tuple[int, int]] = {}  # values and levels of each anchored value
+    parents: list[tuple[str | None, int, int]] = []  # of each open collection: its anchor, and both counts before it
+    deepest = 0  # the deepest level reached within the innermost open collection
+    for event in events:
+        problem = None
+        if isinstance(event, yaml.ScalarEvent):
+            total += 1
+            anchors[event.anchor] = 1, 0
+        elif isinstance(event, yaml.CollectionStartEvent):
+            parents.append((event.anchor, total, deepest))
+            total, deepest = total + 1, len(parents)
+        elif isinstance(event, yaml.CollectionEndEvent):
+            anchor, before, outer = parents.pop()
+            anchors[anchor] = total - before, deepest - len(parents)
+            deepest = max(deepest, outer)
+        elif isinstance(event, yaml.AliasEvent):
+            values, levels = anchors.get(event.anchor, (0, 0))
+            total, aliased, deepest = total + values, aliased + values, max(deepest, len(parents) + levels)
+            if any(event.anchor == parent[0] for parent in parents):
+                problem = f"the alias *{event.anchor} refers to itself"
+            elif aliased > _MOST_ALIASED:
+                problem = f"aliases expand to more than {_MOST_ALIASED:,} values"
+        if deepest > DEEPEST:
+            problem = f"nested deeper than {DEEPEST} levels"
+        if problem is not None:
+            raise InputError(f"line {event.start_mark.line + 1 if event.start_mark else 1}: {problem}")
