@@ -97,6 +97,14 @@ def live_snapshot(whence: ClusterAccess, policy: Policy) -> Snapshot:
     return snapshot
 
 
+def check_destination(file: Path) -> None:
+    """Reject a file that cannot be saved, before the cluster is read, which can take minutes."""
+    if str(file) == "-":
+        raise click.UsageError("expected a file name, got `-`: this command cannot write to standard output")
+    if not file.resolve().parent.is_dir():
+        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+
+
 @click.group()
 def snapshot() -> None:
     """Save snapshots of a cluster."""
@@ -114,8 +122,7 @@ def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | No
     The snapshot contains the cluster's objects, eviction records and current measurements. Nothing in the cluster is
     changed. --mask cannot be reversed, and generates different names each time.
     """
-    if not file.resolve().parent.is_dir():  # fail early: reading the cluster can take minutes
-        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+    check_destination(file)
     settings = policy_or_default(policy).policy
     taken = live_snapshot(ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), settings)
     if masked:

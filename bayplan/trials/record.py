@@ -2,6 +2,7 @@
 
 import json
 import logging
+import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
@@ -22,7 +23,9 @@ from bayplan.common import (
     stop_on_signals,
 )
 from bayplan.explain.inputs import LiveInputs
-from bayplan.live import cluster_connection
+from bayplan.interrupts import interruptible
+from bayplan.live import check_destination, cluster_connection
+from bayplan.terminal import echo, echo_document, progress
 from policies.model.fields import duration_text
 from policies.model.policy import Policy
 from sources.kube.client import KubeClient
@@ -87,8 +90,7 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
     past = past or (0.0 if watch else _DEFAULT_PAST)
     if past + (watch or 0.0) > MAX_DURATION:
         raise click.UsageError(f"--past and --watch together must not exceed {duration_text(MAX_DURATION)}")
-    if not file.resolve().parent.is_dir():
-        raise click.UsageError(f"{file} cannot be written: there is no folder {file.resolve().parent}")
+    check_destination(file)
     refuse_overwriting(file, inputs=(*policies, kubeconfig))
     logging.getLogger().addHandler(logging.NullHandler())  # the recorder reports failures itself
     with cluster_connection(kubeconfig) as api, ExitStack() as stack:
@@ -111,7 +113,7 @@ def record(  # noqa: PLR0913  # one argument an option, as click has it
 
 
 def _warn(message: str) -> None:
-    click.echo(f"warning: {message}", err=True)
+    echo(f"warning: {message}", err=True)
 
 
 def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path | None) -> SignalSampler:
@@ -123,16 +125,23 @@ def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path 
 
 
 def _record(recorder: ClusterRecorder, *, past: float, watch: float | None) -> None:
-    cluster = list_cluster(recorder.api)
+    with interruptible():
+        cluster = list_cluster(recorder.api)
     for kind in MANDATORY_KINDS:
         if kind in cluster.unreadable:
             raise ClusterUnreachable(f"the {kind} cannot be listed: {cluster.unreadable[kind]}")
     try:
-        recorder.begin(cluster, past=past)
+        with interruptible(), progress("reading the signals") as task:
+            task.share = lambda: (recorder.end - recorder.start) / past if past else 0.0
+            recorder.begin(cluster, past=past)
         if watch:
             _watch(recorder, watch)
+    except KeyboardInterrupt:
+        if not recorder.size:
+            raise
+        _warn("interrupted; the file has what was read so far")
     except NoSignalsError as error:
-        click.echo(f"Error: every query failed, so nothing was written: {error}", err=True)
+        echo(f"Error: every query failed, so nothing was written: {error}", err=True)
         raise click.exceptions.Exit(Exit.NO_SIGNALS) from error
     except RecordingTooLargeError as error:
         if not recorder.size:
@@ -147,8 +156,10 @@ def _watch(recorder: ClusterRecorder, seconds: float) -> None:
     watch.start(recorder.stop)
     while not watch.synced and not recorder.stop.wait(0.1):
         pass
-    click.echo(f"recording for {duration_text(seconds)}; Ctrl-C stops it and keeps the file", err=True)
-    recorder.watch(watch.snapshot, seconds=seconds)
+    echo(f"recording for {duration_text(seconds)}; Ctrl-C stops it and keeps the file", err=True)
+    with progress("recording") as task:
+        task.share = lambda: (time.monotonic() - task.began) / seconds
+        recorder.watch(watch.snapshot, seconds=seconds)
 
 
 def _names_in(policy: Policy) -> Iterator[str]:
@@ -179,10 +190,10 @@ def _print_summary(recorder: ClusterRecorder, output: str) -> None:
             "queriesWithoutSamples": recorder.without_samples,
             "maskedNames": tokens,
         }
-        click.echo(json.dumps(summary, indent=2))
+        echo_document(json.dumps(summary, indent=2))
         return
     length = duration_text(round(recorder.end - recorder.start))
-    click.echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods over {length} recorded to {recorder.path}")
+    echo(f"{len(cluster.nodes)} nodes and {len(cluster.pods)} pods over {length} recorded to {recorder.path}")
     if tokens:
-        click.echo("These names were masked. To replay the file, replace them in the policy (but not in its queries):")
-        click.echo("\n".join(f"  {name}: {token}" for name, token in tokens.items()))
+        echo("These names were masked. To replay the file, replace them in the policy (but not in its queries):")
+        echo(*(f"  {name}: {token}" for name, token in tokens.items()))

@@ -31,7 +31,7 @@ def merged(target: Any, patch: Any) -> Any:  # noqa: ANN401  # any JSON values
 
 def timestamp(seconds: float) -> str:
     """Format Unix seconds as an API timestamp, truncated to whole seconds like the API server's."""
-    return _formatted(int(seconds))
+    return _formatted(int(min(seconds, _LAST_SECOND)))
 
 
 @lru_cache(maxsize=1024)

@@ -13,18 +13,19 @@ from pydantic import BaseModel, ConfigDict, Field
 from policies.model.fields import Namespace
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
+from sources.input_files import LARGEST_DATA
 from sources.signals.prometheus_reader import NameResolvers
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
+from sources.snapshots.reading import MAX_TIME
 from sources.snapshots.snapshot import Snapshot
 
 MAX_NODES: Final = 1_000
 MAX_PODS: Final = 20_000
 MAX_DURATION: Final = 86_400.0
 MAX_SAMPLES: Final = 50_000_000  # series times steps; a replay keeps them in memory
-MAX_BYTES: Final = 2**30
+MAX_BYTES: Final = LARGEST_DATA
 
-MAX_TIME: Final = 1e10  # Unix seconds, in the year 2286
 UnixTime = Annotated[float, Field(ge=0, le=MAX_TIME)]
 
 
