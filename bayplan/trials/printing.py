@@ -189,8 +189,8 @@ def _totals_table(outcomes: Sequence[TrialOutcome]) -> Table:
     return table
 
 
-def _both(subject: str, names: Sequence[str], sides: Sequence[str]) -> str:
-    return "\n    ".join([subject, *(f"{name}: {side}" for name, side in zip(names, sides, strict=True))])
+def _both(subject: str, names: Sequence[str], sides: Sequence[str]) -> list[str]:
+    return [subject, *(f"  {name}: {side}" for name, side in zip(names, sides, strict=True))]
 
 
 def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> None:
@@ -217,11 +217,13 @@ def _plan_text(plan: Plan, outcome: TrialOutcome) -> str:
     return f"{format_elapsed(outcome.elapsed(plan.started_at))} {actions}; {end}"
 
 
-def _section(out: Console, title: str, items: Sequence[str]) -> None:
+def _section(out: Console, title: str, items: Sequence[str | list[str]]) -> None:
+    """Print a titled list. An item is one line, or a list of lines."""
     if not items:
         return
     out.print(Text(f"\n{title}", style="bold"))
     for item in items[:_MAX_ITEMS]:
-        out.print(Text(f"  {item}"), soft_wrap=True)
+        for line in [item] if isinstance(item, str) else item:
+            out.print(Text(f"  {line}"), soft_wrap=True)
     if len(items) > _MAX_ITEMS:
         out.print(f"  and {len(items) - _MAX_ITEMS} more; use --output json to see all")

@@ -1,6 +1,8 @@
 """`bayplan simulate`, `record` and `replay` from the command line."""
 
+import errno
 import json
+import signal
 import threading
 from pathlib import Path
 
@@ -36,6 +38,27 @@ def compare(options="", *, code=0, **old):
     record(Path("r.jsonl"), cluster(), past=15)
     Path("[old].yaml").write_text(policy_text(**old))
     return bayplan(f"replay r.jsonl --policy new.yaml --compare [old].yaml {options}", code=code).stdout
+
+
+def test_the_page_is_saved_although_the_report_cannot_be_printed(monkeypatch):
+    def fail(*_):
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr("bayplan.trials.commands.print_report", fail)
+    record(Path("r.jsonl"), cluster())
+
+    assert (
+        bayplan("replay r.jsonl --policy new.yaml --html p.html", code=1).stderr == "Error: No space left on device\n"
+    )
+    assert "<html" in Path("p.html").read_text()
+
+
+def test_ctrl_c_ends_the_set_up_of_a_trial(monkeypatch):
+    monkeypatch.setattr("bayplan.interrupts._CLEAN_UP_WITHIN", 1e6)
+    monkeypatch.setattr("bayplan.trials.commands.ReplayTrial", lambda *_, **__: signal.raise_signal(signal.SIGTERM))
+    record(Path("r.jsonl"), cluster())
+
+    assert not bayplan("replay r.jsonl --policy new.yaml", code=130).output
 
 
 def test_a_comparison_names_the_setting_the_pod_and_the_rail():

@@ -242,7 +242,7 @@ def test_warnings_are_logged_with_their_place(path: Path, caplog: pytest.LogCapt
     ("content", "message"),
     [
         (b"kind: Policy\nname: \xff\n", ":2: byte 0xff is not UTF-8; expected YAML in UTF-8"),
-        (b"#" * (LARGEST + 1), f":1: the file exceeds the limit of {LARGEST} bytes"),
+        (b"#" * (LARGEST + 1), ":1: the file exceeds the limit of 1 MiB"),
     ],
     ids=["not UTF-8", "too large"],
 )

@@ -128,12 +128,20 @@ def test_recording_stops_at_a_limit_with_a_usable_file(file, monkeypatch):
     assert read_recording(file).end == NOW + 15
 
 
-@pytest.mark.parametrize("limit", ["NODES", "PODS", "SAMPLES", "BYTES"])
+@pytest.mark.parametrize("limit", ["NODES", "PODS", "SAMPLES"])
 def test_a_file_past_a_limit_is_refused(file, monkeypatch, limit):
     record(file, cluster())
     monkeypatch.setattr(recording_format, f"MAX_{limit}", 2)
 
     with pytest.raises(SnapshotErrors, match=f"{limit.lower()} exceed a recording's limit of 2"):
+        read_recording(file)
+
+
+def test_a_file_with_too_many_bytes_is_refused_unread(file):
+    with file.open("wb") as sparse:
+        sparse.truncate(recording_format.MAX_BYTES + 1)
+
+    with pytest.raises(SnapshotErrors, match="the file exceeds the limit of 1024 MiB"):
         read_recording(file)
 
 
@@ -167,7 +175,7 @@ def test_an_incomplete_last_line_is_skipped(file):
             lambda old: old.replace(b'"created_at":0.0', b'"created_at":1e15'),
             [":2: nodes[2].created_at: expected Unix seconds, got 1e+15"],
         ),
-        (gzip.compress, ["decompress it first"]),
+        (lambda old: gzip.compress(old)[:-9], ["the gzip file is damaged or incomplete"]),
         (lambda _: b"", ["an empty file"]),
     ],
 )

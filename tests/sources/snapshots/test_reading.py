@@ -1,6 +1,5 @@
 """Saved snapshots: what is written comes back, and what is wrong is told all at once with its place."""
 
-import gzip
 import json
 import os
 import re
@@ -142,7 +141,6 @@ def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
                 "expected a complete file from `bayplan snapshot save`"
             ),
         ),
-        (gzip.compress(b"", mtime=0), "cluster.json: found a gzip file instead of JSON; decompress it first"),
         ("{}".encode("utf-8-sig"), "cluster.json: found a byte order mark; expected UTF-8 without one"),
         ("{}".encode("utf-16"), "cluster.json: found UTF-16 or UTF-32; expected UTF-8"),
         (b"{}\xe9", "cluster.json: byte 0xe9 at offset 2 is not UTF-8; expected JSON"),
