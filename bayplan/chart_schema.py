@@ -48,6 +48,7 @@ _BY_NAME: Final[Mapping[str, Schema]] = {
     "size_or_off": _text(rf"{_AMOUNT}([KMGT]i|[kMGT])|off", "boolean") | {"not": {"const": True}},
     "url": _text(r"(https?://)?([^\s?#@:/\[]+|\[[0-9a-fA-F:.]+\])(:[1-9][0-9]{0,4})?(/[^\s?#@]*)?"),
     "_path_pattern": _text(r"(/(\*|[^/*\s]+))+"),
+    "_taint": _text(r"([a-z0-9][-.a-z0-9]*/)?[A-Za-z0-9][-.\w]*(=[A-Za-z0-9][-.\w]*)?"),
     "_time_of_day": _text("([01][0-9]|2[0-3]):[0-5][0-9]"),
 }
 # In each section, the settings that may not be lower than another one. A test compares this with the model.

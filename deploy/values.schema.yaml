@@ -3,7 +3,7 @@ type: object
 additionalProperties: false
 properties:
   enabled: {type: boolean}  # for `condition: bayplan.enabled` in a parent chart
-  layout: {enum: [base, control-plane-host, service]}
+  layout: {enum: [base, control-plane-host, service, descheduler]}
   image:
     type: object
     additionalProperties: false

@@ -61,9 +61,14 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
 }
 
+# These concern the extender, its scheduler and its signals, which the descheduler alone does without.
+_OF_THE_EXTENDER: Final = frozenset({"extender", "scheduler", "latency", "signals", "scope"})
+
 
 def diagnose(installation: InstallationReader, *, skip: Collection[str] = ()) -> DoctorResult:
     """Run the checks and collect their findings."""
+    if installation.is_standalone:
+        skip = {*skip, *_OF_THE_EXTENDER}
     return DoctorResult(
         {
             name: None

@@ -213,6 +213,14 @@ class InstallationReader:
         return self.loaded.policy
 
     @cached_property
+    def is_standalone(self) -> bool:
+        """Whether the descheduler runs alone, under a policy that needs no extender."""
+        try:
+            return {one.service for one in self.containers} == {DESCHEDULER} and not self.policy.needs_extender
+        except (CannotCheckError, ApiError):  # other checks report these
+            return False
+
+    @cached_property
     def _listed(self) -> Cluster:
         cluster = list_cluster(self.api, server_time=self.clock)
         try:
@@ -230,7 +238,7 @@ class InstallationReader:
 
 def check_installed(installation: InstallationReader) -> Iterator[Finding]:
     """Report a service that is missing or installed more than once."""
-    for service in (EXTENDER, DESCHEDULER):
+    for service in (DESCHEDULER,) if installation.is_standalone else (EXTENDER, DESCHEDULER):
         names = [str(one) for one in installation.containers if one.service == service]
         if not names:
             yield error(

@@ -1,3 +1,4 @@
+# descheduler: the descheduler alone, with no extender and no Prometheus. Its default preset is standalone.
 # base: a second kube-scheduler with the extender as its sidecar.
 # control-plane-host, service: the cluster's own kube-scheduler calls the extender (docs/install.md).
 layout: base
@@ -56,6 +57,7 @@ fixedUser: true  # false lets the cluster assign user and group IDs (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
 # These two are on with preset: recommended, where they can work, and off otherwise. true or false overrides that.
+# In the layout descheduler, surge follows the policy.
 surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
   enabled: null  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
 

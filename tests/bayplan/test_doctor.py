@@ -123,6 +123,19 @@ def test_schedulers_version_is_compared_with_the_api_servers(tag, found):
     assert ("set the image's tag to v1.37.2" in report) == bool(found)
 
 
+def without_extender(**policy):
+    fake = FakeInstallation(**policy)
+    fake.objects = [raw for raw in fake.objects if raw["metadata"]["name"] not in {"bayplan-scheduler", "e"}]
+    return fake
+
+
+def test_descheduler_alone_is_a_healthy_installation_unless_its_policy_needs_the_extender():
+    alone = InstallationReader(without_extender(preset="standalone"), NAMESPACE, get_page=None)
+
+    assert diagnose(alone).findings == []
+    assert "runs the extender" in without_extender(preset="cautious").report("installation")
+
+
 def test_crd_outlines_are_current():
     assert crds.OUTLINES.read_text() == crds.render(DEPLOY / "common/crds"), "run `make docs`"
 

@@ -66,10 +66,13 @@ def policy_of(tmp_path):
         ("overlays/control-plane-host", {"layout": "control-plane-host"}),
         ("overlays/service", {"layout": "service"}),
         ("overlays/descheduler-deployment", {"descheduler": {"kind": "Deployment"}}),
+        ("overlays/descheduler", {"layout": "descheduler"}),
     ],
 )
 def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, values):
-    expected, found = kustomize(folder), render(policy=EVERY_RIGHT, **values)
+    alone = values.get("layout") == "descheduler"
+    expected = kustomize(folder)
+    found = render(policy={"eviction": {"mode": "enforce"}} if alone else EVERY_RIGHT, **values)
     assert policy_of(render(**values)) == policy_of(expected)
 
     policy = ("ConfigMap", NAMESPACE, "bayplan-policy")
@@ -124,6 +127,18 @@ def test_diagnostics_are_opened_alike_by_value_and_by_component(kustomize, tmp_p
 
     assert len(changed) == 2
     assert changed == {key: expected[key] for key in changed}
+
+
+def test_descheduler_alone_has_only_the_rights_that_it_needs(policy_of):
+    found, surging = render(layout="descheduler"), render(layout="descheduler", preset="recommended")
+
+    assert [name for kind, _, name in found if kind in {"ServiceAccount", "Deployment", "CronJob"}] == [
+        "bayplan-descheduler"
+    ] * 2
+    for resource in ("pods/eviction", "placementplans", "planslots", "metrics.k8s.io", "services"):
+        assert granted(found, resource) == set()
+    assert (policy_of(found).needs_extender, policy_of(surging).needs_extender) == (False, False)
+    assert granted(surging, "services") == {None}
 
 
 def test_rights_follow_the_policy():
@@ -183,6 +198,14 @@ def test_policy_text_is_deployed_as_written_and_may_name_a_preset(policy_of):
     assert ("ClusterRole", None, "bayplan-surge") in found
 
 
+def test_a_rule_of_the_preset_is_changed_and_one_is_added(policy_of):
+    settings = ("tooManyRestarts.threshold=9", "failedPods=null", "old.type=podLifetime", "old.olderThan=7d")
+
+    rules = policy_of(with_flags("--set=layout=descheduler", *(f"--set=policy.rules.{one}" for one in settings))).rules
+
+    assert (rules["tooManyRestarts"].threshold, rules["old"].older_than, "failedPods" in rules) == (9, 604800, False)
+
+
 def test_another_source_needs_one_value(policy_of):
     assert policy_of(render(policy=EVERY_RIGHT)).signals.source == "metrics-server"
 
@@ -201,6 +224,10 @@ def test_another_source_needs_one_value(policy_of):
         ("scope.podSelector.matchLabels.version=2", "want null or string"),
         ("scope.namespaces.include={monitoring}", "also in exclude"),
         ("eviction.limits[0].max=3", "limits.0..(scope|window): required field is missing"),
+        ("rules.nodeTaint.enabled=true", "unknown type nodeTaint"),
+        ("rules.lowNodeUtilization.thresholds.cpu=30%", "the same resources"),
+        ("rules.podLifetime.enabled=true", "at least one of olderThan"),
+        ("plan.solver=command", "or neither"),
         ("eviction=null", "want object"),
     ],
 )

@@ -24,6 +24,23 @@ cannot compare a duration or a quoted number with a bound. policy.schema.json is
     {{- end -}}
   {{- end -}}
 
+  {{- if ne (eq (dig "plan" "solver" "" .policy | toString) "command") (not (empty (dig "plan" "command" list .policy))) -}}
+    {{- fail "policy.plan: expected both `solver: command` and `command`, or neither" -}}
+  {{- end -}}
+
+  {{- range $name, $rule := .policy.rules -}}
+    {{- $type := $rule.type | default $name -}}
+    {{- if eq $type "lowNodeUtilization" -}}
+      {{- $default := dict "cpu" 0 "memory" 0 "pods" 0 -}}
+      {{- $low := $rule.thresholds | default $default | keys | sortAlpha | join ", " -}}
+      {{- if ne $low ($rule.targetThresholds | default $default | keys | sortAlpha | join ", ") -}}
+        {{- fail (printf "policy.rules.%s.targetThresholds: expected the same resources as in thresholds (%s)" $name $low) -}}
+      {{- end -}}
+    {{- else if and (eq $type "podLifetime") (dig "enabled" true $rule) (not (pick $rule "olderThan" "states" "conditions" "exitCodes")) -}}
+      {{- fail (printf "policy.rules.%s: expected at least one of olderThan, states, conditions and exitCodes" $name) -}}
+    {{- end -}}
+  {{- end -}}
+
   {{- range $index, $slo := .policy.slos -}}
     {{- if eq (empty $slo.atMost) (empty $slo.atLeast) -}}
       {{- fail (printf "policy.slos[%d]: expected exactly one of atMost and atLeast" $index) -}}

@@ -28,6 +28,8 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
 {{/* The name of the preset that the policy is based on. It is empty if `policyText` is a whole policy. */}}
 {{- define "bayplan.preset" -}}
   {{- $name := .Values.preset -}}
+  {{- /* The default preset has rules for measured load only, which need the extender. */ -}}
+  {{- if and (eq .Values.layout "descheduler") (eq $name "kubelet-psi") }}{{ $name = "standalone" }}{{ end -}}
   {{- if .Values.policyText -}}
     {{- $name = (include "bayplan.policyDocuments" . | fromJsonArray | first | default dict).preset | default "" | toString -}}
   {{- end -}}
@@ -48,17 +50,21 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
     {{- end -}}
     {{- $scope := dict -}}
     {{- if and (ne $.Release.Namespace "bayplan-system") (not (hasKey (dig "scope" "namespaces" dict $own) "exclude")) -}}
-      {{- $excluded := toJson $preset.scope.namespaces.exclude | replace "bayplan-system" $.Release.Namespace -}}
+      {{- $default := ($.Files.Get "policy.schema.json" | fromJson).definitions.Namespaces.properties.exclude.default -}}
+      {{- $excluded := dig "scope" "namespaces" "exclude" $default $preset | toJson | replace "bayplan-system" $.Release.Namespace -}}
       {{- $_ := set $scope "namespaces" (dict "exclude" (fromJsonArray $excluded)) -}}
     {{- end -}}
-    {{- if ne $.Values.layout "base" -}}
+    {{- if and (ne $.Values.layout "base") (or $preset.scope (ne $.Values.layout "descheduler")) -}}
       {{- $_ := set $scope "schedulerNames" (list "default-scheduler") -}}
-      {{- if $preset.scope.enrolment }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
+      {{- if ($preset.scope).enrolment }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
     {{- end -}}
     {{- range list "schedulerNames" "enrolment" -}}
       {{- if hasKey ($own.scope | default dict) . }}{{ $_ := unset $scope . }}{{ end -}}
     {{- end -}}
     {{- with $scope }}{{ $_ := set $patch "scope" . }}{{ end -}}
+    {{- if and (eq $.Values.layout "descheduler") (ne $preset.signals.source "none") (not ($own.signals).source) -}}
+      {{- $_ := set $patch "signals" (dict "source" "none") -}}
+    {{- end -}}
   {{- end -}}
   {{- toJson $patch -}}
 {{- end -}}
@@ -98,10 +104,15 @@ mistakes; it is never deployed.
   {{- if eq (include "bayplan.preset" . | default .Values.preset) "recommended" }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the component surge is installed. Unless it is set, it comes with the preset recommended. */}}
+{{/* "true" if the component surge is installed. Unless it is set, it comes with the preset recommended, or with the
+policy of the layout descheduler. */}}
 {{- define "bayplan.surge" -}}
   {{- $set := (.Values.surge).enabled -}}
-  {{- if ternary $set (include "bayplan.recommended" .) (kindIs "bool" $set) }}true{{ end -}}
+  {{- $wanted := include "bayplan.recommended" . -}}
+  {{- if eq .Values.layout "descheduler" -}}
+    {{- $wanted = include "bayplan.effectivePolicy" . | fromJson | dig "eviction" "surge" "enabled" false -}}
+  {{- end -}}
+  {{- if ternary $set $wanted (kindIs "bool" $set) }}true{{ end -}}
 {{- end -}}
 
 {{/* The same for the component enrolment, which the preset brings only where it can work. */}}

@@ -45,3 +45,12 @@ rules that write are printed as Roles there. Reading stays cluster-wide: every p
   {{- end -}}
   {{- $_ := set .object "rules" $kept -}}
 {{- end -}}
+
+{{/* Drops the rules for plans from a Role, in place. Plans need the extender. */}}
+{{- define "bayplan.withoutPlans" -}}
+  {{- $kept := list -}}
+  {{- range .rules -}}
+    {{- if without .resources "placementplans" "planslots" }}{{ $kept = append $kept . }}{{ end -}}
+  {{- end -}}
+  {{- $_ := set . "rules" $kept -}}
+{{- end -}}

@@ -7,6 +7,8 @@
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
+{{- $alone := eq .Values.layout "descheduler" -}}
+{{- if and $alone (.Values.page).enabled }}{{ fail "the extender serves the page, and layout=descheduler has none" }}{{ end -}}
 {{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
 {{- if include "bayplan.surge" . }}{{ $folders = append $folders "components/surge" }}{{ end -}}
@@ -18,12 +20,14 @@
   {{- range $path, $_ := $.Files.Glob (printf "files/%s/**" .) -}}
     {{- range $.Files.Get $path | replace "bayplan-system" $.Release.Namespace | splitList "\n---\n" -}}
       {{- $object := fromYaml . -}}
-      {{- if has $object.kind $omitted }}{{ continue }}{{ end -}}
+      {{- if or (has $object.kind $omitted) (and $alone (eq $object.metadata.name "bayplan-extender")) }}{{ continue }}{{ end -}}
       {{- $context := dict "root" $ "object" $object "policy" $policy -}}
       {{- if has $object.kind (list "Deployment" "DaemonSet" "CronJob") -}}
         {{- include "bayplan.workload" $context -}}
       {{- else if eq $object.kind "ClusterRole" -}}
         {{- include "bayplan.clusterRole" $context -}}
+      {{- else if and $alone (eq $object.kind "Role") -}}
+        {{- include "bayplan.withoutPlans" $object -}}
       {{- else if eq $object.kind "NetworkPolicy" -}}
         {{- include "bayplan.networkPolicy" $context -}}
       {{- else if and (eq $object.kind "ServiceAccount") ($.Values.serviceAccount).annotations -}}

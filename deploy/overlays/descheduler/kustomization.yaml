@@ -1,0 +1,33 @@
+# The descheduler alone, with the preset standalone: no extender, no second scheduler and no Prometheus.
+# A policy with eviction.surge also needs components/surge.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+- ../../common
+images:
+- name: bayplan-descheduler
+  newTag: 0.1.0
+configMapGenerator:
+- name: bayplan-policy
+  namespace: bayplan-system
+  behavior: replace
+  files: [policy.yaml]
+generatorOptions:
+  disableNameSuffixHash: true
+patches:
+- target: {name: bayplan-extender}  # its account and roles
+  patch: |-
+    $patch: delete
+    apiVersion: v1
+    kind: Any
+    metadata: {name: bayplan-extender}
+- target: {kind: ClusterRole, name: bayplan-descheduler}
+  patch: |-
+    - {op: test, path: /rules/7/apiGroups, value: [metrics.k8s.io]}
+    - {op: remove, path: /rules/7}
+- target: {kind: Role, name: bayplan-descheduler}  # plans need the extender
+  patch: |-
+    - {op: test, path: /rules/2/resources, value: [placementplans]}
+    - {op: remove, path: /rules/2}
+    - {op: test, path: /rules/2/resources, value: [planslots]}
+    - {op: remove, path: /rules/2}
