@@ -12,6 +12,7 @@ from bayplan.doctor.findings import CannotCheckError, Finding, error, unchecked,
 from bayplan.doctor.installation import EXTENDER, REAPPLY, SCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.replicas import ReplicaStatus
 from policies.model.fields import shown
+from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import NODES
 from sources.input_files import LARGEST_SETTINGS, InputError, parse_foreign_yaml, read_input
 
@@ -231,7 +232,7 @@ def nodes_searched(percentage: int, nodes: int) -> int:
 
 def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
     """Report a `percentageOfNodesToScore` so low that a plan's or a move's target node may not reach the extender."""
-    plans = installation.policy.plan.active and not installation.policy.plan.nominate
+    plans = enabled_purposes(installation.policy) and not installation.policy.plan.nominate
     if not plans and not installation.policy.steering.reserve_destination:
         return
     nodes = len(installation.cluster(NODES).nodes)

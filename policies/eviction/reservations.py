@@ -9,7 +9,6 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.replacement_health import CLOCKS_APART
@@ -27,10 +26,10 @@ def reserve_destination(draft: EvictionRecord, pod: Pod, context: EvictionContex
     Nothing is reserved if no live extender would see the replacement, or if it has to preempt placeholders, in which
     case kube-scheduler chooses the node.
     """
-    policy, served = context.policy, context.controls.schedulers or ()
+    policy = context.policy
     if not policy.steering.reserve_destination or context.observing or draft.destination is None:
         return draft
-    if pod.owner is None or PREEMPTS in draft.evidence or next_scheduler(pod, context.cluster) not in served:
+    if pod.owner is None or PREEMPTS in draft.evidence or not context.is_steered(pod):
         return draft
     # Only a ReplicaSet is known to create the replacement before the old pod has ended.
     ending = 0.0 if pod.owner.kind == "ReplicaSet" else min(pod.grace_seconds, policy.eviction.landing_timeout)

@@ -288,6 +288,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_checked_node,
     check_awaiting,
 )
+_USUAL_CHECKS: Final = CHECKS[:-2]  # while no destination is reserved
 _PLANNED_POD_CHECKS: Final = CHECKS[:1]
 _SPARE_POD_CHECKS: Final = (check_reservations, check_plan_anti_affinity)
 
@@ -359,7 +360,7 @@ def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
     A pod that the plan has no place left for (`spare`) may go elsewhere, but must not use room reserved for other pods.
     """
     if view.plan is None or not view.planned:
-        return CHECKS
+        return _USUAL_CHECKS if view.reserved is NOTHING_RESERVED else CHECKS
     elsewhere = view.plan.spare and view.plan.destination(offered) is None
     return _SPARE_POD_CHECKS if elsewhere else _PLANNED_POD_CHECKS
 
