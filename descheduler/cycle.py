@@ -26,6 +26,7 @@ from descheduler.metrics import Metrics
 from descheduler.observing import CycleState, Landed, measure_landed, propose, without_destination
 from descheduler.plans.measurements import LoadMeasurements, collect_measurements
 from descheduler.plans.requests import PlanRequest, relief_request
+from descheduler.plans.violation_requests import ViolationRequests
 from descheduler.reporting import Reporter
 from descheduler.reserving import ReservationWaiter
 from descheduler.status import EvictionRight, status_of
@@ -181,6 +182,7 @@ class Cycle:
             wait=deps.pause,
         )
         self._right = EvictionRight(deps.api, deps.clock)
+        self._violations = ViolationRequests(deps.ask)
         self._decision_log = decisions.DecisionLogger()
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
@@ -364,13 +366,15 @@ class Cycle:
         *,
         at: float,
     ) -> None:
-        """Pass node measurements to the planner, and request a swap or relief for candidates without a destination.
+        """Pass node measurements to the planner, and request a plan for candidates without a destination.
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
         if swaps:
             self._deps.ask(swapping.swap_request(swaps, state, at=at))
         plan = state.policy.plan
+        if plan.violations:
+            self._violations.ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
         if not plan.active or state.analysis is None:
             return
         workloads = self._signals.workload_use(state, loaded)
@@ -378,8 +382,9 @@ class Cycle:
         if not all(purpose.expires for purpose in enabled_purposes(state.policy)):
             self._deps.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
         swapped = {swap.leaving.node for swap in swaps}
+        for_load = (one for one in outcomes if not state.policy.serves_every_scheduler(one.proposal.rule))
         candidates = [
-            uids for one in outcomes if one.proposal.node not in swapped and (uids := without_destination(one))
+            uids for one in for_load if one.proposal.node not in swapped and (uids := without_destination(one))
         ]
         if candidates and plan.relief:
             pods = self._signals.additive_use(known, loaded)

@@ -163,6 +163,8 @@ class EntryReasons:
         assert item.node is not None, "a disrupted pod must have a current node"  # noqa: S101  # for the type checker
         source, coming = self.built.nodes[item.node], self.coming.get(item.node, ())
         where = "" if target is None else f", and fits on {self.built.nodes[target]}"
+        if item.key in self.built.misplaced:
+            return f"leaves {source}{where}: {self.built.misplaced[item.key]}"
         if item.must_leave:
             return f"leaves {source}, which is congested{where}"
         if target is None:

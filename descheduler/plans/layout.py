@@ -77,17 +77,22 @@ class PodPartition:
 
 
 def partition_pods(
-    context: EvictionContext, *, relief: Collection[str] = (), resting: Mapping[WorkloadOnNode, float] | None = None
+    context: EvictionContext,
+    *,
+    relief: Collection[str] = (),
+    resting: Mapping[WorkloadOnNode, float] | None = None,
+    rule: str | None = None,
 ) -> PodPartition:
     """Group the live pods by their role in a plan.
 
-    `relief` has the UIDs of the pods that must leave their nodes.
+    `relief` has the UIDs of the pods that must leave their nodes. The rails take that for relief, unless `rule`
+    names another purpose.
     """
     scope = PodScope.of(context.policy.scope, context.own_namespace)
     live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
-    fixed, surge_only = _held(bound, context, resting or {}, rule=RELIEF if relief else RULE)
+    fixed, surge_only = _held(bound, context, resting or {}, rule=rule or (RELIEF if relief else RULE))
     fixed = _mistakable(bound, waiting, context.cluster) | fixed
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
     movable = [pod for pod in bound if pod.uid not in fixed]

@@ -7,6 +7,7 @@ from typing import Final, TypeAlias
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
+from descheduler.plans.violations import build_for_violations
 from descheduler.solver.solution import Proof, Solution
 from policies.eviction.choosing import GONE
 from policies.eviction.context import EvictionContext
@@ -16,10 +17,11 @@ from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.kept_room import ROOM_LIMITS
 from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS
 from policies.plans.purposes.swap import SwapPods
+from policies.plans.purposes.violations import MendViolations
 from policies.plans.room import kept_room, moves_left, why_not_quiet
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
-from policies.values.plans import KEEP_ROOM, RELIEF, RULE, Plan
+from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS, Plan
 
 NOTHING_PENDING: Final = "nothing-pending"
 SAME_STATE: Final = "same-state"
@@ -137,11 +139,24 @@ def _room_problem(question: SolveInput) -> Posed:
     return ComputedPlan(built=built, why_none=NO_SUITABLE_NODE) if settled else built
 
 
+def _violations_problem(question: SolveInput) -> Posed:
+    purpose = question.purpose
+    known = purpose.misplaced if isinstance(purpose, MendViolations) else {}
+    misplaced = {uid: one for uid, one in known.items() if uid in question.relief}
+    if not misplaced:
+        return ComputedPlan(why_none=NOTHING_PENDING)
+    context = purpose.with_limits(question.context)
+    built = build_for_violations(context, misplaced, measured=question.measured, resting=question.resting)
+    settled = not any(item.must_leave for item in built.problem.items)
+    return ComputedPlan(built=built, why_none=NOTHING_PENDING) if settled else built
+
+
 # By `PlanPurpose.name`.
 _PROBLEMS: Final[Mapping[str, Callable[[SolveInput], Posed]]] = {
     RULE: _placement_problem,
     RELIEF: _placement_problem,
     KEEP_ROOM: _room_problem,
+    VIOLATIONS: _violations_problem,
 }
 
 

@@ -42,6 +42,7 @@ from policies.scoring.node_scores import rate_node
 from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Refusal
+from policies.values.plans import VIOLATIONS
 from policies.values.pods import Pod
 from policies.values.resources import NOTHING, Resources
 
@@ -133,7 +134,8 @@ class BuiltProblem:
     `fixed` explains why a bound pod cannot move, and `left_out` why a pending pod cannot be placed. Both are keyed by
     UID. `ignored_resources` are requested by pods but not modelled. `arriving` has the requests of replacements that
     are larger than their pods. `preempts_up_to` is the highest priority of the placeholder pods that the plan expects
-    to be preempted. `surge_only` has the UIDs of pods that can move only by surging.
+    to be preempted. `surge_only` has the UIDs of pods that can move only by surging. `misplaced` says by UID why a
+    pod must leave a node that is not congested.
     """
 
     context: EvictionContext
@@ -147,6 +149,7 @@ class BuiltProblem:
     arriving: Mapping[str, Resources] = field(default_factory=dict)
     preempts_up_to: int | None = None
     surge_only: frozenset[str] = frozenset()
+    misplaced: Mapping[str, str] = field(default_factory=dict)
 
 
 def build(
@@ -156,15 +159,19 @@ def build(
     relief: Collection[str] = (),
     resting: Mapping[WorkloadOnNode, float] | None = None,
     placeholders: Collection[Pod] = (),
+    misplaced: Mapping[str, str] | None = None,
 ) -> BuiltProblem:
     """Build the problem for a context prepared by `policies.eviction.rails.order.under_plan`.
 
     `relief` has the UIDs of pods that must leave their nodes. `resting` has the (workload, node) pairs that are cooling
     down after a failed plan. `placeholders` stand for the spare capacity of `plan.keepRoom`; if given, they are placed
-    instead of the pending pods. A placeholder that already has a node stays there.
+    instead of the pending pods. A placeholder that already has a node stays there. `misplaced` maps the UIDs of pods
+    that break a constraint to the reason; if given, they must leave their nodes, and pending pods are left out.
     """
-    partition = partition_pods(context, relief=relief, resting=resting)
-    if placeholders:
+    partition = partition_pods(
+        context, relief=misplaced or relief, resting=resting, rule=VIOLATIONS if misplaced else None
+    )
+    if placeholders or misplaced:
         partition = replace(
             partition,
             pending=tuple(pod for pod in placeholders if pod.node is None),
@@ -203,6 +210,7 @@ def build(
         arriving=layout.arriving,
         preempts_up_to=highest,
         surge_only=partition.surge_only,
+        misplaced=misplaced or {},
     )
 
 

@@ -19,7 +19,7 @@ from policies.eviction.destinations import (
     forecast_cluster,
     search_destinations,
 )
-from policies.eviction.gains import UNSAFE_LANDING, check_landing, check_needed
+from policies.eviction.gains import UNSAFE_LANDING, check_landing, check_needed, with_advice
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
@@ -235,7 +235,7 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
         reason = f"{candidate.reason}; no node fits, so its replacement will wait for a new one"
         return Victim(candidate=replace(candidate, reason=reason), destination=None)
     if refusal is not None and (candidate.surge or forecast.context.policy.eviction.destination == "required"):
-        return refusal
+        return with_advice(refusal, candidate, forecast)
     ranked = promising_destinations(candidate, forecast.context, found.ranked)
     if isinstance(ranked, Refusal):
         return ranked

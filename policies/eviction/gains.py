@@ -1,7 +1,7 @@
 """A rule's test of destinations that sees the cluster as it will be after the moves already chosen."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from policies.feasibility.node_filters import RejectedNodes
@@ -26,7 +26,8 @@ class ForecastGain:
     `rejects` rules out more nodes, each with its own reason.
 
     `is_needed` returns False if the moves already chosen or in flight solve the problem. `check_landing` may refuse a
-    move, with or without a destination, because of the other nodes that kube-scheduler could choose.
+    move, with or without a destination, because of the other nodes that kube-scheduler could choose. `advise`
+    returns what to add to the message if there is no destination.
     """
 
     otherwise: str = "no better"
@@ -34,6 +35,7 @@ class ForecastGain:
     rejects: "Callable[[Candidate, ClusterForecast], Iterable[RejectedNodes]]" = lambda _candidate, _forecast: ()
     is_needed: "Callable[[Candidate, ClusterForecast], bool]" = lambda _candidate, _forecast: True
     check_landing: "Callable[[Victim, ClusterForecast], Refusal | None]" = lambda _victim, _forecast: None
+    advise: "Callable[[Candidate, ClusterForecast], str]" = lambda _candidate, _forecast: ""
 
 
 def check_needed(candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
@@ -47,3 +49,9 @@ def check_landing(victim: Victim, forecast: "ClusterForecast") -> Refusal | None
     """Refuse a move whose replacement could land on a node that its rule does not accept."""
     gain = victim.candidate.gain
     return gain.check_landing(victim, forecast) if isinstance(gain, ForecastGain) else None
+
+
+def with_advice(refusal: Refusal, candidate: Candidate, forecast: "ClusterForecast") -> Refusal:
+    """Add the rule's advice, if it has any, to the refusal for a missing destination."""
+    advice = candidate.gain.advise(candidate, forecast) if isinstance(candidate.gain, ForecastGain) else ""
+    return replace(refusal, message=f"{refusal.message}; {advice}") if advice else refusal

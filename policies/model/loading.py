@@ -70,6 +70,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "surge"),
     ("plan", "for_negative_priority"),
     ("plan", "repairs"),
+    ("plan", "violations"),
     ("scope", "enrolment"),
     ("steering", "require_extender"),
     ("steering", "reserve_destination"),

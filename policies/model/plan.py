@@ -189,6 +189,11 @@ class Plan(Section):
         description="Whether a plan relieves a congested node when no single eviction has a destination. Needs no "
         "`trigger`. Default false.",
     )
+    violations: Flag = Field(
+        default=False,
+        description="Whether a plan makes room for a pod that breaks a hard constraint and has no destination. Needs "
+        "no `trigger`. Default false.",
+    )
     blocking: Flag = Field(
         default=False,
         description="Whether pods in scope wait, up to `blockFor`, while a plan is computed. Default false: an "
@@ -328,7 +333,7 @@ class Plan(Section):
     @property
     def active(self) -> bool:
         """Whether plans are computed at all."""
-        return self.trigger != "off" or self.relief or bool(self.keep_room)
+        return self.trigger != "off" or self.relief or self.violations or bool(self.keep_room)
 
     def serves(self, priority: int) -> bool:
         """Return whether pending pods of this priority are eligible for a plan."""

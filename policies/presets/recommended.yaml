@@ -125,6 +125,10 @@ buoyancy:  # headroom is 1 minus the score of the most contended resource
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
 rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
   expectedOverload: {enabled: true}  # picks pod and destination together; replaces buoyancy for additive resources
+  nodeTaints: {enabled: true}  # NoSchedule taints, except those of drains, autoscalers and starting agents
+  nodeAffinity: {enabled: true}  # required node affinity and nodeSelector
+  podAntiAffinity: {enabled: true}  # required terms
+  topologySpread: {enabled: true}  # DoNotSchedule constraints
 eviction:  # what every eviction must respect
   mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
   paused: false  # set to true to stop evictions during an incident

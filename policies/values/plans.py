@@ -15,6 +15,7 @@ from policies.values.resources import NOTHING, Resources
 
 RULE: Final = "plan"  # in the eviction records of a plan for pending pods
 RELIEF: Final = "relief"  # the trigger of a relief plan, and the rule in its eviction records
+VIOLATIONS: Final = "violations"  # the trigger of a plan for misplaced pods
 KEEP_ROOM: Final = "keep-room"  # the trigger of a plan for room alone, and the rule in its eviction records
 SWAP: Final = "swap"  # the trigger of a plan in which two pods trade places
 BLOCKS_FOR: Final = 2.0  # default of plan.blockFor, in seconds

@@ -1,7 +1,7 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
 description: One node is tainted and another loses a label that pods require. The preset recommended moves their pods.
-duration: 10m
+duration: 15m
 nodes: {count: 5, cpu: 8, labels: {disk: ssd}}
 workloads:
 - {name: storefront, replicas: 3, requests: {cpu: 500m}}

@@ -29,7 +29,7 @@ class NodeChanges:
         """Count the pods on a node with an added taint or condition, or without the labels of their `nodeSelector`."""
         labels = {node["metadata"]["name"]: node["metadata"]["labels"] for node in self._server.peek("nodes")}
         unfit = {one.node for one in self._active if one.taint or one.condition}
-        specs = (pod["spec"] for pod in active(self._server.peek("pods")) if pod["spec"].get("nodeName"))
+        specs = (pod["spec"] for pod in active(self._server.peek("pods")) if pod["spec"].get("nodeName") in labels)
         return sum(
             spec["nodeName"] in unfit or not spec.get("nodeSelector", {}).items() <= labels[spec["nodeName"]].items()
             for spec in specs

@@ -52,6 +52,7 @@ def build(rule: RuleSettings) -> Rule:
         by_node=partial(_rank_nodes, check),
         is_needed=lambda candidate, forecast: check.applies(candidate.pod, _afterwards(forecast)),
         check_landing=partial(_check_landing, check),
+        advise=_advise_plan,
     )
     return Rule(propose=partial(_propose, check), needs_signals=False, gain=gain)
 
@@ -81,6 +82,14 @@ def _rank_nodes(check: Check, candidate: Candidate, forecast: "ClusterForecast",
     counts = spread_counts(replacement, occupancy)
     scores = score_nodes(PodToPlace(pod=replacement), occupancy, fits)
     return np.where(fits, (counts.max() - counts) * _PER_POD + scores + 1.0, 0.0)
+
+
+def _advise_plan(candidate: Candidate, forecast: "ClusterForecast") -> str:
+    if not forecast.context.is_steered(candidate.pod):
+        return "a plan could move other pods too, but needs the extender to serve this pod's scheduler"
+    if not forecast.context.policy.plan.violations:
+        return "a plan could move other pods too, but plan.violations is false"
+    return "looking for a plan that moves other pods too"
 
 
 def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") -> Refusal | None:

@@ -14,7 +14,8 @@ from policies.model.fields import Remark, shown
 from policies.model.rules.base import RuleSettings
 
 _NAME: Final = re.compile(r"[a-z]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?")
-_OF_PLANS: Final = ("plan", "relief", "keep-room")  # the records of plans carry these in place of a rule's name
+# The records of plans carry these in place of a rule's name.
+_OF_PLANS: Final = ("plan", "relief", "keep-room", "violations")
 
 
 def _find_types() -> Iterator[tuple[str, type[RuleSettings]]]:

@@ -118,6 +118,13 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
     assert [index * 15 for index, events in enumerate(trial.steps()) if events] == [60]
 
 
+def test_recommended_moves_a_pod_off_a_tainted_node_without_a_gap():
+    outcome = run(shipped("misplaced-pods", _enforcing(load_preset("recommended").policy), duration=105))
+
+    assert [one.rule for one in outcome.evictions] == ["nodeTaints"]
+    assert outcome.measures["belowWantedWorkloadSeconds"] == 0
+
+
 def test_changes_of_a_node_overlap_and_end():
     changes = [
         {"at": "0s", "for": "30s", "changeNode": {"node": "node-1", "taint": "repair", "labels": {"disk": "hdd"}}},

@@ -393,6 +393,24 @@ def test_violations_are_listed_with_their_reasons():
     ]
 
 
+@pytest.mark.parametrize(
+    ("more", "context", "advice"),
+    [
+        ("plan: {violations: true}", {}, "needs the extender to serve this pod's scheduler"),
+        (RESERVING, {"controls": EXTENDER}, "plan.violations is false"),
+        (
+            RESERVING + "\nplan: {violations: true}",
+            {"controls": EXTENDER},
+            "looking for a plan that moves other pods too",
+        ),
+    ],
+)
+def test_a_pod_without_a_destination_is_told_whether_a_plan_is_tried(more, context, advice):
+    done = repair(TAINTED + nodes("b1", cpu=1), pods("web", "a1"), policy_with(more=more), **context)
+
+    assert done.refusals["web-0"].message.endswith(advice)
+
+
 def random_cluster(chance):
     names = chance.sample([f"{zone}{number}" for zone in "abc" for number in "123"], chance.randint(3, 7))
     some_nodes = [nodes(name, taints=(REPAIR,) * (chance.random() < 0.15))[0] for name in names]
