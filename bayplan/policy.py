@@ -11,6 +11,7 @@ from rich.text import Text
 
 from bayplan.common import BadPolicy, Exit, console, live_kubeconfig_option, output_option
 from bayplan.terminal import echo, echo_document
+from policies.eviction.rules.registry import rules_for
 from policies.model.differences import changed_settings
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.eviction import Limit
@@ -21,6 +22,7 @@ from policies.model.presets import preset_names, preset_text
 from policies.model.reference import default_text, json_schema
 from policies.model.signals import Prometheus
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
+from policies.values.formatting import format_share
 from sources.policy_file import read_policy
 
 _LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
@@ -221,16 +223,20 @@ def _overview(policy_: Policy) -> Table:
             f"below {policy_.buoyancy.filter_below:.0%} headroom, "
             f"at most {policy_.buoyancy.max_refused_nodes:.0%} of nodes"
         ),
+        "rules": ", ".join(rule.name for rule in rules_for(policy_)) or "none",
         "limits": "\n".join(_limit(limit) for limit in eviction.limits) or "none",
         "plans": _plans(policy_),
     }
+    unused = ("resources", "objectives", "nodes refused") if signals.source == "none" else ()
     for setting, value in rows.items():
-        table.add_row(setting, value)
+        if setting not in unused:
+            table.add_row(setting, value)
     return table
 
 
 def _limit(limit: Limit) -> str:
-    return f"{limit.max} per {limit.scope} in {duration_text(limit.window)}"
+    share = "" if limit.or_share is None else f" or {format_share(limit.or_share)}"
+    return f"{limit.max}{share} per {limit.scope} in {duration_text(limit.window)}"
 
 
 def _warnings(warnings: tuple[PolicyProblem, ...]) -> Table:

@@ -253,11 +253,17 @@ def _eviction_events(
     if line.pod is None:
         return
     verb = _VERBS.get(line.kind, f"may have been evicted ({line.answer})")
-    route = f"from {line.node} to {line.destination or 'wherever it fits'}"
+    route = _route(line)
     route += ", replacement first" if line.surge else ""
     message = f"{line.pod} {verb} {route}. {_why(line, policy_hash)}"
     yield events.about_pod(line.pod, reason=_EVENT_REASONS[line.kind], message=message)
     yield from _to_workload(line.workload, workloads, _EVENT_REASONS[line.kind], message, line.pod.uid)
+
+
+def _route(line: EvictionDecision) -> str:
+    if line.pod is not None and line.pod.ended:
+        return f"from {line.node}"
+    return f"from {line.node} to {line.destination or 'wherever it fits'}"
 
 
 def describe_surge(record: EvictionRecord) -> str:
@@ -356,7 +362,7 @@ def _log_message(line: EvictionDecision) -> str:
     who = str(line.pod or line.trouble)
     if line.kind is DecisionKind.REFUSED:
         return f"{who} refused by {line.rail}: {line.message} [{line.rule}]"
-    return f"{who} {line.kind} from {line.node} to {line.destination}: {line.reason} [{line.rule}] ({line.answer})"
+    return f"{who} {line.kind} {_route(line)}: {line.reason} [{line.rule}] ({line.answer})"
 
 
 def _log_fields(line: EvictionDecision) -> dict[str, object]:

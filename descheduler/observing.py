@@ -28,7 +28,7 @@ from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import coverage
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.controls import Controls
-from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
+from policies.values.evictions import Action, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
 from policies.values.pods import live_pods
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
@@ -316,5 +316,6 @@ def without_destination(outcome: Outcome) -> tuple[str, ...]:
         return ()
     overload = outcome.proposal.overload
     lacking = (each for each, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not each.hypothetical)
-    worthwhile = (each.pod.uid for each in lacking if overload is None or overload.suffices(each))
+    moves = (each for each in lacking if each.action is Action.MOVE)
+    worthwhile = (each.pod.uid for each in moves if overload is None or overload.suffices(each))
     return tuple(itertools.islice(worthwhile, _RELIEF_TRIES))

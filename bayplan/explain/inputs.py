@@ -345,8 +345,10 @@ class SavedInputs:
         """Return the whole cluster."""
         return self._snapshot.cluster
 
-    def placement(self, pod: Pod | None) -> Json:
-        """Run the extender's filter and scoring on the saved node scores."""
+    def placement(self, pod: Pod | None) -> Json | None:
+        """Run the extender's filter and scoring on the saved node scores. Return None if the policy needs neither."""
+        if not self.loaded.policy.needs_extender:
+            return None
         self.missing["extender state"] = "a snapshot has no active plan and no holds"
         standings, nodes = self._snapshot.standings, self._snapshot.cluster.nodes
         if not standings:
@@ -364,6 +366,9 @@ class SavedInputs:
 
     def case(self, _pods: Sequence[Pod], _nodes: Sequence[str], _placement: Json | None) -> EvictionCase:
         """Return the whole snapshot as an `EvictionCase`."""
+        if not self.loaded.policy.needs_extender:
+            self.missing["history"] = "a snapshot has no events or descheduler report"
+            return EvictionCase(context=self._context, standings={})
         self.missing["rules and history"] = "a snapshot has no signal history, events or descheduler report"
         return EvictionCase(context=self._context, standings=self._snapshot.standings or None, use=self._snapshot.use)
 

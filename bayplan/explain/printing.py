@@ -34,7 +34,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         yield from _section("Rules of its scheduler", answer.get("schedulerRules", ()))
         yield from _section("Plans", pending["plans"])
     if eviction:
-        yield from _section("Rules", _rules(eviction))
+        yield from _section("Rules", _rules(eviction) + _other_rules(eviction))
         yield from _section("Rails that protect it", _rails(eviction) or ["none"])
         yield from _section("Surge", _surge(eviction.get("surge")))
         yield from _section(
@@ -87,6 +87,8 @@ def _headline(answer: _Json) -> str:
 def _verdict(eviction: _Json) -> str:
     if (eviction.get("surge") or {}).get("detachedUntil"):
         return "it is detached, and serves until its replacement is Ready"
+    if eviction["verdict"] == "evictable" and (action := eviction["rules"][0].get("action")):
+        return f"it can be {_ACTIONS[action]}"
     return _VERDICTS[eviction["verdict"]]
 
 
@@ -117,8 +119,11 @@ def _rules(eviction: _Json) -> list[str]:
         f"{one['rule']} sees {one['trouble']}, but does not propose moving it ({one['why']})"
         for one in eviction["declined"]
     ]
-    lines = lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
-    return [*lines, *(f"{one['rule']} does not apply: {one['why']}" for one in eviction.get("notProposed", ()))]
+    return lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
+
+
+def _other_rules(eviction: _Json) -> list[str]:
+    return [f"{one['rule']} does not apply: {one['why']}" for one in eviction.get("notProposed", ())]
 
 
 def _rails(eviction: _Json) -> list[str]:

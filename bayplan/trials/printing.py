@@ -92,8 +92,8 @@ def _warnings(outcome: TrialOutcome) -> Iterator[str]:
 def _totals(outcome: TrialOutcome) -> dict[str, float]:
     waits, plans = outcome.waits.values(), outcome.plans.values()
     return {
-        "evictions": sum(one.counts for one in outcome.evictions),
-        "observedEvictions": sum(not one.counts for one in outcome.evictions),
+        "evictions": sum(one.happened for one in outcome.evictions),
+        "observedEvictions": sum(not one.happened for one in outcome.evictions),
         "plans": len(plans),
         "completedPlans": sum(one.phase is PlanPhase.COMPLETED and not one.observing for one in plans),
         "preemptions": len(outcome.preempted),

@@ -119,9 +119,8 @@ class EvictionContext:
 
     def counts_as_clean_up(self, record: EvictionRecord) -> bool:
         """Return whether a record counts as a clean-up. Clean-ups are counted apart, so that they delay no move."""
-        if record.state is RecordState.REFUSED or (record.state is RecordState.OBSERVED and not self.observing):
-            return False
-        return record.action is Action.CLEAN_UP
+        observed = self.observing and record.state is RecordState.OBSERVED
+        return (record.happened or observed) and record.action is Action.CLEAN_UP
 
     def uses_limits(self, record: EvictionRecord) -> bool:
         """Return whether a record counts against the rolling limits. A surge counts even if it was undone."""

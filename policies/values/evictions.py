@@ -296,9 +296,14 @@ class EvictionRecord:
         return self.counts or (self.surge is not None and self.surge.cause not in {None, Cause.NOT_DETACHED})
 
     @property
+    def happened(self) -> bool:
+        """Whether the pod was, or may have been, evicted."""
+        return self.state not in {RecordState.REFUSED, RecordState.OBSERVED}
+
+    @property
     def counts(self) -> bool:
         """Whether a live pod may have been evicted. Refused and observed evictions and clean-ups do not count."""
-        return self.state not in {RecordState.REFUSED, RecordState.OBSERVED} and _CLEAN_UP not in self.evidence
+        return self.happened and _CLEAN_UP not in self.evidence
 
     @property
     def hypothetical(self) -> bool:

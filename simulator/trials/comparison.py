@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import PURPOSES
-from policies.values.evictions import EvictionRecord, RecordState
+from policies.values.evictions import Action, EvictionRecord, RecordState
 from simulator.trials.outcome import PodWait, TrialOutcome
 
 _SAME_TIME = 5.0  # seconds within which two events count as the same
@@ -42,7 +42,9 @@ def landing_node(record: EvictionRecord) -> str | None:
 def eviction_text(record: EvictionRecord, outcome: TrialOutcome) -> str:
     """Describe an eviction in one sentence."""
     verb = "would be evicted" if record.state is RecordState.OBSERVED else "evicted"
-    way = f"from {record.node} to {landing_node(record) or 'no node yet'}"
+    way = f"from {record.node}"
+    if (landed := landing_node(record)) or record.action is Action.MOVE:
+        way += f" to {landed or 'no node yet'}"
     return f"{verb} at {format_elapsed(outcome.elapsed(record.at))} {way} ({record.rule}): {record.reason}"
 
 

@@ -170,10 +170,12 @@ def selection_warnings(policy: Policy, pods: Sequence[Pod]) -> Iterator[str]:
     """
     scope = PodScope.of(policy.scope, OWN)
     others = [pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod)]
-    if others:
+    every = any(rule.enabled and not rule.needs_steering for rule in policy.rules.values())
+    if others and policy.needs_extender:
         names = ", ".join(sorted(set(others)))
-        yield f"scope.schedulerNames leaves out {names}, so {len(others)} of {len(pods)} pods are never moved"
-    elif all(scope.exemption(pod) for pod in pods):
+        moved = "moved for load" if every else "moved"
+        yield f"scope.schedulerNames leaves out {names}, so {len(others)} of {len(pods)} pods are never {moved}"
+    elif all(scope.exemption(pod, any_scheduler=every) for pod in pods):
         yield "no pod is in the policy's scope"
     for slo in policy.slos:
         selector = slo.selector.compiled()

@@ -105,9 +105,9 @@ def exceeded_limit(*, nodes: int = 0, pods: int = 0, samples: int = 0, size: int
 def with_queries(policy: Policy) -> Policy:
     """Convert a metrics-server policy to a Prometheus policy with placeholder queries.
 
-    A Prometheus policy is returned unchanged.
+    Any other policy is returned unchanged.
     """
-    if policy.signals.source == "prometheus":
+    if policy.signals.source != "metrics-server":
         return policy
     measured = ("node", "pod", "age", "pod_age")
     resources = {
@@ -168,17 +168,17 @@ def _snapshot(collections: Mapping[str, Any], now: float) -> Snapshot:
     return Snapshot(cluster=Cluster(now=now, pdbs=pdbs, dra_resources=frozenset(dra), **rest), records=records)
 
 
-def for_recording(snapshot: Snapshot) -> Snapshot:
+def for_recording(snapshot: Snapshot, *, keep_ended: bool = False) -> Snapshot:
     """Strip a snapshot of data that a recording does not need.
 
-    This removes finished pods and EvictionRecords that do not count against the limits. It also removes free text,
-    which may be sensitive.
+    This removes finished pods, unless `keep_ended` is set, and EvictionRecords that do not count against the limits. It
+    also removes free text, which may be sensitive.
     """
     cluster = snapshot.cluster
     pods = {
         uid: replace(pod, unscheduled="") if pod.unscheduled else pod
         for uid, pod in cluster.pods.items()
-        if not pod.ended
+        if keep_ended or not pod.ended
     }
     cluster = replace(
         cluster,

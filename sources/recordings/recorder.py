@@ -14,10 +14,12 @@ from typing import Final, Protocol
 import numpy as np
 import orjson
 
+from policies.eviction.rules.registry import rules_for
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.policy import Policy, with_rate_windows
 from policies.scoring.expected_use import HISTORY_STEP, history_times
 from policies.values.cluster import RECORDS, Cluster
+from policies.values.evictions import Action
 from policies.values.signals import Floats
 from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.listing import list_kind, records_of
@@ -171,7 +173,7 @@ class ClusterRecorder:
         self.state = self._snapshot(cluster)
         self.start = self.end = align_to_step(cluster.now, self._step)
         header = self._header(align_to_step(cluster.now - past, self._step))
-        has_past = all(one.signals.source == "prometheus" for one in self._policies)
+        has_past = all(one.signals.source != "metrics-server" for one in self._policies)
         span = past + max(one.history_span for one in self._policies) if has_past else 0.0
         times = self.end - self._step * np.arange(math.ceil(span / self._step), -1, -1, dtype=np.float64)
         self._columns = len(times)
@@ -237,7 +239,8 @@ class ClusterRecorder:
             cluster = replace(cluster, unreadable={**cluster.unreadable, RECORDS: str(error)})
         for kind, cause in cluster.unreadable.items():
             self._warn_once(f"{kind} cannot be read", cause)
-        snapshot = for_recording(Snapshot(cluster=cluster, records=records))
+        cleans = any(rule.action is not Action.MOVE for policy in self._policies for rule in rules_for(policy))
+        snapshot = for_recording(Snapshot(cluster=cluster, records=records), keep_ended=cleans)
         _check_limits(nodes=len(cluster.nodes), pods=len(snapshot.cluster.pods))
         return snapshot
 

@@ -3,11 +3,13 @@
 from itertools import pairwise
 
 from descheduler.decisions import DecisionKind
+from policies.scope import steered_nodes
 from policies.values.status import State
 from simulator.kube.objects import timestamp
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import eviction_times, refusals
 from tests.descheduler.site import EXTENDER, OWN, WIDE, Site
+from tests.descheduler.surging import layout, single, surge
 from tests.raw import raw_pdb, raw_pod
 
 CRASHING = {"restartCount": 7, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
@@ -181,3 +183,54 @@ def test_one_rule_s_limit_does_not_hold_back_another_rule():
         ("tooManyRestarts", "web-0", "limits"),
         ("z-db", "db-0", ""),
     ]
+
+
+def test_an_old_single_replica_is_replaced_without_a_gap_even_on_its_own_node():
+    site = single()
+    site.policy = alone(TOO_OLD, surge={"enabled": True}).policy
+    site.place = lambda _: "n1"
+    process = site.process()
+
+    process.run()
+    during = layout(site)
+    process.run(after=10)
+    process.run(after=40)
+
+    assert (during, layout(site), surge(site)["phase"]) == (["n1 detached", "n1 unready"], ["n1"], "Done")
+
+
+def test_a_clean_up_keeps_no_pod_away_from_its_node():
+    site = alone(FAILED)
+    add(site, "web", "n1")
+    fail(site, "dead-0")
+    process = site.process()
+
+    process.run()
+    records = process.keeper.read().records
+
+    assert (len(records), steered_nodes(records, now=site.clock.now(), avoid_source=600)) == (1, {})
+
+
+def test_a_rule_waits_for_its_window():
+    site = alone({})
+    start, end = (timestamp(site.clock.now() + later)[11:16] for later in (600, 1200))
+    site.policy = alone({"tooManyRestarts": {"threshold": 5, "windows": [{"start": start, "end": end}]}}).policy
+    add(site, "web", "n1")
+    crash(site, "web-0")
+    process = site.process()
+
+    assert (refusals(process), refusals(process, after=660), site.evictions()) == ({"web-0": "window"}, {}, ["web-0"])
+
+
+def test_a_misplaced_pod_is_evicted_for_a_new_node_only_once_while_none_comes():
+    site = alone({"nodeTaints": {"withoutDestination": True}}, minReadyReplicas=0)
+    site.place = lambda _: None
+    add(site, "web", "n1", "n2")
+    for node in ("n1", "n2", "n3"):
+        site.edit("nodes", node, {"spec": {"taints": [{"key": "retired", "effect": "NoSchedule"}]}})
+    process = site.process()
+
+    process.run()
+
+    assert "its replacement will wait for a new one" in site.events("Evicted")[0][1]
+    assert ([*refusals(process, after=700).values()], len(site.evictions())) == (["failed-replacement"], 1)

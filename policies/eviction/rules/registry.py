@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.gains import ForecastGain
 from policies.eviction.rules import (
     buoyancy,
     expected_overload,
@@ -70,4 +71,4 @@ def typical_candidate(pod: Pod, context: EvictionContext) -> Candidate:
     given = RuleInput(context.cluster, policy, None, context)
     covering = (rule for rule in rules if replace(given, settings=rule.settings).covers(pod))
     rule = next(covering, rules[0] if rules else None)
-    return candidate if rule is None else replace(candidate, rule=rule.name, needs_extender=False)
+    return candidate if rule is None else replace(candidate, rule=rule.name, needs_extender=False, gain=ForecastGain())

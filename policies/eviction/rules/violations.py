@@ -54,7 +54,9 @@ def build(rule: RuleSettings) -> Rule:
         check_landing=partial(_check_landing, check),
         advise=_advise_plan,
     )
-    return Rule(propose=partial(_propose, check), needs_signals=False, gain=gain)
+    return Rule(
+        propose=partial(_propose, check), needs_signals=False, gain=gain, otherwise="the pod does not violate it"
+    )
 
 
 def _propose(check: Check, given: RuleInput) -> Iterator[Proposal]:

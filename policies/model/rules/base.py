@@ -11,6 +11,11 @@ from policies.model.rules.windows import TimeWindow
 from policies.model.scope import Selector
 
 
+def condition_status(value: object) -> object:
+    """Accept a condition's `True` and `False` without quotes, which YAML reads as booleans."""
+    return str(value) if isinstance(value, bool) else value
+
+
 def _priority(value: object) -> object:
     if isinstance(value, bool) or not isinstance(value, int | str):
         raise ValueError(f"expected a whole number or the name of a PriorityClass, got {shown(value)}")  # noqa: TRY004

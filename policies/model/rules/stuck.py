@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Annotated, Literal
 
-from pydantic import Field, Strict
+from pydantic import BeforeValidator, Field, Strict
 
 from policies.model.fields import Flag, Remark, Seconds, Section
-from policies.model.rules.base import RuleSettings
+from policies.model.rules.base import RuleSettings, condition_status
 
 ExitCode = Annotated[int, Strict()]
 State = Literal[
@@ -66,7 +66,9 @@ class PodConditionMatch(Section):
     """Matches a condition of a pod. Of a Ready pod, only the condition `Ready` is known."""
 
     type: str = Field(default="", description="Default: any.")
-    status: Literal["", "True", "False", "Unknown"] = Field(default="", description="Default: any.")
+    status: Annotated[Literal["", "True", "False", "Unknown"], BeforeValidator(condition_status)] = Field(
+        default="", description="Default: any."
+    )
     reason: str = Field(default="", description="Default: any.")
     lasting: Seconds = Field(default=0.0, description="The time since its last transition. Default 0s.")
 

@@ -7,7 +7,7 @@ from typing import Annotated, Final, Literal
 from pydantic import AfterValidator, BeforeValidator, Field
 
 from policies.model.fields import LabelKey, Remark, Seconds, Section, shown
-from policies.model.rules.base import RuleSettings
+from policies.model.rules.base import RuleSettings, condition_status
 from policies.values.taints import belongs_to_drain
 
 _TAINT: Final = re.compile(r"([a-z0-9][-.a-z0-9]*/)?[A-Za-z0-9][-.\w]*(=[A-Za-z0-9][-.\w]*)?", re.ASCII)
@@ -17,11 +17,6 @@ def _taint(text: str) -> str:
     if not _TAINT.fullmatch(text):
         raise ValueError(f"invalid taint {shown(text)}: expected key or key=value, without an effect")
     return text
-
-
-def _status(value: object) -> object:
-    """Accept `True` and `False` without quotes, which YAML reads as booleans."""
-    return str(value) if isinstance(value, bool) else value
 
 
 TaintName = Annotated[str, AfterValidator(_taint)]
@@ -59,7 +54,7 @@ class NamedCondition(Section):
     """A node condition, such as Node Problem Detector sets."""
 
     type: LabelKey = Field(description="Its type.", examples=["KernelDeadlock"])
-    status: Annotated[Literal["True", "False", "Unknown"], BeforeValidator(_status)] = Field(
+    status: Annotated[Literal["True", "False", "Unknown"], BeforeValidator(condition_status)] = Field(
         default="True", description="Default `True`."
     )
     lasts: Seconds = Field(default=300.0, alias="for", description="How long it must last. Default 5m.")

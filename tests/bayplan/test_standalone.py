@@ -1,0 +1,68 @@
+"""The commands under the preset `standalone`: they work, and miss neither an extender nor Prometheus."""
+
+import json
+import threading
+from contextlib import nullcontext
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from tests.bayplan.test_explain import Api
+from tests.descheduler.test_stuck_pods import add, alone, crash, fail
+
+POLICY = """
+preset: standalone
+rules:
+  tooManyRestarts: {threshold: 5}
+  failedPods: {olderThan: 1m}
+  old-in-dev: {type: podLifetime, olderThan: 1d, scope: {namespaces: {include: [dev]}}}
+"""
+
+
+@pytest.fixture
+def bayplan(tmp_path, monkeypatch):
+    """Serve a cluster in which `web-0` crashes and `dead-0` has failed, and return a function that runs a command."""
+    site, api = alone({}), Api()
+    add(site, "web", "n1", "n2", "n3")
+    crash(site, "web-0")
+    fail(site, "dead-0")
+    api.server, api.answers["configmaps"] = site.server, {"data": {"policy.yaml": POLICY}}
+    api.answers["deschedulerreports"] = {}
+    monkeypatch.chdir(tmp_path)
+    for module in ("explain.command", "trials.record"):
+        monkeypatch.setattr(f"bayplan.{module}.cluster_connection", lambda _: nullcontext(api))
+    for module in ("commands", "record"):
+        monkeypatch.setattr(f"bayplan.trials.{module}.stop_on_signals", threading.Event)
+    monkeypatch.setattr("bayplan.trials.commands.set_up_logging", lambda *_: None)
+    Path("policy.yaml").write_text(POLICY)
+
+    def run(line):
+        result = CliRunner().invoke(main, line.split(), catch_exceptions=False)
+        assert (result.exit_code, result.stderr) == (0, "")
+        return result.stdout
+
+    return run
+
+
+def test_explain_says_of_each_rule_whether_it_applies(bayplan):
+    text = bayplan("explain pod default/web-0")
+
+    assert "tooManyRestarts wants it restarted (candidate 1): 7 restarts" in text
+    assert "failedPods does not apply: the pod has not failed" in text
+    assert "old-in-dev does not apply: out of the rule's scope (scope.namespaces)" in text
+    assert text.startswith("pod default/web-0 on n1: it can be restarted")
+    assert not any(word in text for word in ("extender", "signal", "Prometheus"))
+
+
+def test_a_recording_replays_restarts_and_clean_ups(bayplan):
+    bayplan("record r.jsonl --past 15s")
+
+    (run,) = json.loads(bayplan("replay r.jsonl --policy policy.yaml --enforce -o json"))["runs"]
+
+    assert [(one["pod"], one["rule"]) for one in run["evictions"]] == [
+        ("default/web-0", "tooManyRestarts"),
+        ("default/dead-0", "failedPods"),
+    ]
+    assert (run["totals"]["evictions"], run["totals"]["observedEvictions"]) == (2, 0)
