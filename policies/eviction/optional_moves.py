@@ -20,8 +20,9 @@ from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.rule import RuleInput
 from policies.eviction.surge import detached_labels
 from policies.feasibility import preferences
-from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.node_filters import RejectedNodes, filter_host_ports
 from policies.feasibility.occupancy import Counts, Mask
+from policies.feasibility.pod_filters import filter_anti_affinity
 from policies.feasibility.preferences import DECLARED_AIMS, DUPLICATES, Aim
 from policies.feasibility.scheduler_scores import PodToPlace, score_nodes, scored_share
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
@@ -157,16 +158,23 @@ def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Float
 
 
 def _landing_scores(candidate: Candidate, forecast: ClusterForecast) -> Counts:
-    """Return the scores that kube-scheduler will give when the replacement is created."""
+    """Return the scores that kube-scheduler will give when it places the replacement.
+
+    A ReplicaSet creates it while the old pod is terminating. Only if no node can take it then, it is placed afterwards.
+    """
     pod, occupancy = candidate.pod, forecast.occupancy
     placing = _placing(pod, forecast)
-    if candidate.surge:
-        placing = replace(placing, original=replace(pod, labels=detached_labels(pod)))
-    elif pod.grace_seconds and pod.owner is not None and pod.owner.kind == "ReplicaSet":
-        placing = replace(placing, original=replace(pod, terminating=True))
     possible = possible_nodes(pod, placing.pod, occupancy, surge=candidate.surge)
     if forecast.context.is_steered(pod) and forecast.context.policy.steering.avoid_source:
         possible[occupancy.row_of(pod)] = False
+    if candidate.surge:
+        return score_nodes(replace(placing, original=replace(pod, labels=detached_labels(pod))), occupancy, possible)
+    if pod.grace_seconds and pod.owner is not None and pod.owner.kind == "ReplicaSet":
+        at_once, beside = possible & preferences.with_room(placing.pod, occupancy), replace(placing.pod, uid="")
+        for rejected in (*filter_anti_affinity(beside, occupancy), *filter_host_ports(beside, occupancy)):
+            at_once &= ~rejected.rows
+        if at_once.any():
+            return score_nodes(replace(placing, original=replace(pod, terminating=True)), occupancy, at_once)
     return score_nodes(placing, occupancy, possible)
 
 

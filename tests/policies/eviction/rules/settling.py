@@ -9,12 +9,12 @@ import numpy as np
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.rules.registry import RuleInput, rules_for
-from policies.feasibility.pod_filters import run_predicates
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
 from simulator.kube.encoding import encode_pod
 from simulator.scheduling.cache import SchedulerOccupancy
+from simulator.scheduling.filters import diagnose
 from simulator.scheduling.pods import read_pod
 from simulator.scheduling.scores import score
 from tests.builders import HOUR, make_cluster
@@ -59,8 +59,9 @@ class Settling:
         refusals = [one.proposal.refusal for one in outcomes] + [why for one in outcomes for _, why in one.refused]
         self.refusals = [refusal.message for refusal in refusals if refusal is not None]
         victims = [one.victim for one in outcomes if one.victim is not None]
-        for victim in victims:
-            self._move(victim, landing or (victim.destination if self.steered else self._scheduled(victim)))
+        for at, victim in enumerate(victims, 1):
+            evicted = [one.candidate.pod for one in victims[:at]]
+            self._move(victim, landing or (victim.destination if self.steered else self._scheduled(victim, evicted)))
         self.cluster = replace(self.cluster, now=self.cluster.now + HOUR)
         return victims
 
@@ -76,15 +77,17 @@ class Settling:
         found = Counter(pod.node for pod in self.cluster.pods.values() if app in {None, pod.labels.get("app")})
         return [found[name] for name in self.cluster.nodes]
 
-    def _scheduled(self, victim):
+    def _scheduled(self, victim, evicted):
+        """Return the simulated scheduler's node for a replacement; it waits for the evicted pods only if it must."""
         old, now = victim.candidate.pod, self.cluster.now
         occupancy = SchedulerOccupancy(make_cluster(self.cluster.nodes.values()))
-        for pod in self.cluster.pods.values():
-            occupancy.enter(read_pod(encode_pod(replace(pod, terminating=pod.uid == old.uid), now=now)))
+        others = (pod for pod in self.cluster.pods.values() if pod.uid != old.uid and pod.node in self.cluster.nodes)
+        for pod in (*others, *(replace(one, terminating=True) for one in evicted)):
+            occupancy.enter(read_pod(encode_pod(pod, now=now)))
         new = read_pod(encode_pod(replace(old, uid="new", node=None), now=now))
-        rows = np.flatnonzero(run_predicates(new.pod, occupancy, among=~occupancy.rows.named(())).open)
+        rows = np.flatnonzero(diagnose(new.pod, occupancy, among=~occupancy.rows.named(())).open)
         if not len(rows):
-            return old.node
+            return self._scheduled(victim, ()) if evicted else old.node
         scores = score(new, occupancy, rows, of_app(old.labels["app"]))
         return occupancy.rows.nodes[self._random.choice(rows[scores == scores.max()].tolist())].name
 
