@@ -34,7 +34,7 @@ from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
 from policies.values.enrolment import SECOND_SCHEDULER
-from policies.values.evictions import Candidate, Gain, Refusal, Victim
+from policies.values.evictions import Action, Candidate, Gain, Refusal, Victim
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from policies.values.signals import Floats
 
@@ -143,6 +143,8 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     chance = 1 - math.pow(1 - scored_share(len(scores), int(np.count_nonzero(scores >= 0))), winners)
     if not winners:
         why = f"kube-scheduler would not prefer {victim.destination} to {rows.nodes[int(others.argmax())].name}"
+    elif not candidate.surge and any(map(_may_land_anywhere, context.victims)):
+        why = "kube-scheduler's choice depends on where the replacements of this cycle's other evictions land"
     elif not candidate.surge and chance < _CERTAIN_ENOUGH:
         why = f"kube-scheduler scores only a sample of the nodes, and may miss {victim.destination}"
     else:
@@ -150,6 +152,10 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     return Refusal(
         UNSAFE_LANDING, f"{why}; only the extender can steer the replacement, with steering.reserveDestination"
     )
+
+
+def _may_land_anywhere(victim: Victim) -> bool:
+    return victim.candidate.action is not Action.CLEAN_UP and OPTIONAL not in victim.candidate.evidence
 
 
 def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Floats:

@@ -208,6 +208,16 @@ def test_spread_is_judged_with_the_pods_of_other_workloads_that_it_counts(api, c
     assert all(query for path, query in api.asked if path.endswith("/pods"))
 
 
+def test_placement_that_could_be_better_is_judged_with_all_nodes(api):
+    api.server.put(*raw_workload("api", nodes=("n1", "n1", "n1")))
+    api.answers["configmaps"] = {"data": {"policy.yaml": POLICY + "rules: {duplicates: {}}"}}
+
+    text = " ".join(explain("pod", "default/api-0").split())
+
+    assert "duplicates wants it moved" in text
+    assert "n1 runs 3 of the 3 pods of the controller" in text
+
+
 @pytest.mark.parametrize("kind", ["poddisruptionbudgets", "evictionrecords"])
 def test_what_may_not_be_read_is_not_taken_for_empty(api, kind):
     api.answers[kind] = Forbidden(403)

@@ -62,9 +62,6 @@ class _Levels:
             overused=usable & ((requested > target) & (allocatable > 0)).any(axis=0),
         )
 
-    def requests_of(self, pod: Pod) -> list[int]:
-        return [pod.requests[name] for name in self.resources]
-
     def takers(self, pod: Pod, occupancy: Occupancy) -> Mask:
         """Return the nodes that would stay within their targets with this pod."""
         within = np.ones(len(self.underused), np.bool_)
@@ -81,10 +78,14 @@ class _Levels:
 
     def is_needed(self, candidate: Candidate, forecast: ClusterForecast) -> bool:
         """Return whether the pod requests a resource that is still above its target after the other moves."""
-        occupancy = forecast.occupancy
-        staying = [self.requests_of(pod) for pod in occupancy.on(candidate.node) if forecast.stays(pod)]
-        above = np.sum(staying, axis=0) > self.target[:, occupancy.row_of(candidate.pod)]
-        return bool((above & (np.array(self.requests_of(candidate.pod)) > 0)).any())
+        occupancy, pod = forecast.occupancy, candidate.pod
+        if candidate.node not in forecast.giving and not forecast.departing:
+            return True  # nothing leaves the node, so the proposal stands
+        staying, row = [*filter(forecast.stays, occupancy.on(candidate.node))], occupancy.row_of(pod)
+        return any(
+            pod.requests[name] and sum(one.requests[name] for one in staying) > self.target[at, row]
+            for at, name in enumerate(self.resources)
+        )
 
     def describe(self, row: int) -> str:
         """Describe the resources that are above their targets on a node."""
@@ -145,7 +146,7 @@ def _moves_off(row: int, pods: Sequence[Pod], levels: _Levels, given: RuleInput)
     node, whole = given.occupancy.rows.nodes[row].name, np.maximum(levels.allocatable[:, row], 1)
     excess = (levels.requested - levels.target)[:, row]
     reason, gain = f"pods on {node} request {levels.describe(row)}", gain_in_evenness(levels.useless, levels.is_needed)
-    sizes = np.array([levels.requests_of(pod) for pod in pods])
+    sizes = np.array([[pod.requests[name] for name in levels.resources] for pod in pods])
     shares = (sizes / whole).sum(axis=1).tolist()
     ties = [(pod.priority, move_cost(pod, given.policy), shares[at], pod.name) for at, pod in enumerate(pods)]
     candidates = [optional_candidate(pod, reason, given, gain=gain) for pod in pods]

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.values.cluster import Taint
+from policies.values.evictions import RecordState, Verification
 from policies.values.pods import Constraints, Owner, Toleration
 from tests.builders import make_node, make_pod
 from tests.policies.eviction.rules.settling import Settling
@@ -221,3 +222,19 @@ def test_reasons_name_what_could_be_better():
         "default/web-0 is in kubernetes.io/hostname=n1, whose skew is 2; its soft spread constraint has maxSkew 1",
         "n1 runs 2 of the 2 pods of the controller of default/web-0; an even share is 1",
     ]
+
+
+def test_without_the_extender_an_eviction_waits_for_those_whose_landing_is_unknown():
+    pods = replicas(2) + replicas(0, 0, 1, app="x")
+    cluster = Settling(nodes({}, {}, RESERVED), pods, {"duplicates": {}, "nodeTaints": {}}, steered=False)
+
+    assert [[victim.candidate.rule for victim in cluster.cycle()] for _ in range(2)] == [["nodeTaints"], ["duplicates"]]
+
+
+def test_observing_reports_no_more_moves_than_enforcing_would_make():
+    cluster = Settling(PLAIN, replicas(5, 3, 1), {"duplicates": {}})
+    enforced = Settling(PLAIN, replicas(5, 3, 1), {"duplicates": {}}).settle()
+    observed = tuple(replace(one, state=RecordState.OBSERVED, verification=Verification()) for one in enforced)
+    cluster.cluster = replace(cluster.cluster, now=observed[-1].at + 3600)
+
+    assert [outcome.victim for outcome in cluster.decide(observing=True, records=observed)] == [None]
