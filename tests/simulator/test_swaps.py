@@ -7,6 +7,7 @@ from policies.eviction.overload_gain import GAIN
 from policies.values.pods import NO_EVICT
 from policies.values.surges import DETACHED
 from simulator.cluster import node
+from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_record
 from tests.simulator.shop import Shop
@@ -90,3 +91,18 @@ def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
 
     assert ([plan.observing for plan in plans(shop)], shop.evicted()) == ([True], [])
     assert [raw["status"]["state"] for raw in shop.server.all("evictionrecords")] == ["Observed"] * 2
+
+
+def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
+    crowd(shop, requests=3, siblings=["rest"], minReadyReplicas=1)
+    for _ in range(60):
+        if shop.evicted():
+            break
+        shop.run(1)
+    shop.server.put(*(merged(pod, {"metadata": {"annotations": PINNED}}) for pod in shop.pods("small")))
+
+    fewest = run_until_a_plan_ends(shop)
+    shop.run(40)
+
+    assert ([plan.phase for plan in plans(shop)], shop.evicted(), fewest["small"]) == (["Aborted"], ["big"], 2)
+    assert [is_ready(pod) for pod in shop.pods("big")] == [True, True]
