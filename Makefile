@@ -56,6 +56,12 @@ build/newest: $(UV) $(NEWEST_PYTHON)
 	$(UV) venv --quiet --clear --python $(NEWEST_PYTHON) $@
 	$(UV) pip install --quiet --python $@ --all-extras -r pyproject.toml -e . --group dev
 
+.PHONY: fuzz
+fuzz: $(INSTALLED) ## fuzz each of Bayplan's own parsers for ten minutes (SECONDS_EACH=600)
+	$(UV) pip install --quiet --python $(BIN)/python --target build/atheris atheris
+	for target in names quantities durations recordings; do \
+		PYTHONPATH=build/atheris $(BIN)/python -m tests.fuzz $$target -max_total_time=$(or $(SECONDS_EACH),600); done
+
 .PHONY: coverage
 coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thresholds
 	$(BIN)/pytest -n auto --dist worksteal --cov --cov-report=

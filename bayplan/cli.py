@@ -79,7 +79,7 @@ def _plain_endings() -> Iterator[None]:
         raise click.exceptions.Exit(INTERRUPTED) from None
     except click.ClickException as error:
         if type(error).show in {click.ClickException.show, click.UsageError.show}:  # others print several lines
-            error.message = printable(error.message)
+            error.message = printable(error.message)  # type: ignore[misc]  # its class decides the exit status
         raise
     except OSError as error:
         with suppress(click.ClickException), writing():

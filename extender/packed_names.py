@@ -26,6 +26,7 @@ Scores: TypeAlias = NDArray[np.int8]
 BETWEEN: Final = b'","'
 UNRATED: Final = UNRANKED
 _LONGEST: Final = 256
+_MOST_NAMES: Final = 50_000  # hashing takes memory for every name as if it were the longest
 _WORD: Final = 8
 _QUOTE, _COMMA, _SPACE = b'", '
 _PADDING: Final = bytes(_LONGEST)  # so that the words of the last name can be read
@@ -82,6 +83,8 @@ class IndexedNames(PackedNames):
             return None
         data = np.frombuffer(b"".join((text, BETWEEN, _PADDING)), np.uint8)
         (commas,) = (data == _COMMA).nonzero()
+        if len(commas) > _MOST_NAMES:
+            return None
         starts = np.concatenate(([0], commas[:-1] + 2))
         lengths = commas - 1 - starts
         if lengths.min() < 0 or lengths.max() >= _LONGEST or not _quoted(data, commas):

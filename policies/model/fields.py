@@ -40,7 +40,7 @@ def without_login(text: str, *, instead: str = "***@") -> str:
 
 FROM_TEXT: Final = {"from text": True}  # validation context of a policy file: numbers without a unit are refused there
 _UNITS: Final = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0, "d": 86400.0}
-_DURATION: Final = re.compile(r"(\d+(?:\.\d+)?)(ms|[smhd])")
+_DURATION: Final = re.compile(r"(?<![\d.])(\d+(?:\.\d+)?)(ms|[smhd])")  # tried once a number, not once a digit
 _ALLOWED_DURATION: Final = "expected a number with ms, s, m, h or d, such as 90s or 1h30m"
 _MAX_DURATION: Final = 36_500 * 86400.0  # 100 years; operating system timers overflow at 300
 _LONGEST_SHOWN: Final = 60

@@ -11,7 +11,10 @@ from enum import StrEnum
 from fractions import Fraction
 from typing import Final
 
-_QUANTITY_PATTERN = re.compile(r"^([+-]?(?:\d+\.?\d*|\.\d+))(?:([KMGTPE]i|[numkMGTPE])|[eE]([+-]?\d{1,3}))?$")
+# The digits are bounded because Python refuses to convert thousands of them.
+_QUANTITY_PATTERN = re.compile(
+    r"^([+-]?(?:\d{1,999}(?:\.\d{0,999})?|\.\d{1,999}))(?:([KMGTPE]i|[numkMGTPE])|[eE]([+-]?\d{1,3}))?$", re.ASCII
+)
 _SCALES: dict[str, Fraction] = {
     "n": Fraction(1, 10**9),
     "u": Fraction(1, 10**6),
