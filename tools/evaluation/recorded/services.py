@@ -13,6 +13,7 @@ import numpy as np
 
 from evaluation.recorded.clusters import CORES
 from evaluation.recorded.traces import SLOTS_PER_DAY
+from policies.eviction.reservations import RESERVED_FOR
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.values.signals import Floats
@@ -28,8 +29,9 @@ from simulator.samples import RunningPods
 from sources.kube.custom_resources import decode_record
 
 START_UP: Final = 30  # seconds until a new pod is Ready
-_TICK: Final = 5.0
-_TICKS_PER_SAMPLE: Final = 12
+_IDLE_STEP: Final = 5  # seconds between two steps of the cluster, unless `_Pace` asks for one each second
+_PLAN_SECONDS: Final = 120.0
+_SAMPLE_EVERY, _SAMPLE_AT = 60, 34
 _SCRAPED_SLOTS: Final = 2
 
 
@@ -54,6 +56,19 @@ class _RecordedDemand(DemandModel):
         demands = [self.profiles.get(app, self.idle) for _, app in pods]
         load = sum(one.cores for one in demands) / machine.cores
         return demands if load <= 1 else [replace(one, cores=one.cores / load) for one in demands]
+
+
+@dataclass
+class _Pace:
+    """Notices plans and reserved destinations, for which the descheduler waits only seconds for the extender."""
+
+    busy_until: float = 0.0
+
+    def react(self, change: StoreChange, writer: Writer) -> None:
+        if change.kind.plural == "placementplans":
+            self.busy_until = writer.clock.monotonic() + _PLAN_SECONDS
+        elif change.kind.plural == "evictionrecords" and RESERVED_FOR in decode_record(change.now).evidence:
+            self.busy_until = max(self.busy_until, writer.clock.monotonic() + _IDLE_STEP)
 
 
 @dataclass
@@ -98,11 +113,12 @@ class _Meter:
 
 def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[str, float | None]:
     """Return percentages, and moves per 100 pods and day. Without a policy, kube-scheduler runs alone."""
-    loads, meter = _RecordedDemand(), _Meter()
+    loads, meter, pace = _RecordedDemand(), _Meter(), _Pace()
     use = history.demand[:, np.unique(history.workload, return_index=True)[1]]
     with closing(SimulatedCluster(seed=seed, loads=loads)) as cluster:
         _populate(cluster, history)
         cluster.server.join(meter)
+        cluster.server.join(pace)
         _play_past(cluster, loads, use[max(0, history.start - SLOTS_PER_DAY - 1) : history.start], step=history.step)
         if policy is not None:
             cluster.install(dump(_enforcing(policy)))
@@ -110,10 +126,11 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
             loads.play(use[slot].tolist())
             for workload in history.rollouts.get(slot, ()):
                 _roll_out(cluster, history, workload, version=slot)
-            for tick in range(round(history.step / _TICK)):
-                cluster.step()
-                cluster.clock.advance(_TICK)
-                if tick % _TICKS_PER_SAMPLE == _TICKS_PER_SAMPLE // 2:
+            for second in range(round(history.step)):
+                if second % _IDLE_STEP == 0 or cluster.clock.monotonic() < pace.busy_until:
+                    cluster.step()
+                cluster.clock.advance(1)
+                if second % _SAMPLE_EVERY == _SAMPLE_AT:
                     meter.sample(cluster)
             cluster.server.calls.clear()  # a day of calls would take hundreds of megabytes
     return meter.figures(pod_days=len(history.node) * (len(use) - history.start) * history.step / DAY)
