@@ -6,17 +6,23 @@ This module decides nothing and writes nothing. The pure functions that analyse 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
+from typing import Final
 
 from descheduler import observing
 from descheduler.ledger import Ledger
 from descheduler.observing import CycleState, inventory_of
+from policies.eviction.memory import GROWTH_SPAN, memory_rules, short_of_memory
+from policies.eviction.rules.analysis import pods_to_size, with_memory
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
+from policies.values.resources import MEMORY
 from policies.values.signals import Grid, Traces
-from sources.signals.reader import HistoryScope, Inventory, SignalReader
+from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope
+
+_NO_PAST: Final = "skipped because the recent memory of pods could not be read"
 
 
 class CycleSignals:
@@ -51,7 +57,7 @@ class CycleSignals:
             state = observing.evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
         state = self._without_gone(state, loaded)
         with self._timed("signals"):
-            use = self._pod_use(state, loaded)
+            state, use = self._with_memory(state, self._pod_use(state, loaded), loaded)
             state = state.with_failures(
                 reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
             )
@@ -118,7 +124,32 @@ class CycleSignals:
             return {}
         few = Inventory(nodes=state.cluster.nodes, pods=state.compared)
         reader = self._open_reader(loaded, few)
-        return {name: reader.pods(name, state.cluster.now) for name in state.wanted}
+        names = {*state.wanted}
+        if memory_rules(state.policy):  # `_with_memory` reads the memory; a move for it must fit the others too
+            additive = (name for name, one in state.policy.signals.resources.items() if one.additive and one.pod)
+            names = names.union(additive) - {MEMORY}
+        return {name: reader.pods(name, state.cluster.now) for name in sorted(names)}
+
+    def _with_memory(
+        self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy
+    ) -> tuple[CycleState, Mapping[str, Grid]]:
+        """Add the working sets that a move depends on to the state and to `use`.
+
+        A move for any resource needs them, since the destination must not run out of memory. Their past is read only
+        on nodes that are short of it.
+        """
+        seen, nodes, now = state.analysis, state.cluster.nodes, state.cluster.now
+        if seen is None or (wanted := pods_to_size(seen)) is None:
+            return state, use
+        past = None
+        if short := short_of_memory(seen.contention, seen.policy):
+            pods = {str(pod) for node in short for pod in seen.bound_pods.on(node)}
+            few = Inventory(nodes=nodes, pods=pods, traces=TraceScope(nodes=short, pods=pods))
+            past = self._open_reader(loaded, few).traces(MEMORY, now, span=GROWTH_SPAN)
+        sizes = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names)).pods(MEMORY, now)
+        if short and past is None:  # a leak could not be told from a large pod
+            return replace(state, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
+        return replace(state, analysis=with_memory(seen, wanted, sizes, past)), {**use, MEMORY: sizes}
 
     def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Check whether the signals behind a possible eviction include series of other clusters."""

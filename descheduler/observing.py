@@ -230,7 +230,7 @@ def _standings(
         seen.saturation,
         include_slack=seen.policy.buoyancy.include_slack,
         slacks=objectives.node_slacks(seen.objectives),
-        loads=estimator.of_all(turns),
+        loads=analysis.with_memory_growth(seen, estimator.of_all(turns)),
     )
 
 

@@ -17,6 +17,7 @@ from simulator.kube.objects import Raw, timestamp, too_many_requests
 from simulator.kube.server import ApiServer
 from simulator.kube.writes import NAMESPACES
 from simulator.loads import DemandModel, Machine
+from simulator.memory import MemoryModel
 from simulator.prometheus import Scraper
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
@@ -101,13 +102,16 @@ class SimulatedCluster:
     start_after: float = 2.0  # seconds from a pod's binding until it is Ready
     preemption: bool = True
     solve_pace: SolvePace = field(default_factory=SolvePace)
+    memory: MemoryModel = field(default_factory=MemoryModel)
 
     def __post_init__(self) -> None:
         """Assemble the components; the clock does not move until `run`."""
         self.clock = ManualClock()
         controllers = standard_controllers(kubelets=Kubelets(start_after=self.start_after))
         self.server = ApiServer(self.clock, controllers=controllers, share_lists={"descheduler"})
-        self.scraper = Scraper(server=self.server, loads=self.loads, machine=self.machine, seed=self.seed)
+        self.scraper = Scraper(
+            server=self.server, loads=self.loads, machine=self.machine, memory=self.memory, seed=self.seed
+        )
         self.kube_scheduler = KubeScheduler(self.server, preemption=self.preemption, seed=self.seed)
         self.webhooks: WsgiExtender | None = None
         self.extender: SimulatedExtender | None = None

@@ -33,6 +33,7 @@ from simulator.loads import (
     contention,
     cpu_pressure,
 )
+from simulator.memory import WORKING_SET, MemoryModel, is_working_set
 from simulator.samples import RunningPod as RunningPod  # noqa: PLC0414  # callers import it from here
 from simulator.samples import RunningPods, Samples, ScrapeTargets
 from simulator.samples import running as running  # noqa: PLC0414  # the same
@@ -98,6 +99,7 @@ class Scraper:
     server: ApiServer
     loads: DemandModel
     machine: Machine = field(default_factory=Machine)
+    memory: MemoryModel = field(default_factory=MemoryModel)
     interval: float = 15.0
     lag: float = 1.0
     noise: float = 0.05
@@ -179,6 +181,7 @@ class Scraper:
         }
         values = {metric: self._noisy(names, samples) for metric, (names, samples) in exact.items()}
         values |= targets.by_workload(CPU, values[f"{CPU}.pod"])
+        values |= self.memory.samples(targets, self.server.peek("nodes"), now)
         return SimulatedScrape(at=now, values=values, places=targets.places)
 
     def _targets_at(self, now: float) -> ScrapeTargets:
@@ -298,6 +301,8 @@ class _QuerySpec:
         by_field |= {"workload": (workload, "workload"), "history": (workload, "history")}
         labels, measured = by_field.get(field, ((signals.node_label[0],), field))
         window = signals.resources[resource].rate_window
+        if is_working_set(resource, signals.resources[resource]):
+            resource, window = WORKING_SET, 0.0
         return _QuerySpec(metric=f"{resource}.{measured}", window=window, age=is_age(name), labels=_labelled(*labels))
 
 

@@ -22,6 +22,7 @@ from descheduler.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
+from policies.eviction.memory import memory_rules
 from policies.eviction.rails.failed_starts import overdue_records
 from policies.eviction.rules import violations
 from policies.eviction.rules.registry import rules_for
@@ -42,6 +43,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
+from policies.values.resources import MEMORY
 from policies.values.signals import Traces
 from policies.values.status import State
 from sources.kube import listing
@@ -258,7 +260,8 @@ class LiveInputs:
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}
         inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live)
         residents = [pod for pod, node in live.items() if node in case.measured]
-        runner = NarrowedQueryRunner(policy, inventory, residents=residents, replicas=live)
+        measured = [*live] if memory_rules(policy) else residents  # a pod's memory is compared with its siblings'
+        runner = NarrowedQueryRunner(policy, inventory, residents=measured, replicas=live)
         reader = PrometheusReader(policy, self.prometheus(), lambda: inventory, asker=runner)
         try:
             history = reader.history(cluster.now, span=policy.history_span)
@@ -275,7 +278,7 @@ class LiveInputs:
         finally:
             reader.close()
         context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
-        return replace(case, context=context, history=history, pod_use=use)
+        return replace(case, context=context, history=history, pod_use=use, past_memory=self.traces.get(MEMORY))
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
         """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""

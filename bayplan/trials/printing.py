@@ -41,6 +41,8 @@ _TOTALS: Final = {
     "waitingPodSeconds": "pod-minutes of waiting",
     "oversubscribedNodeSeconds": "node-minutes oversubscribed",
     "missedObjectivePodSeconds": "pod-minutes with a missed objective",
+    "kubeletEvictions": "pods evicted by the kubelet",
+    "oomKills": "containers killed for lack of memory",
     "misplacedPodSeconds": "pod-minutes on an unsuitable node",
     "belowWantedWorkloadSeconds": "workload-seconds short of Ready pods",
 }

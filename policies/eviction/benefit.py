@@ -17,6 +17,7 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
 from policies.values.formatting import format_duration, format_number
 from policies.values.plans import RELIEF
+from policies.values.resources import MEMORY
 
 OBSERVE_FOR: Final = 3600.0
 _SAMPLE_EVERY: Final = 300.0  # on the clock's multiples, so that all moves share one query
@@ -217,8 +218,8 @@ def _undo(
     if taken is None or source not in loads or target not in loads:
         return None
     put_back = taken * capacity_ratio(cluster.nodes[target].allocatable, cluster.nodes[source].allocatable, resource)
-    if not policy.signals.resources[resource].rate_window:
-        # A gauge, such as memory: the replacement starts small, but the old pod would have kept what it had.
+    if resource == MEMORY:
+        # The replacement starts small, but the old pod would have kept what it had.
         put_back = max(put_back, pod_scores_in(record.evidence).get(resource, 0.0))
     limit = 1.0 - policy.buoyancy.filter_below
     limits = {source: _source_limit(record, resource, limit), target: limit}

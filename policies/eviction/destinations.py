@@ -37,6 +37,7 @@ from policies.values.cluster import newly_ready
 from policies.values.evictions import Action, Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
+from policies.values.resources import MEMORY
 from policies.values.signals import Confidence, Floats, NodeStanding
 
 NO_DESTINATION: Final = "no-destination"
@@ -174,7 +175,8 @@ class ClusterForecast:
         self._memos.clear()
         self.shifted.append((candidate.pod, candidate.node, -1))
         scores = {name: score for name, score in candidate.scores.items() if name in self.additive}
-        self._unload(candidate.node, scores)
+        # A surging pod keeps its memory until the replacement is Ready.
+        self._unload(candidate.node, scores | {MEMORY: 0.0} if candidate.surge else scores)
         if victim.destination is not None and victim.destination in self.occupancy.rows.row:
             self.occupancy.place(self.replacements.of(candidate.pod), victim.destination)
             self.shifted.append((candidate.pod, victim.destination, 1))

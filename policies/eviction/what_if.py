@@ -22,7 +22,14 @@ from policies.eviction.rails.limits import evictions_in_window, sized_limit
 from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
-from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, is_evictable_kind, with_pod_use
+from policies.eviction.rules.analysis import (
+    SignalAnalysis,
+    analyse_signals,
+    is_evictable_kind,
+    pods_to_size,
+    with_memory,
+    with_pod_use,
+)
 from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
 from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.model.fields import duration_text
@@ -31,7 +38,8 @@ from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
 from policies.values.evictions import Candidate, Proposal, Refusal, Victim
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
-from policies.values.signals import Grid, NodeStanding, SignalHistory
+from policies.values.resources import MEMORY
+from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 
 NOT_PROPOSED: Final = "not-proposed"
 _SIBLING_RAILS: Final = (READY_FLOOR, STARTING, FAILED_REPLACEMENT)
@@ -58,6 +66,7 @@ class EvictionCase:
     standings: Mapping[str, NodeStanding] | None = None
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     siblings_unknown: frozenset[str] = frozenset()
+    past_memory: Traces | None = None
     settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
 
     @cached_property
@@ -70,6 +79,8 @@ class EvictionCase:
         # Coverage is a property of all nodes, which a few of them do not show.
         policy = _updated(self.context.policy, "signals.minCoverage", 0.0)
         seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
+        if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
+            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
         return with_pod_use(seen, self.pod_use)
 
     @cached_property

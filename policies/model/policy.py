@@ -198,6 +198,11 @@ class Policy(Section):
             )
 
     def _without_effect(self) -> Iterator[Remark]:
+        memory = self.signals.resources.get("memory")
+        for name, rule in self.rules.items():
+            if rule.type == "memory" and rule.enabled and memory is not None and memory.pod_per != "allocatable":
+                message = "has no effect: signals.resources.memory is not the working set; see the preset recommended"
+                yield Remark(at=("rules", name), message=message)
         if not self.needs_extender and not any(one.enabled and not one.needs_steering for one in self.rules.values()):
             message = "with none, no pod is evicted unless `rules` lists a rule that needs no signals"
             yield Remark(at=("signals", "source"), message=message)

@@ -28,7 +28,7 @@ from policies.model.queries import expand
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
 _METRICS_SERVER: Final = ("cpu", "memory")
 DEFAULT_RATE_WINDOW: Final = 60.0  # seconds; the policy or a long scrape interval may override it
-_QUERIES: Final = ("node", "pressure", "pod", "workload", "history", "age", "pod_age")
+_QUERIES: Final = ("node", "available", "pressure", "pod", "workload", "history", "age", "pod_age")
 
 
 class BasicAuth(Section):
@@ -142,6 +142,15 @@ class ResourceSignal(Section):
         description="The node's raw value, one series per node (for CPU, the share in use). Required with Prometheus. "
         "Default none: metrics-server needs no queries and reports usage as a share of allocatable.",
         examples=['1 - avg by (node, instance) (rate(node_cpu_seconds_total{mode="idle"}[$rateWindow]))'],
+    )
+    node_per: Literal["allocatable"] | None = Field(
+        default=None,
+        description="`allocatable` divides the result of `node` by the node's allocatable amount. Default none.",
+    )
+    available: Query | None = Field(
+        default=None,
+        description="With `nodePer: allocatable`, what the whole machine has left. The raw value is then at least "
+        "`1 - available / allocatable`. Default none.",
     )
     pressure: Query | None = Field(
         default=None,
@@ -369,12 +378,15 @@ class Signals(Section):
 def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
     if resource.node is None:
         yield Remark(at=("node",), message="missing: expected a PromQL query with one series per node")
-    if resource.pod_per == "allocatable" and name not in _ALLOCATABLE:
-        yield Remark(
-            at=("podPer",),
-            message=f"nodes have no allocatable {name!r}: use 'one'; 'allocatable' works only for "
-            f"{', '.join(_ALLOCATABLE)}",
-        )
+    for key, per, instead in (("podPer", resource.pod_per, "use 'one'"), ("nodePer", resource.node_per, "remove this")):
+        if per == "allocatable" and name not in _ALLOCATABLE:
+            yield Remark(
+                at=(key,),
+                message=f"nodes have no allocatable {name!r}: {instead}; 'allocatable' works only for "
+                f"{', '.join(_ALLOCATABLE)}",
+            )
+    if resource.available is not None and resource.node_per != "allocatable":
+        yield Remark(at=("available",), message="requires `nodePer: allocatable`", about=(("available",), ("nodePer",)))
 
 
 def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:

@@ -13,6 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.model.policy import Policy
+from policies.scoring.resource_scores import per_unit
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -121,6 +122,8 @@ class ReplayedSignals:
             change = sum(one.get(node, 0.0) for one in window) / (window.maxlen or 1)
             value = series.recorded(node, self._column) + change
             series.correct(node, self._column, float(np.maximum(value, 0.0)))
+            if (available := self._series.get(f"{resource}.available")) is not None:
+                available.correct(node, self._column, available.recorded(node, self._column) - change)
 
     def _load(self, resource: str, pod: Pod, node: str) -> float:
         """Return how much a pod adds to the result of the node query for a resource.
@@ -129,6 +132,8 @@ class ReplayedSignals:
         """
         known = self._pods.state.nodes.get(node)
         allocatable = (known.allocatable[resource] if known else 0) or math.nan
+        if self._policy.signals.resources[resource].node_per == "allocatable":
+            allocatable = per_unit(resource)  # the node query is in cores or bytes
         if (series := self._series.get(f"{resource}.pod")) is not None:
             for like in ([str(pod)], self._replicas(pod)):
                 if math.isfinite(use := series.median(like, self._column)):

@@ -22,6 +22,7 @@ from policies.model.fields import (
     duration_text,
 )
 from policies.model.loading import validate_document
+from policies.values.resources import whole
 from sources.policy_file import read_yaml_text
 from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
 
@@ -36,6 +37,7 @@ class NodePool(Section):
     count: Count = Field(gt=0, le=MAX_NODES, examples=[1])
     cpu: Quantity = "16"
     memory: Quantity = "64Gi"
+    system_memory: Quantity = "0"
     labels: dict[LabelKey, LabelValue] = Field(default_factory=dict)
 
     @property
@@ -52,11 +54,12 @@ class PodRequests(Section):
 
 
 class PodUsage(Section):
-    """Demand for cores, MB of last-level cache and bytes per second of memory bandwidth."""
+    """Demand for cores, MB of last-level cache, bytes per second of memory bandwidth, and the working set."""
 
     cpu: Quantity | None = None
     cache: _Amount = 0.0
     bandwidth: _Amount = 0.0
+    memory: Quantity = "0"
 
 
 class ServiceLatency(Section):
@@ -86,6 +89,7 @@ class WorkloadSpec(Section):
     replicas: Count = Field(le=MAX_PODS, examples=[1])
     requests: PodRequests = Field(default_factory=PodRequests)
     usage: PodUsage = Field(default_factory=PodUsage)
+    warm_up: Seconds = Field(default=0.0, le=MAX_DURATION)
     latency: ServiceLatency | None = None
     priority: Count = Field(default=0, le=1_000_000_000)
     max_unavailable: Count | None = None
@@ -104,10 +108,15 @@ class ScaleAction(Section):
 
 
 class SurgeAction(PodUsage):
-    """Adds demand to some pods of a workload, and to their replacements."""
+    """Adds demand to some pods of a workload, and to their replacements.
+
+    `memory` is reached within `over`. `leak` is memory per minute, which a restart frees.
+    """
 
     workload: Name = Field(examples=["web"])
     pods: Count = Field(default=1, gt=0)
+    over: Seconds = 0.0
+    leak: Quantity = "0"
 
 
 class NodeChange(Section):
@@ -158,6 +167,13 @@ class ScenarioSpec(Section):
     nodes: NodePool = Field(examples=[{"count": 1}])
     workloads: tuple[WorkloadSpec, ...] = Field(min_length=1, examples=[[{"name": "web", "replicas": 1}]])
     events: tuple[ScenarioEvent, ...] = ()
+
+    @property
+    def uses_memory(self) -> bool:
+        """Whether any pod has a working set."""
+        surges = [event.surge for event in self.events if event.surge is not None]
+        usages = (*(one.usage for one in self.workloads), *surges)
+        return any(whole(one.memory) for one in usages) or any(whole(one.leak) for one in surges)
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject duplicate names, too many pods, unknown workloads or nodes, and events after the end."""

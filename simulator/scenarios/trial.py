@@ -14,7 +14,7 @@ from policies.model.scope import Selector
 from policies.model.slos import Slo
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import Pod
-from policies.values.resources import milli
+from policies.values.resources import milli, whole
 from simulator import cluster, loads
 from simulator.controllers.standard import DisruptionController, Kubelets
 from simulator.controllers.workloads import DEPLOYMENTS, Deployments, ReplicaSets, active
@@ -22,6 +22,7 @@ from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, merged
 from simulator.kube.store import controller_of
 from simulator.loads import DemandModel, Machine, Profile
+from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
 from simulator.prometheus import contentions, running
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
@@ -31,7 +32,7 @@ from sources.recordings.format import with_queries
 
 SCENARIO_NOTES: Final = (
     "The cluster and its load are simulated; the extender, descheduler and solver are real.",
-    "No PromQL is evaluated: cpu, llc and memory-bandwidth come from the load model, and every SLO measures latency.",
+    "No PromQL is evaluated: the load model gives cpu, memory, llc and memory-bandwidth; every SLO measures latency.",
 )
 _SIMULATED: Final = (loads.CPU, loads.CACHE, loads.BANDWIDTH)
 _WARM_UP: Final = 600.0  # so that nodes and pods are old enough to be moved, and signals have a history
@@ -42,6 +43,7 @@ _STEP: Final = 15.0
 class _ActiveSurge:
     action: SurgeAction
     until: float
+    growth: MemoryGrowth
     pods: list[str] = field(default_factory=list)
     spared: set[str] = field(default_factory=set)
 
@@ -89,6 +91,7 @@ class ScenarioTrial:
             seed=seed,
             machine=Machine(cores=milli(scenario.nodes.cpu) / 1000),
             loads=DemandModel(profiles={one.name: _profile(one) for one in scenario.workloads}),
+            memory=_memory_model(scenario),
         )
         self._nodes = NodeChanges(self.cluster.server, self.cluster.clock)
         if any(event.change_node for event in scenario.events):
@@ -100,6 +103,7 @@ class ScenarioTrial:
         self.cluster.server.put(*_objects(scenario))
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
+        self._enforcer = MemoryEnforcer(self.cluster.server, self.cluster.memory) if scenario.uses_memory else None
         if installed:
             for workload in scenario.workloads if self.policy.scope.enrolment else ():
                 self.cluster.enrol(workload.namespace)
@@ -118,7 +122,9 @@ class ScenarioTrial:
 
     def warnings(self) -> Iterator[str]:
         """Yield a warning for each part of the policy that the scenario does not exercise."""
-        left_out = [f"resource {name}" for name in self._given.signals.resources if name not in _SIMULATED]
+        left_out = [
+            f"resource {name}" for name in self._given.signals.resources if name not in self.policy.signals.resources
+        ]
         left_out += [f"SLO {slo.name}" for slo in self._given.slos if slo not in self.policy.slos]
         if left_out:
             yield f"not simulated, and left out of the policy: {', '.join(left_out)}"
@@ -137,7 +143,11 @@ class ScenarioTrial:
                 writer.patch(DEPLOYMENTS, key, {"spec": {"replicas": event.scale.replicas}})
             text = f"{event.scale.workload} is scaled to {event.scale.replicas}"
         elif event.surge is not None:
-            self._surges.append(_ActiveSurge(event.surge, until=self.cluster.clock.monotonic() + lasts))
+            surge, clock = event.surge, self.cluster.clock
+            growth = MemoryGrowth(
+                since=clock.now(), size=whole(surge.memory), over=surge.over, leak=whole(surge.leak) / 60
+            )
+            self._surges.append(_ActiveSurge(surge, until=clock.monotonic() + lasts, growth=growth))
             self._assign_surges()
             text = f"demand surges in {event.surge.pods} pod(s) of {event.surge.workload}"
         elif event.lose_node is not None:
@@ -178,7 +188,7 @@ class ScenarioTrial:
         alive = active(self.cluster.server.peek("pods")) if self._surges else []
         pods = running(alive)
         detached = {raw["metadata"]["name"] for raw in alive if controller_of(raw) is None}
-        extra: dict[str, list[PodUsage]] = {}
+        extra: dict[str, list[_ActiveSurge]] = {}
         for surge in self._surges:
             names = [pod.name for pod in pods if pod.app == surge.action.workload and pod.name not in surge.spared]
             names.sort(key=lambda name: name not in surge.pods)  # used at once
@@ -186,8 +196,9 @@ class ScenarioTrial:
             if detached.isdisjoint(surge.pods):  # otherwise a new pod is the replacement, which inherits it later
                 surge.spared.update(names[surge.action.pods :])
             for name in surge.pods:
-                extra.setdefault(name, []).append(surge.action)
-        self.cluster.loads.surges = {name: _total(usages) for name, usages in extra.items()}
+                extra.setdefault(name, []).append(surge)
+        self.cluster.loads.surges = {name: _total([one.action for one in surges]) for name, surges in extra.items()}
+        self.cluster.memory.growth = {name: [one.growth for one in surges] for name, surges in extra.items()}
 
     def _measure(self, seconds: float) -> None:
         """Add one step to the trial's measurements. They come from the load model, so they have no scrape noise."""
@@ -197,6 +208,8 @@ class ScenarioTrial:
         oversubscribed = sum(max(one.cpu, one.cache, one.bandwidth) > 1 for one in nodes.values())
         self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
         self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
+        if self._enforcer is not None:
+            self.measures |= {"kubeletEvictions": len(self._enforcer.evicted), "oomKills": len(self._enforcer.killed)}
         if "misplacedPodSeconds" in self.measures:
             self.measures["misplacedPodSeconds"] += seconds * self._nodes.count_misplaced()
         for pod in pods:
@@ -220,6 +233,13 @@ def _profile(workload: WorkloadSpec) -> Profile:
         bandwidth=workload.usage.bandwidth,
         latency=None if workload.latency is None else workload.latency.idle,
     )
+
+
+def _memory_model(scenario: ScenarioSpec) -> MemoryModel:
+    profiles = {
+        one.name: MemoryProfile(size=whole(one.usage.memory), warm_up=one.warm_up) for one in scenario.workloads
+    }
+    return MemoryModel(profiles=profiles if scenario.uses_memory else {}, system=whole(scenario.nodes.system_memory))
 
 
 def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
@@ -265,7 +285,9 @@ def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
             if one.latency is not None
         )
     signals = with_queries(policy).signals
-    resources = {name: one for name, one in signals.resources.items() if name in _SIMULATED}
+    resources = {
+        name: one for name, one in signals.resources.items() if name in _SIMULATED or is_working_set(name, one)
+    }
     enrols = policy.scope.enrolment and SECOND_SCHEDULER in policy.scope.scheduler_names
     names = (SECOND_SCHEDULER if enrols else DEFAULT_SCHEDULER,)
     scope = policy.scope.model_copy(update={"scheduler_names": names, "enrolment": enrols})

@@ -123,7 +123,7 @@ def policy(preset: str) -> str:
     objective = {"name": "frontend-p99", "selector": {"matchLabels": {"app": FRONTEND.name}}, "atMost": OBJECTIVE}
     changes = {
         "scope": {"schedulerNames": ["default-scheduler"]},
-        "signals": {"resources": {"memory": None, "io": None}},  # their pressure is not simulated
+        "signals": {"resources": {"memory": None, "io": None}},  # the demo is about CPU
         "eviction": {"mode": "enforce"},
         "plan": {"mode": "enforce", "trigger": "scheduling-failure"},
         "slos": [objective | asked],

@@ -241,9 +241,17 @@ class ResolvedNames:
 
 
 def tabulate(
-    series: Iterable[Series], resolver: NameResolver, times: Floats, *, resolved: ResolvedNames | None = None
+    series: Iterable[Series],
+    resolver: NameResolver,
+    times: Floats,
+    *,
+    resolved: ResolvedNames | None = None,
+    merge: bool = False,
 ) -> SampleTable:
-    """Arrange series in a table with a row per object and a column per evaluation time."""
+    """Arrange series in a table with a row per object and a column per evaluation time.
+
+    An object with several series is ambiguous and left out. With `merge`, they measure the same, and the last counts.
+    """
     if isinstance(series, ColumnarSeries) and (columns := series.columns) is not None:
         listed: Sequence[Series] = series
         sound = True
@@ -255,16 +263,18 @@ def tabulate(
         values, counts = _cells(objects.rows, columns, times=times)
         if counts.max(initial=0) <= 1:
             return SampleTable(objects=objects.names, values=values, present=counts == 1)
-    return _tabulate_irregular(listed, resolver, times)
+    return _tabulate_irregular(listed, resolver, times, merge=merge)
 
 
-def _tabulate_irregular(series: Iterable[Series], resolver: NameResolver, times: Floats) -> SampleTable:
+def _tabulate_irregular(series: Iterable[Series], resolver: NameResolver, times: Floats, *, merge: bool) -> SampleTable:
     """Tabulate series when some have no object, share an object or have no numeric values."""
     rows = _Rows(resolver)
     for one in series:
         rows.add(resolver.known(one.labels), one)
     row_of = np.array([at for at, group in enumerate(rows.of.values()) for _ in group], np.int64)
     values, counts = _cells(row_of, _columns_of([*chain.from_iterable(rows.of.values())]), times=times)
+    if merge:
+        counts = np.minimum(counts, 1)
     _note_doubles(rows, counts)
     return SampleTable(
         objects=tuple(rows.of),

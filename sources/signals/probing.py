@@ -239,7 +239,7 @@ class _Probing:
             answer = self._source.instant(queries.age_as_timestamp(name, query), self._targets.at)
         except QueryError as problem:
             return replace(found, trouble=str(problem))
-        table = tabulate(answer, resolver, times)
+        table = tabulate(answer, resolver, times, merge=self._namings.merges(name))
         self._tables[name] = ages_of(table, times) if queries.is_age(name) else table
         found = replace(found, series=len(answer), trouble=table.trouble)
         if table.objects or table.trouble or (expected is not None and not expected):

@@ -15,6 +15,7 @@ from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistor
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import COLLECTOR, Clock, SystemClock
 from sources.signals import queries
+from sources.signals.allocatable import share_of_allocatable
 from sources.signals.grids import (
     Ages,
     NameResolver,
@@ -43,7 +44,7 @@ from sources.signals.queries import (
 )
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog
 
-NODE_FIELDS: Final = ("node", "pressure", "age")
+NODE_FIELDS: Final = ("node", "available", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
 _MAX_CLOCK_SKEW: Final = 10.0
 _POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
@@ -278,7 +279,7 @@ class PrometheusReader:
                 found.errors[name] = answer.words
                 continue
             with COLLECTOR.paused():
-                table = tabulate(answer, resolver.of(name), times, resolved=resolved)
+                table = tabulate(answer, resolver.of(name), times, resolved=resolved, merge=resolver.merges(name))
             if table.trouble is None and not table.objects and _expected(name, resolver.inventory):
                 found.errors[name] = "gave no series"
             found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
@@ -319,8 +320,12 @@ class PrometheusReader:
 
     def _readings(self, found: QueryRound, name: str, *, workloads: bool) -> ResourceReadings:
         signal = self._policy.signals.resources[name]
+        node = self._grid(found, f"{name}.node")
+        if signal.node_per == "allocatable":
+            available = None if signal.available is None else self._grid(found, f"{name}.available")
+            node = share_of_allocatable(node, available, self._inventory().nodes, resource=name)
         return ResourceReadings(
-            node=self._grid(found, f"{name}.node"),
+            node=node,
             pressure=None if signal.pressure is None else self._grid(found, f"{name}.pressure"),
             workload=None if signal.workload is None or not workloads else self._grid(found, f"{name}.workload"),
         )
@@ -345,7 +350,13 @@ class NameResolvers:
         self._nodes = nodes or NodeNameResolver(inventory.nodes, signals.node_label)
         self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
         self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
+        summed = (name for name, one in signals.resources.items() if one.node_per == "allocatable")
+        self._summed = {f"{name}.{field}" for name in summed for field in ("node", "age")}
         self._by_workload = {queries.slo_name(slo.name) for slo in policy.slos if slo.per == "workload"}
+
+    def merges(self, name: str) -> bool:
+        """Return whether a query may have several series for one node, as sums over pods do if cAdvisor runs twice."""
+        return name in self._summed
 
     def of(self, name: str) -> NameResolver:
         """Return the resolver for a query name."""

@@ -315,3 +315,43 @@
   at: 4m
   series: {'container_memory_bandwidth_bytes{node="n1",namespace="shop",pod="web-0",container="a",node_id="0"}': 0+15000x8}
   expect: {'{node="n1"}': 120}
+
+- name: a node's working set is that of the pods' cgroup
+  query: [recommended, memory, node]
+  at: 3m
+  series:
+    container_memory_working_set_bytes{node="n1",id="/"}: 900x20
+    container_memory_working_set_bytes{node="n1",id="/kubepods.slice"}: 500x20
+    container_memory_working_set_bytes{node="n1",id="/kubepods.slice/a",namespace="shop",pod="a"}: 400x20
+  expect: {'{node="n1"}': 500}
+
+- name: without that row, each pod counts once, and a deleted pod not for long
+  query: [recommended, memory, node]
+  at: 3m
+  series:
+    container_memory_working_set_bytes{node="n1",id="/a",namespace="shop",pod="a"}: 400x20
+    container_memory_working_set_bytes{node="n1",id="/a/pause",namespace="shop",pod="a"}: 1x20
+    container_memory_working_set_bytes{node="n1",id="/a/main",namespace="shop",pod="a",container="main"}: 390x20
+    container_memory_working_set_bytes{node="n1",id="/b/main",namespace="shop",pod="b",container="main"}: 20x20
+    container_memory_working_set_bytes{node="n1",id="/b/proxy",namespace="shop",pod="b",container="proxy"}: 3x20
+    container_memory_working_set_bytes{node="n1",id="/gone",namespace="shop",pod="gone"}: 1000x6
+  expect: {'{node="n1"}': 423}
+
+- name: a machine that is full of inactive page cache has it available, less the kubelet's threshold
+  query: [recommended, memory, available]
+  at: 3m
+  series:
+    node_memory_MemTotal_bytes{instance="n1:9100"}: 8104857600x20
+    node_memory_Active_bytes{instance="n1:9100"}: 1500000000x20
+    node_memory_Inactive_anon_bytes{instance="n1:9100"}: 400000000x20
+    node_memory_Inactive_file_bytes{instance="n1:9100"}: 6000000000x20
+    node_memory_Unevictable_bytes{instance="n1:9100"}: 100000000x20
+  expect: {'{instance="n1:9100"}': 6000000000}
+
+- name: a pod's working set is its own row, not that plus its containers
+  query: [recommended, memory, pod]
+  at: 3m
+  series:
+    container_memory_working_set_bytes{id="/a",namespace="shop",pod="a"}: 400x20
+    container_memory_working_set_bytes{id="/a/main",namespace="shop",pod="a",container="main"}: 390x20
+  expect: {'{namespace="shop",pod="a"}': 400}

@@ -12,7 +12,7 @@ import requests
 import yaml
 
 from controlplane import objects
-from controlplane.exporter import Exporter
+from controlplane.exporter import Exporter, memory_gauges
 from controlplane.nodes import software
 from controlplane.nodes.images import ProgramImage
 from controlplane.nodes.node import GATEWAY, RealNodeShape, from_pods
@@ -90,6 +90,7 @@ def _node_exporter(cluster):
                 f'node_pressure_{resource}_waiting_seconds_total{{node="{node}"}} {waiting * now}\n'
                 for resource in ("cpu", "memory", "io")
             )
+            lines += (f'{metric}{{node="{node}"}} {value}\n' for metric, value in memory_gauges(0.0).items())
         return "".join(lines)
 
     with Exporter() as exporter:

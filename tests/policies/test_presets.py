@@ -114,7 +114,7 @@ def test_every_resource_has_ages_for_nodes_and_pods(name: str) -> None:
 def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -> None:
     added = {
         "scope": {"enrolment"},
-        "signals": {"resources": {"cpu": {"history"}}},
+        "signals": {"resources": {"cpu": {"history"}, "memory": True}},
         "rules": True,
         "steering": {"reserve_destination"},
         "eviction": {"limits", "surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"},
@@ -164,7 +164,11 @@ def selecting(name: str, selector: str | None) -> Signals:
 @pytest.mark.parametrize("name", WARNINGS)
 def test_a_selector_reaches_every_metric_of_every_query(name: str) -> None:
     for query in queries(selecting(name, 'cluster="prod-eu"')).values():
-        assert query.count('cluster="prod-eu"}') == len(re.findall(r"(node|container)_\w+_(total|bytes)", query)) > 0
+        assert (
+            query.count('cluster="prod-eu"}')
+            == len(re.findall(r"(node|container|machine)_\w+_(total|bytes)", query))
+            > 0
+        )
 
 
 def run_promtool(*arguments: str, folder: Path) -> str:

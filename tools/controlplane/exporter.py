@@ -122,12 +122,16 @@ def _number(value: float) -> str:
     return repr(value)
 
 
+_MACHINE_MEMORY = 2.0**40
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeUse:
     """A node, in shares of time: `cpu` is use, the pressures are PSI `some`, `waiting` is run-queue seconds per CPU."""
 
     cpus: int = 8
     cpu: float = 0.2
+    memory: float = 0.0  # the working set in bytes
     waiting: float = 0.0
     cpu_pressure: float = 0.0
     memory_pressure: float = 0.0
@@ -142,6 +146,7 @@ class PodUse:
     """
 
     cpu: float = 0.1
+    memory: float = 0.0  # the working set in bytes
     cpu_pressure: float = 0.0
     memory_pressure: float = 0.0
     io_pressure: float = 0.0
@@ -178,6 +183,11 @@ class SyntheticNodeMetrics:
                 self.figures.counter("node_cpu_seconds_total", share, of_cpu | {"mode": mode})
             self.figures.counter("node_schedstat_running_seconds_total", use.cpu, of_cpu)
             self.figures.counter("node_schedstat_waiting_seconds_total", use.waiting, of_cpu)
+        for metric, value in memory_gauges(use.memory).items():
+            self.figures.gauge(metric, value, labels)
+        kubelet = {"node": name, "job": "kubelet"}
+        self.figures.gauge("machine_memory_bytes", _MACHINE_MEMORY, kubelet)
+        self.figures.gauge("container_memory_working_set_bytes", use.memory, kubelet | {"id": "/kubepods"})
         for resource, share in _pressures(use):
             self.figures.counter(f"node_pressure_{resource}_waiting_seconds_total", share, labels)
 
@@ -186,6 +196,7 @@ class SyntheticNodeMetrics:
         group, container = self._rows(place)
         for labels in (group, container):
             self.figures.counter("container_cpu_usage_seconds_total", use.cpu, labels | {"cpu": "total"})
+            self.figures.gauge("container_memory_working_set_bytes", use.memory, labels)
             for resource, share in _pressures(use):
                 self.figures.counter(f"container_pressure_{resource}_waiting_seconds_total", share, labels)
         if use.bandwidth is not None:
@@ -216,6 +227,12 @@ class SyntheticNodeMetrics:
         group = common | {"container": "", "id": path, "image": "", "name": ""}
         container = {"container": "main", "id": f"{path}/main", "image": "registry.invalid/main", "name": "main"}
         return group, common | container
+
+
+def memory_gauges(used: float) -> dict[str, float]:
+    """Return node_exporter's memory metrics for a large machine with a working set of `used` bytes."""
+    values = {"MemTotal": _MACHINE_MEMORY, "Active": used, "Inactive_anon": 0.0, "Unevictable": 0.0}
+    return {f"node_memory_{name}_bytes": value for name, value in values.items()}
 
 
 def _pressures(use: NodeUse | PodUse) -> tuple[tuple[str, float], ...]:

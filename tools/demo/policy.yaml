@@ -4,6 +4,7 @@ signals:
   step: 2s  # two scrapes of the demo's Prometheus
   resources:
     cpu: {rateWindow: 10s}
+    memory: {rateWindow: 10s}
 slos:
 - name: frontend-p99
   selector: {matchLabels: {app: frontend}}

@@ -11,6 +11,15 @@ from typing import Literal
 
 import numpy as np
 
+from policies.eviction.memory import (
+    WORKING_SET,
+    MemoryOutlook,
+    PodsToSize,
+    bytes_at_limit,
+    memory_outlook,
+    memory_rules,
+    short_of_memory,
+)
 from policies.eviction.rules.departures import PastEvictions, departed_loads, evidence, read_ledger
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, with_rate_windows
@@ -41,6 +50,7 @@ from policies.scoring.resource_scores import (
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord
 from policies.values.pods import Pod
+from policies.values.resources import MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
 
 
@@ -60,6 +70,7 @@ class SignalAnalysis:
     evictions: PastEvictions
     objectives: tuple[Objective, ...]
     pod_scores: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
+    memory: MemoryOutlook = field(default_factory=MemoryOutlook)
 
 
 def analyse_signals(
@@ -199,16 +210,20 @@ def arithmetic(signals: Signals) -> ResourceArithmetic:
 
 
 def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
-    """Return the nodes that pods may be evicted from because of oversubscription or a lasting SLO breach."""
+    """Return the nodes that pods may be evicted from because of oversubscription, memory or a lasting SLO breach."""
     lasting = (pod for objective in analysis.objectives for pod in objective.lasting())
-    return frozenset(analysis.contention.oversubscribed) | {pod.node for pod in lasting if pod.node is not None}
+    short = short_of_memory(analysis.contention, analysis.policy)
+    return frozenset((*analysis.contention.oversubscribed, *short)) | {
+        pod.node for pod in lasting if pod.node is not None
+    }
 
 
 def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the resources whose per-pod usage the rules need: the most contended resource of each source node."""
     contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
     signals = analysis.policy.signals
-    return frozenset(name for name in contested if name is not None and signals.measure_pods(name))
+    short = (MEMORY,) if short_of_memory(analysis.contention, analysis.policy) else ()
+    return frozenset(name for name in (*contested, *short) if name is not None and signals.measure_pods(name))
 
 
 def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
@@ -220,6 +235,34 @@ def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAna
     """Return the analysis with pod scores added, computed from the latest usage of each resource."""
     scores = {name: pod_scores(analysis, grid, resource=name) for name, grid in use.items()}
     return replace(analysis, pod_scores=scores)
+
+
+def pods_to_size(analysis: SignalAnalysis) -> PodsToSize | None:
+    """Return the pods whose working set a move depends on; None without a source node or a rule for memory."""
+    nodes = troubled_source_nodes(analysis) if memory_rules(analysis.policy) else ()
+    candidates = [pod for node in sorted(nodes) for pod in analysis.bound_pods.on(node)]
+    if not candidates:
+        return None
+    return PodsToSize.of(candidates, analysis.bound_pods.by_name.values(), analysis.cluster, analysis.evictions.origins)
+
+
+def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: Traces | None) -> SignalAnalysis:
+    """Return the analysis with the pods' expected sizes and leaks, given their working sets now and in the `past`."""
+    if not use.verified:
+        return analysis
+    origins = analysis.evictions.origins
+    outlook = memory_outlook(wanted, use, past, cluster=analysis.cluster, policy=analysis.policy, origins=origins)
+    return replace(analysis, memory=outlook)
+
+
+def with_memory_growth(analysis: SignalAnalysis, loads: Floats) -> Floats:
+    """Return the assumed loads by resource and node, raised to the memory that young pods are still to take."""
+    saturation, loads = analysis.saturation, loads.copy()
+    for node, growth in analysis.memory.growth.items():
+        if node in saturation.row:
+            at = saturation.resources.index(MEMORY), saturation.row[node]
+            loads[at] = np.fmax(loads[at], growth / bytes_at_limit(node, analysis.cluster, analysis.policy))
+    return loads
 
 
 def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mapping[str, float]:
@@ -252,13 +295,17 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
     """Return a candidate with the known scores of the pod and its node.
 
     The candidate's `evidence` holds all of the pod's scores. Its `scores`, which are used to evaluate moves, cover only
-    the resources that can be summed across pods.
+    the resources that can be summed across pods. For memory, they hold the size that the replacement will grow to.
     """
     node = pod.node or ""
     known = {name: scores[str(pod)] for name, scores in analysis.pod_scores.items() if str(pod) in scores}
     signals = analysis.policy.signals.resources
     contested = analysis.contention.contested_on(node)
     pressure = 0.0 if contested is None else analysis.contention.pressure_on(node, contested)[0]
+    scores = {name: score for name, score in known.items() if signals[name].additive}
+    memory = analysis.memory.pods.get(pod.uid)
+    if memory is not None and MEMORY in scores:
+        scores[MEMORY] = memory.final_size / bytes_at_limit(node, analysis.cluster, analysis.policy)
     return Candidate(
         pod=pod,
         node=node,
@@ -271,8 +318,9 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
             headroom=analysis.contention.headroom_of(node),
             slack=slack,
             pressure=pressure or None,
+            **{WORKING_SET: None if memory is None else memory.size},
         ),
-        scores={name: score for name, score in known.items() if signals[name].additive},
+        scores=scores,
     )
 
 

@@ -9,9 +9,10 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
-from typing import Final
+from typing import Final, NamedTuple
 
 from policies.eviction.cost import move_cost
+from policies.eviction.memory import memory_rules
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import slack_by_pod
@@ -22,11 +23,21 @@ from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
 from policies.values.pods import Pod
+from policies.values.resources import MEMORY
 
 NAME: Final = "buoyancy"
 # Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
 _STEEPEST_PRESSURE: Final = 1.5
 _IDLE_SCORE: Final = 0.005
+
+
+class _Trouble(NamedTuple):
+    """A resource of a node. `since` ends the sentence about its score, and `rise` is added to that score."""
+
+    node: str
+    resource: str
+    since: str
+    rise: float = 0.0
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
@@ -44,14 +55,27 @@ def propose_for(
     """Return the proposals for the nodes whose most contended resource is `wanted`, with the largest pods first."""
     contention, resources = analysis.contention, analysis.policy.signals.resources
     hot = contention.oversubscribed if contention.remembers else contention.hot
-    nodes = sorted(node for node in hot if wanted(resources[contention.contested_on(node) or ""]))
+    left_out = MEMORY if memory_rules(analysis.policy) else None  # it has a rule of its own
+    contested = {node: contention.contested_on(node) or "" for node in hot}
+    nodes = sorted(node for node, name in contested.items() if name != left_out and wanted(resources[name]))
     if not contention.remembers:
         return tuple(_refused(analysis, node, _no_history(analysis)) for node in nodes)
     thin = _thin_coverage(analysis) if nodes else None
     if thin is not None:
         return tuple(_refused(analysis, node, thin) for node in nodes)
     slack = slack_by_pod(analysis.objectives) if nodes else {}
-    return tuple(_proposal(analysis, node, slack, cheapest_first=cheapest_first) for node in nodes)
+    since = f"for {format_duration(analysis.policy.buoyancy.deschedule_after)}"
+    return tuple(
+        _proposal(analysis, _Trouble(node, contested[node], since), slack, cheapest_first=cheapest_first)
+        for node in nodes
+    )
+
+
+def relieve(analysis: SignalAnalysis, node: str, resource: str, *, since: str, rise: float) -> Proposal:
+    """Return the proposal for one resource of a node, whose score is expected to `rise` before a move takes effect."""
+    if (thin := _thin_coverage(analysis)) is not None:
+        return _refused(analysis, node, thin, resource)
+    return _proposal(analysis, _Trouble(node, resource, since, rise), {}, cheapest_first=True)
 
 
 def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
@@ -75,15 +99,17 @@ def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
     return Refusal("coverage", message, Scope.CLUSTER)
 
 
-def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float], *, cheapest_first: bool) -> Proposal:
-    resource = analysis.contention.contested_on(node) or ""
+def _proposal(
+    analysis: SignalAnalysis, trouble: _Trouble, slack: Mapping[str, float], *, cheapest_first: bool
+) -> Proposal:
+    node, resource = trouble.node, trouble.resource
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
     refusal = _too_early(analysis, node, resource) or _no_candidate(node, resource, measured)
     if refusal is not None:
-        return _refused(analysis, node, refusal)
+        return _refused(analysis, node, refusal, resource)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
-    since = f"{_trouble(analysis, node)} for {format_duration(analysis.policy.buoyancy.deschedule_after)}"
+    since = f"{_trouble(analysis, node, resource)} {trouble.since}"
     ranked = {
         pod.uid: build_candidate(
             analysis,
@@ -98,7 +124,7 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float], *
     eviction = analysis.policy.eviction
     has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
     # Without a minimum, a cheap pod goes first only if it closes the whole gap.
-    overload = _overload(analysis, node, resource, (*ranked.values(),), share=eviction.min_relief if has_minimum else 1)
+    overload = _overload(analysis, trouble, (*ranked.values(),), share=eviction.min_relief if has_minimum else 1)
     ordered = [ranked[pod.uid] for pod in working]
     if cheapest_first:
         ordered = _cheapest_first(ordered, overload, analysis.policy)
@@ -106,7 +132,7 @@ def _proposal(analysis: SignalAnalysis, node: str, slack: Mapping[str, float], *
     by_uid = {one.pod.uid: one for one in ordered}
     return Proposal(
         rule=NAME,
-        trouble=_trouble(analysis, node),
+        trouble=_trouble(analysis, node, resource),
         node=node,
         candidates=tuple(by_uid[pod.uid] for pod in tried),
         overload=overload if has_minimum else None,
@@ -136,9 +162,7 @@ def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
     return analysis.policy.eviction.placeholder_room and idle and looks_like_placeholder(pod)
 
 
-def _overload(
-    analysis: SignalAnalysis, node: str, resource: str, ranked: tuple[Candidate, ...], *, share: float
-) -> Overload:
+def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candidate, ...], *, share: float) -> Overload:
     """Return an `Overload` that says how much load an eviction must remove from the node.
 
     `share` is the fraction of the excess load that must go. Pressure counts only while usage is above a threshold, and
@@ -146,8 +170,10 @@ def _overload(
     pod scores only show which pods stand out. A victim's score must then also be at least `share` of the highest pod
     score.
     """
+    node, resource = trouble.node, trouble.resource
     policy, scores = analysis.policy, analysis.pod_scores[resource]
     additive, score = policy.signals.resources[resource].additive, analysis.contention.scores_on(node)[resource]
+    score += trouble.rise
     over_limit = score - (1.0 - policy.buoyancy.deschedule_below)
     gap = max(over_limit, score - 1.0)  # a limit above 100% must not let smaller pods qualify
     pressure, over_gate = analysis.contention.pressure_on(node, resource)
@@ -170,17 +196,21 @@ def _order(pod: Pod, *, score: float, slack: float | None) -> tuple[float, float
     return -round_to_tolerance(score), math.inf if slack is None else slack, str(pod)
 
 
-def _trouble(analysis: SignalAnalysis, node: str) -> str:
-    resource = analysis.contention.contested_on(node) or ""
+def _trouble(analysis: SignalAnalysis, node: str, resource: str) -> str:
     score = analysis.contention.scores_on(node)[resource]
     threshold = analysis.policy.buoyancy.deschedule_below
+    signal = analysis.policy.signals.resources[resource]
+    if signal.node_per == "allocatable" and not signal.zero:  # the share that `kubectl top` shows, not the score
+        used, limit = format_share(score * signal.full), format_share((1 - threshold) * signal.full)
+        return f"{node} is at {used} of its allocatable {resource} (limit {limit})"
     pressure, _ = analysis.contention.pressure_on(node, resource)
     part = f"{format_share(pressure)} of it due to pressure; " if round(pressure, 2) > 0 else ""
     return f"{node} is at {format_share(score)} of {resource} ({part}limit {format_share(1 - threshold)})"
 
 
-def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal) -> Proposal:
-    return Proposal(rule=NAME, trouble=_trouble(analysis, node), node=node, refusal=refusal)
+def _refused(analysis: SignalAnalysis, node: str, refusal: Refusal, resource: str | None = None) -> Proposal:
+    resource = resource or analysis.contention.contested_on(node) or ""
+    return Proposal(rule=NAME, trouble=_trouble(analysis, node, resource), node=node, refusal=refusal)
 
 
 def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | None:

@@ -69,6 +69,7 @@ class PastEvictions:
     left_at: Mapping[tuple[str, str], float] = field(default_factory=dict)
     last_by_node: Mapping[str, float] = field(default_factory=dict)
     last_by_workload: Mapping[WorkloadRef, float] = field(default_factory=dict)
+    origins: Mapping[str, EvictionRecord] = field(default_factory=dict)  # by the UID of the replacement
 
 
 def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvictions:
@@ -84,6 +85,7 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvic
     by_workload: dict[WorkloadRef, float] = {}
     departed: dict[tuple[str, str], float] = {}
     found: list[Departure] = []
+    origins: dict[str, EvictionRecord] = {}
     for record in records:
         if not record.counts:
             continue
@@ -94,7 +96,11 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvic
         by_node[record.node] = max(record.at, by_node.get(record.node, -math.inf))
         if record.workload is not None:
             by_workload[record.workload] = max(record.at, by_workload.get(record.workload, -math.inf))
-    return PastEvictions(departures=tuple(found), left_at=departed, last_by_node=by_node, last_by_workload=by_workload)
+        if record.verification.replacement_uid is not None:
+            origins[record.verification.replacement_uid] = record
+    return PastEvictions(
+        departures=tuple(found), left_at=departed, last_by_node=by_node, last_by_workload=by_workload, origins=origins
+    )
 
 
 def _left_at(record: EvictionRecord, cluster: Cluster) -> float:

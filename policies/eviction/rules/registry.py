@@ -10,6 +10,7 @@ from policies.eviction.rules import (
     buoyancy,
     expected_overload,
     low_utilization,
+    memory,
     soft_placement,
     soft_slo,
     stuck,
@@ -19,6 +20,7 @@ from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.memory import MemoryRule
 from policies.model.rules.soft import LowNodeUtilizationRule
 from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
 from policies.values.evictions import Candidate
@@ -35,6 +37,7 @@ RULES: Final = (
 
 # These run if the policy lists them. Each builds a rule from its settings. The most urgent come first.
 BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
+    MemoryRule: memory.build,
     ExpectedOverloadRule: expected_overload.build,
     # Placement that is no longer allowed.
     **dict.fromkeys(violations.CHECKS, violations.build),

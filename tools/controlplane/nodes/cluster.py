@@ -13,7 +13,7 @@ from pathlib import Path
 
 from controlplane import build, configs, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
-from controlplane.exporter import Exporter
+from controlplane.exporter import Exporter, memory_gauges
 from controlplane.nodes import images, machine, software
 from controlplane.nodes.node import BRIDGE, GATEWAY, RealNode, RealNodeShape
 from controlplane.processes import ProgramError
@@ -121,6 +121,7 @@ class NodeUsage:
             some = (self._pods / f"{resource}.pressure").read_text().splitlines()[0]
             seconds = int(some.rpartition("total=")[2]) / 1e6
             lines.append(f"node_pressure_{resource}_waiting_seconds_total{{{label}}} {seconds}\n")
+        lines += (f"{metric}{{{label}}} {value}\n" for metric, value in memory_gauges(0.0).items())
         return "".join(lines)
 
     def _read_unused(self) -> float:

@@ -72,27 +72,39 @@ signals:  # where values come from
       full: 1  # every core busy; pressure can lift the score above it
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: true  # cores of pods add up, so moves can be calculated
-    memory:  # reclaim and swapping
-      # PSI some: share of time in which at least one task waited for memory.
-      node: max by (node, instance) (rate(node_pressure_memory_waiting_seconds_total{$selector}[$rateWindow]))
-      # Pressure does not add up over containers: the pod's own row (container="") or the largest, never the sum.
+    memory:  # the working set, by which the kubelet evicts: memory in use without inactive page cache
+      # Bytes of all pods: their cgroup's row, or the sum of the pods where the scrape drops that row.
+      node: >-
+        max by (node, instance) (last_over_time(
+        container_memory_working_set_bytes{id=~".*/kubepods(.slice)?",$selector}[$rateWindow]))
+        or sum by (node, instance) (max by (node, instance, namespace, pod) (last_over_time(
+        container_memory_working_set_bytes{container="",pod!="",$selector}[$rateWindow]))
+        or sum by (node, instance, namespace, pod) (max by (node, instance, namespace, pod, container) (last_over_time(
+        container_memory_working_set_bytes{container!="",container!="POD",pod!="",$selector}[$rateWindow]))))
+      nodePer: allocatable  # the kubelet evicts once the pods use all of it
+      # It also evicts when memory.available is below its hard threshold, by default 100Mi. Subtract yours.
+      available: >-
+        min by (node, instance) (
+        node_memory_MemTotal_bytes{$selector} - node_memory_Active_bytes{$selector}
+        - node_memory_Inactive_anon_bytes{$selector} - node_memory_Unevictable_bytes{$selector}) - 100 * 2^20
+      # The pod's own row or the sum of its containers. The range ends the series of deleted pods early.
       pod: >-
-        max by (namespace, pod) (rate(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow])
-        or label_replace(
-        deriv(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow]), "of", "slope", "", ""))
-      podPer: one  # pressure is already a share
-      # Seconds since the newest sample.
+        max by (namespace, pod) (last_over_time(
+        container_memory_working_set_bytes{container="",pod!="",$selector}[$rateWindow]))
+        or sum by (namespace, pod) (max by (namespace, pod, container) (last_over_time(
+        container_memory_working_set_bytes{container!="",container!="POD",pod!="",$selector}[$rateWindow])))
+      podPer: allocatable  # bytes are divided by the node's allocatable memory
+      # Seconds since the kubelet was last scraped.
       age: >-
-        time() - max by (node, instance) (max_over_time(timestamp(
-        node_pressure_memory_waiting_seconds_total{$selector})[5m:15s]))
-      # The same by pod.
+        time() - max by (node, instance) (max_over_time(timestamp(machine_memory_bytes{$selector})[5m:15s]))
+      # Seconds since the pod's newest sample.
       podAge: >-
         time() - max by (namespace, pod) (max_over_time(timestamp(
-        container_pressure_memory_waiting_seconds_total{pod!="",$selector})[2m:15s]))
-      zero: 0  # no task waits
-      full: 1  # some task is always waiting
-      rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
-      additive: false  # pressures do not add up
+        container_memory_working_set_bytes{pod!="",$selector})[2m:15s]))
+      zero: 0  # an empty node
+      full: 0.95  # the kubelet evicts at 1; the rest is for growth while a pod moves
+      rateWindow: 1m  # how long a sample counts; grows automatically, like staleAfter
+      additive: true  # working sets add up, so moves can be calculated
     io:  # disks
       # PSI some: share of time in which at least one task waited for IO.
       node: max by (node, instance) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow]))
@@ -124,6 +136,7 @@ buoyancy:  # headroom is 1 minus the score of the most contended resource
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
 rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
+  memory: {}  # moves a pod before the kubelet evicts one, and names pods that leak
   expectedOverload: {enabled: true}  # picks pod and destination together; replaces buoyancy for additive resources
   nodeTaints: {enabled: true}  # NoSchedule taints, except those of drains, autoscalers and starting agents
   nodeAffinity: {enabled: true}  # required node affinity and nodeSelector

@@ -1,0 +1,70 @@
+"""The memory rule: move a pod before its node's kubelet evicts one, or the kernel kills one.
+
+It ranks pods as the buoyancy rule does, but acts sooner. A pod that leaks is named and stays: it would fill any other
+node too, and the kubelet evicts the pod that is furthest above its request.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit, short_of_memory
+from policies.eviction.rules import buoyancy
+from policies.eviction.rules.analysis import SignalAnalysis
+from policies.eviction.rules.rule import Rule, RuleInput
+from policies.model.rules.memory import MemoryRule
+from policies.scoring.resource_scores import below
+from policies.values.evictions import Proposal, Refusal
+from policies.values.formatting import format_duration, format_quantity, format_share
+from policies.values.pods import Pod
+from policies.values.resources import MEMORY
+
+LEAK: Final = "memory-leak"
+_NOTABLE_RISE: Final = 0.001
+
+
+def build(settings: MemoryRule) -> Rule:
+    """Return the rule for these settings."""
+    return Rule(propose=partial(_propose, settings))
+
+
+def _propose(settings: MemoryRule, given: RuleInput) -> Iterator[Proposal]:
+    analysis = given.signals
+    nodes = short_of_memory(analysis.contention, analysis.policy, after=settings.after)
+    # The fullest node is closest to the kubelet's eviction, and gets the limits first.
+    for node in sorted(nodes, key=lambda node: (-nodes[node], node)):
+        yield from _of_node(analysis, node, expected=nodes[node], after=settings.after)
+
+
+def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: float) -> Iterator[Proposal]:
+    known = analysis.memory.pods
+    leaking = [pod for pod in analysis.bound_pods.on(node) if pod.uid in known and known[pod.uid].leaked]
+    for pod in leaking:
+        refusal = Refusal(LEAK, _describe_leak(pod, known[pod.uid]))
+        workload = analysis.bound_pods.workload(pod)
+        yield Proposal(rule="", trouble=f"memory of {pod}", node=node, workload=workload, refusal=refusal)
+    leaked = sum(known[pod.uid].leaked for pod in leaking) / bytes_at_limit(node, analysis.cluster, analysis.policy)
+    score = analysis.contention.scores_on(node)[MEMORY]
+    if leaking and not below(1.0 - expected + leaked, analysis.policy.buoyancy.deschedule_below):
+        return  # moving its neighbours would only make room for the leak
+    rise = (expected - score) * analysis.policy.signals.resources[MEMORY].full * 60 / MOVE_TAKES
+    since = f"and rising by {format_share(rise)} a minute" if rise >= _NOTABLE_RISE else f"for {format_duration(after)}"
+    proposal = buoyancy.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
+    uids = {pod.uid for pod in leaking}
+    yield replace(proposal, candidates=tuple(one for one in proposal.candidates if one.pod.uid not in uids))
+
+
+def _describe_leak(pod: Pod, memory: PodMemory) -> str:
+    def size(amount: float) -> str:
+        return format_quantity(MEMORY, round(amount))
+
+    others = [f"it requests {size(memory.requested)}"]
+    if memory.siblings is not None:
+        others.append(f"its siblings use {size(memory.siblings)}")
+    if memory.moved_for_memory and memory.replaced is not None:
+        others.append(f"its predecessor was moved at {size(memory.replaced)}")
+    return (
+        f"{pod} seems to leak memory: it has grown steadily for {format_duration(GROWTH_SPAN)} or more, to "
+        f"{size(memory.size)} ({', '.join(others)}); it would fill any node, so fix it or give it a memory limit"
+    )

@@ -1,0 +1,19 @@
+"""The settings of the rule for memory. Its threshold is `signals.resources.memory.full`."""
+
+from typing import ClassVar, Literal
+
+from pydantic import Field
+
+from policies.model.fields import Seconds
+from policies.model.rules.base import RuleSettings
+
+
+class MemoryRule(RuleSettings):
+    """Moves a pod off a node that is about to [run out of memory](../design/memory.md), unless a leak is the cause."""
+
+    needs_steering: ClassVar[bool] = True
+
+    type: Literal["memory"] = "memory"
+    after: Seconds = Field(
+        default=45.0, le=600, description="How long the node must be over its limit, or rising fast. Default 45s."
+    )

@@ -1,0 +1,53 @@
+"""The kubelet and the kernel free memory on a full node, unless Bayplan has moved a pod in time."""
+
+import pytest
+
+from bayplan.policy import load_preset
+from bayplan.trials.commands import _enforcing
+from simulator.scenarios.model import ScenarioSpec
+from simulator.scenarios.trial import ScenarioTrial
+from tests.simulator.scenarios.test_scenarios import run
+
+POLICY = _enforcing(load_preset("recommended").policy)
+
+
+def trial(surge, *, duration, installed, caches=1, cache_size="18Gi"):
+    """Two nodes of 32Gi with a `web` pod of 8Gi each. A protected cache of 18Gi takes one of them to 84%."""
+    cache = {"usage": {"memory": cache_size}, "annotations": {"bayplan.dev/no-evict": "true"}}
+    scenario = {
+        "apiVersion": "bayplan.dev/v1alpha1",
+        "kind": "Scenario",
+        "duration": duration,
+        "nodes": {"count": 2, "memory": "32Gi", "systemMemory": "1Gi"},
+        "workloads": [
+            {"name": "web", "replicas": 2, "usage": {"memory": "8Gi"}, "warmUp": "2m", "readiness": {"after": "20s"}},
+            {"name": "cache", "replicas": caches, "spread": True, **cache},
+        ],
+        "events": [{"at": "0s", "surge": surge}],
+    }
+    return ScenarioTrial(ScenarioSpec.model_validate(scenario), POLICY, installed=installed)
+
+
+@pytest.mark.parametrize(
+    ("size", "over", "harm"), [("20.5Gi", "13m", "kubeletEvictions"), ("18Gi", "330s", "oomKills")]
+)
+def test_a_pod_moves_before_the_node_runs_out(size, over, harm):
+    growth = {"workload": "cache", "memory": "7Gi", "over": over}
+
+    alone, ours = (
+        run(trial(growth, duration="5m", installed=installed, cache_size=size)) for installed in (False, True)
+    )
+
+    assert alone.measures[harm] >= 1
+    assert (ours.measures["kubeletEvictions"], ours.measures["oomKills"]) == (0, 0)
+    assert [(one.rule, one.workload.name) for one in ours.evictions] == [("memory", "web")]
+    assert ours.measures["belowWantedWorkloadSeconds"] == 0
+
+
+def test_a_leak_is_named_in_an_event_and_not_moved():
+    leaking = trial({"workload": "web", "pods": 1, "leak": "370Mi"}, duration="11m", installed=True, caches=2)
+    outcome = run(leaking)
+
+    assert outcome.evictions == []
+    events = [raw for raw in leaking.cluster.server.peek("events") if "seems to leak" in raw["message"]]
+    assert [raw["involvedObject"]["name"] for raw in events] == ["web"]
