@@ -79,8 +79,8 @@ class PlanSurges:
         If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
         """
         deps, policy = self._deps, self._deps.policy().policy
-        if self._guard.purpose.indivisible and (other := self._still_starting(besides=candidate.pod.uid)) is not None:
-            return Refusal(PLAN_ACTIVE, f"the replacement of {other} is not Ready yet")
+        if self._guard.purpose.indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
+            return Refusal(PLAN_ACTIVE, why)
         try:
             fresh = deps.reader.fresh(Victim(candidate=candidate, destination=None))
         except api.ApiError as error:
@@ -99,7 +99,14 @@ class PlanSurges:
         )
         return last_refusal(candidate, self._guard.purpose.with_limits(context))
 
-    def _still_starting(self, *, besides: str) -> PlanEntry | None:
-        """Return another step whose surge may yet fail. Until then, the whole plan can be undone."""
-        starting = (step for step, record in self.open.items() if surge_of(record).phase not in _REPLACED)
-        return next((step for step in starting if step.uid != besides), None)
+    def _why_wait(self, uid: str) -> str | None:
+        """Return why a pod of an indivisible plan must not be evicted yet, or None.
+
+        The whole plan can be undone until its first eviction, so that waits for all replacements. The pods then go in
+        the plan's order.
+        """
+        for step, record in self.open.items():
+            if step.uid != uid and surge_of(record).phase not in _REPLACED:
+                return f"the replacement of {step} is not Ready yet"
+        first = next(iter(self.open))
+        return None if first.uid == uid else f"{first} is evicted first"

@@ -61,6 +61,7 @@ def test_single_replicas_trade_places_without_a_gap(shop):
     (plan,), records = plans(shop), [*map(decode_record, shop.server.all("evictionrecords"))]
     assert (plan.trigger, plan.phase, [step.verb for step in plan.entries]) == ("swap", "Completed", ["surge"] * 2)
     assert (shop.places("big"), shop.places("small"), fewest) == ({"n2": 1}, {"n1": 1}, {"big": 1, "small": 1})
+    assert shop.evicted() == ["big", "small"]
     assert [(one.rule, one.evidence[GAIN] > 0) for one in records] == [("expectedOverload", True)] * 2
 
 
