@@ -15,6 +15,7 @@ from sources.prometheus.client import PrometheusSource
 
 NOW = 1_700_003_024.0  # 14 s after a multiple of the step, where ages are largest
 PAST = 1200
+GI = 2**30
 NODE_USE = 0.6
 NODES = {f"n{at}": f"10.0.0.{at}" for at in range(1, 9)}
 # Node and cores by name.
@@ -53,6 +54,30 @@ class Installation:
                 head = f'{metric}{{{labels},id="/{pod}/{cgroup}",container="{container}"}}'
                 readings = self._readings(pod + cgroup, _scrapes(self.kubelet, job + node))
                 yield from (f"{head} {_counter(rate, read)} {at:.3f}\n" for at, read in readings.items())
+        yield from self._memory_lines(jobs) if self in WITH_MEMORY else ()
+
+    def _memory_lines(self, jobs):
+        """Yield the working sets, 1Gi for each core of a pod. Only n1 has a system daemon that takes much more."""
+        for node, address in NODES.items():
+            labels = f'cluster="{self}",job="node-exporter",instance="{address}:9100"'
+            used = {
+                "MemTotal": 8 * GI + 100 * 2**20,
+                "Active": 7 * GI * (node == "n1"),
+                "Inactive_anon": 0,
+                "Unevictable": 0,
+            }
+            for (name, value), at in itertools.product(used.items(), _scrapes(self.node_exporter, node)):
+                yield f"node_memory_{name}_bytes{{{labels}}} {value} {at:.3f}\n"
+        for job, node in itertools.product(jobs, NODES):
+            labels = f'cluster="{self}",job="{job}",node="{node}",instance="{job}-{node}"'
+            scrapes = _scrapes(self.kubelet, job + node)
+            yield from (f"machine_memory_bytes{{{labels}}} {8 * GI} {at:.3f}\n" for at in scrapes)
+            for pod, cores in ((pod, cores) for pod, (place, cores) in PODS.items() if place == node):
+                for metric, cgroup, container, share in self._pod_rows(cores):
+                    ids = f'namespace="default",pod="{pod}",id="/{pod}/{cgroup}",container="{container}"'
+                    head = f"container_memory_working_set_bytes{{{labels},{ids}}}"
+                    readings = self._readings(pod + cgroup, scrapes) if "cpu" in metric else ()
+                    yield from (f"{head} {share * GI} {at:.3f}\n" for at in readings)
 
     def _pod_rows(self, cores):
         yield "container_cpu_usage_seconds_total", "", "", cores
@@ -68,6 +93,13 @@ class Installation:
         period, phase = chance.randint(10, 14), chance.randrange(15_000) / 1000
         read = {at: round(at - (at - phase) % period, 3) for at in scrapes}
         return {at: at for at in read.values()} if self.honor_timestamps else read
+
+
+WITH_MEMORY = (
+    Installation(15, 15, scraped_twice=True),
+    Installation(60, 60, container_labels=False),
+    Installation(10, 30),
+)
 
 
 def _node_rows():

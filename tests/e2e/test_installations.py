@@ -9,13 +9,26 @@ from bayplan.policy import preset_text
 from controlplane.processes import RunSandbox
 from controlplane.programs.prometheus import PrometheusProcess
 from policies.model.loading import load
+from policies.values.resources import Resources
 from policies.values.signals import Undecided
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.prometheus_reader import PrometheusReader
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 from tests.builders import make_node
-from tests.e2e.installations import NODE_USE, NODES, NOW, PODS, Direct, Installation, Thanos, VictoriaMetrics, backfill
+from tests.e2e.installations import (
+    GI,
+    NODE_USE,
+    NODES,
+    NOW,
+    PODS,
+    WITH_MEMORY,
+    Direct,
+    Installation,
+    Thanos,
+    VictoriaMetrics,
+    backfill,
+)
 
 pytestmark = pytest.mark.together
 
@@ -116,6 +129,30 @@ def test_the_live_check_finds_nothing_wrong_with_the_default_preset(url, server)
 
         assert report.errors + report.warnings == [], installation
         assert report.probes[0].interval == pytest.approx(installation.node_exporter, abs=0.1)
+
+
+@pytest.mark.parametrize("installation", WITH_MEMORY, ids=str)
+def test_recommended_measures_the_working_set_of_pods_and_nodes(url, installation):
+    policy = pointed(preset_text("recommended"), url, installation)
+    memory = policy.signals.model_copy(update={"resources": {"memory": policy.signals.resources["memory"]}})
+    policy = policy.model_copy(update={"signals": memory})
+    names = (*NODES, *(f"spare-{at}" for at in range(50)))  # enough for queries to be narrowed
+    room = Resources({"memory": 8 * GI})
+    inventory = Inventory(
+        nodes={name: make_node(name, addresses=(NODES.get(name, name),), allocatable=room) for name in names},
+        pods=set(CORES),
+        history=HistoryScope(slo_evaluations=1, undecided=lambda _: Undecided(resources={"memory": {"n1"}}, slos={})),
+    )
+    shares = {node: sum(cores for place, cores in PODS.values() if place == node) / 8 for node in NODES}
+
+    with closing(NarrowingReader(policy, Direct(policy.signals.prometheus), lambda: inventory)) as reader:
+        nodes, pods = reader.history(NOW, span=600).resources["memory"].node, reader.pods("memory", NOW)
+
+        assert reader.failures() == {}
+    assert {node: nodes.newest(node) for node in NODES} == pytest.approx(shares | {"n1": 7 / 8})
+    assert nodes.values[nodes.row["n1"]] == pytest.approx(np.full(41, 7 / 8))
+    assert {name: pods.newest(name) / GI for name in CORES} == pytest.approx(CORES)
+    assert probed(policy).errors == []
 
 
 def test_the_live_check_explains_a_fixed_window_on_slow_scrapes(url):
