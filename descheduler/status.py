@@ -131,7 +131,7 @@ def _namespaces_in_scope(context: EvictionContext) -> set[str]:
     policy = context.policy
     scope = PodScope.of(policy.scope, context.own_namespace, context.cluster)
     named = policy.scope.namespaces.include
-    every = any(map(policy.serves_every_scheduler, policy.rules))
+    every = bool(policy.unsteered_rules)
     pods = context.cluster.pods.values()
     namespaces = named or (pod.namespace for pod in pods if scope.exemption(pod, any_scheduler=every) is None)
     return set(namespaces) - set(policy.eviction.protected_namespaces)

@@ -15,6 +15,7 @@ from bayplan.doctor import (
     installation,
     pods,
     rights,
+    rules,
     scheduler,
     scheduler_rules,
     services,
@@ -57,7 +58,13 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         pods.check_reservations,
         pods.check_bypassed,
     ),
-    "eviction": (state.check_pause, surge.check_component, surge.check_detached, pods.check_evictable),
+    "eviction": (
+        state.check_pause,
+        surge.check_component,
+        surge.check_detached,
+        pods.check_evictable,
+        rules.check_rule_scopes,
+    ),
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
 }
 

@@ -143,11 +143,14 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
     context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=installation.namespace)
     pods = [pod for pod in _live(installation) if pod.node is not None]
-    found = [_none_evictable(installation, pods, context, "evicted")]
+    # With an extender, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
+    others = ", ".join(policy.unsteered_rules) if policy.needs_extender else ""
+    found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]
     observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
+        enforced = f"in enforce mode only {others} evict them" if others else "never evicted in enforce mode"
         yield warning(
-            "only pods of other schedulers could be evicted: they are observed, but never evicted in enforce mode",
+            f"only pods of other schedulers could be evicted: they are observed, but {enforced}",
             f"before you enforce, {_fix(installation, pods, context)}",
         )
         return

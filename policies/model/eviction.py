@@ -45,6 +45,7 @@ class Limit(Section):
     )
     or_share: Share | None = Field(
         default=None,
+        exclude_if=lambda share: share is None,
         description="Raises `max` to this share, rounded down, of the workload's replicas or of the pods in the "
         "namespace, node or cluster. Default none.",
     )

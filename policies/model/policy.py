@@ -87,6 +87,11 @@ class Policy(Section):
         """Whether anything in the policy needs the extender: measured load, or plans."""
         return self.signals.source != "none" or self.plan.active
 
+    @property
+    def unsteered_rules(self) -> tuple[str, ...]:
+        """The names of the enabled rules that need no extender, and so serve every scheduler's pods."""
+        return tuple(name for name, rule in self.rules.items() if rule.enabled and not rule.needs_steering)
+
     def serves_every_scheduler(self, rule: str) -> bool:
         """Return whether the named rule needs no extender, so that `scope.schedulerNames` does not restrict it."""
         settings = self.rules.get(rule)
@@ -203,7 +208,7 @@ class Policy(Section):
             if rule.type == "memory" and rule.enabled and memory is not None and memory.pod_per != "allocatable":
                 message = "has no effect: signals.resources.memory is not the working set; see the preset recommended"
                 yield Remark(at=("rules", name), message=message)
-        if not self.needs_extender and not any(one.enabled and not one.needs_steering for one in self.rules.values()):
+        if not self.needs_extender and not self.unsteered_rules:
             message = "with none, no pod is evicted unless `rules` lists a rule that needs no signals"
             yield Remark(at=("signals", "source"), message=message)
         if self.buoyancy.include_slack == "filter" and not self.slos:

@@ -170,7 +170,7 @@ def selection_warnings(policy: Policy, pods: Sequence[Pod]) -> Iterator[str]:
     """
     scope = PodScope.of(policy.scope, OWN)
     others = [pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod)]
-    every = any(rule.enabled and not rule.needs_steering for rule in policy.rules.values())
+    every = bool(policy.unsteered_rules)
     if others and policy.needs_extender:
         names = ", ".join(sorted(set(others)))
         moved = "moved for load" if every else "moved"

@@ -9,6 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
+from tests.bayplan.test_doctor import FakeInstallation
 from tests.bayplan.test_explain import Api
 from tests.descheduler.test_stuck_pods import add, alone, crash, fail
 
@@ -66,3 +67,12 @@ def test_a_recording_replays_restarts_and_clean_ups(bayplan):
         ("default/dead-0", "failedPods"),
     ]
     assert (run["totals"]["evictions"], run["totals"]["observedEvictions"]) == (2, 0)
+
+
+def test_doctor_names_a_rule_that_covers_no_pod():
+    typo = {"scope": {"namespaces": {"include": ["defualt"]}}}
+
+    report = FakeInstallation(rules={"failedPods": typo, "nodeTaints": {}}).report("eviction")
+
+    assert "the rule failedPods covers no pod: its scope.namespaces excludes 3 pods" in report
+    assert "nodeTaints" not in report

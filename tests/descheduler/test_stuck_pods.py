@@ -97,7 +97,11 @@ def test_an_old_pod_that_serves_keeps_the_ready_floor():
 
 def test_an_old_pod_is_restarted_although_only_its_own_node_has_room():
     site = alone(TOO_OLD, minReadyReplicas=0)
-    site.add("web", "n1", cpu="3")
+    apart = [{"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}]
+    affinity = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": apart}}
+    site.add("web", "n1", cpu="3", patch={"spec": {"affinity": affinity}})
+    web = site.server.find("pods", "web-0")["spec"]["containers"][0]
+    site.edit("pods", "web-0", {"spec": {"containers": [web | {"ports": [{"containerPort": 80, "hostPort": 80}]}]}})
     site.add("big", "n2", "n3", cpu="3", patch={"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}})
 
     site.process().run()

@@ -42,7 +42,7 @@ def _unhelpful_restart(pod: Pod, context: EvictionContext) -> EvictionRecord | N
     """
     ref = context.cluster.workload_of.get(pod.uid)
     records = context.view.workload_records(ref) if ref is not None else ()
-    last = next((one for one in reversed(records) if ATTEMPT in one.evidence and context.counts(one)), None)
+    last = next((one for one in reversed(records) if ATTEMPT in one.evidence and one.counts), None)
     if last is None or pod.created_at >= last.at - CLOCKS_APART:
         return last
     seen = last.verification

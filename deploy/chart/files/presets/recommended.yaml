@@ -142,6 +142,10 @@ rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
   nodeAffinity: {enabled: true}  # required node affinity and nodeSelector
   podAntiAffinity: {enabled: true}  # required terms
   topologySpread: {enabled: true}  # DoNotSchedule constraints
+  tooManyRestarts:  # a new pod starts afresh, perhaps on a healthier node
+    threshold: 100  # about eight hours of crashing
+    states: [CrashLoopBackOff]  # a pod that has recovered stays
+    includeInitContainers: true  # sidecars are init containers
 eviction:  # what every eviction must respect
   mode: observe  # decide and record everything, evict nothing; review the records, then set enforce
   paused: false  # set to true to stop evictions during an incident
