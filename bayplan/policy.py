@@ -9,7 +9,7 @@ from pydantic import ValidationError
 from rich.table import Column, Table
 from rich.text import Text
 
-from bayplan.common import BadPolicy, Exit, console, live_kubeconfig_option, output_option
+from bayplan.common import BadPolicy, Exit, console, duration, live_kubeconfig_option, output_option
 from bayplan.terminal import echo, echo_document
 from policies.eviction.rules.registry import rules_for
 from policies.model.differences import changed_settings
@@ -117,6 +117,27 @@ def with_prometheus(policy_: Policy, **changes: object) -> Policy:
     """Return a policy with some fields of `signals.prometheus` replaced."""
     prometheus = policy_.signals.prometheus.model_copy(update=changes)
     return policy_.model_copy(update={"signals": policy_.signals.model_copy(update={"prometheus": prometheus})})
+
+
+@policy.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, allow_dash=True, path_type=Path))
+@click.option(
+    "--interval",
+    metavar="DURATION",
+    callback=duration,
+    help="How often the descheduler ran, which converts its limits. Default: what FILE says, or 5m.",
+)
+@click.option("--pick", type=click.IntRange(1), metavar="NUMBER", help="Which policy to import, if FILE has several.")
+def import_(file: Path, interval: float | None, pick: int | None) -> None:
+    """Translate a policy of kubernetes-sigs/descheduler.
+
+    FILE (or -) is a DeschedulerPolicy, a ConfigMap with one, or the chart's values, also in a HelmRelease. Prints a
+    policy that only observes, and on standard error what becomes of each setting. Exits with status 3 if FILE cannot
+    be understood.
+    """
+    from bayplan.importing.command import import_policy  # noqa: PLC0415  # the other commands do not need it
+
+    import_policy(file, interval=interval, pick=pick)
 
 
 @policy.command()

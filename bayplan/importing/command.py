@@ -1,0 +1,66 @@
+"""The `bayplan policy import` command: the policy goes to standard output, and the report to standard error."""
+
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.common import Exit
+from bayplan.importing.finding import FoundPolicy, find_policies
+from bayplan.importing.settings import CannotImportError, Outcome
+from bayplan.importing.translation import Translation, translate
+from bayplan.terminal import echo, echo_document
+from policies.model.document import PolicyErrors
+from policies.model.loading import load, yaml_text
+from policies.model.policy import Policy
+from sources.input_files import LARGEST_SETTINGS, InputError, read_input
+
+_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until eviction.mode is enforce.\n"
+_WIDEST: Final = max(map(len, Outcome))
+
+
+def import_policy(file: Path, *, interval: float | None, pick: int | None) -> None:
+    """Print the translation of the policy in a file, and the report."""
+    try:
+        found = _picked(find_policies(_read(file)), pick)
+        translation = translate(found, interval=interval)
+        result = _HEAD + yaml_text(translation.policy)
+        policy = _validated(result)
+    except (CannotImportError, InputError) as error:
+        echo(f"{file}: {error}", err=True)
+        raise click.exceptions.Exit(Exit.BAD_POLICY) from None
+    echo_document(result)
+    echo(*_report(found, translation, policy), err=True)
+
+
+def _read(file: Path) -> str:
+    """Return the text of a file. Valid settings are ASCII, so a comment in an old code page does no harm."""
+    content = read_input(Path("/dev/stdin") if str(file) == "-" else file, limit=LARGEST_SETTINGS)
+    return content.decode(errors="replace")
+
+
+def _picked(found: list[FoundPolicy], pick: int | None) -> FoundPolicy:
+    if (pick is None and len(found) > 1) or (pick or 1) > len(found):
+        listed = "; ".join(f"{number} is {one.origin}" for number, one in enumerate(found, start=1))
+        raise CannotImportError(f"choose one of the file's policies with --pick NUMBER: {listed}")
+    return found[(pick or 1) - 1]
+
+
+def _validated(text: str) -> Policy:
+    try:
+        return load(text, file="").policy
+    except PolicyErrors as errors:
+        first = errors.problems[0]
+        raise CannotImportError(f"a value is invalid: as {first.path}, {first.message}") from None
+
+
+def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> list[str]:
+    lines = [f"Read {found.origin}.", *(f"warning: {one}" for one in found.caveats), ""]
+    notes = sorted(translation.notes, key=lambda note: [*Outcome].index(note.outcome))
+    lines += [*(f"{note.outcome:<{_WIDEST}}  {note.setting}: {note.text}" for note in notes), ""]
+    if not policy.rules:
+        return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
+    lines.append("Install it with the chart: --set layout=descheduler --set-file policyText=FILE")
+    if policy.needs_extender:
+        lines.append("The rule buoyancy needs more: a layout with the extender, and descheduler.kind=Deployment.")
+    return lines

@@ -1,0 +1,231 @@
+"""Assembles an observing Bayplan policy from a DeschedulerPolicy.
+
+What cannot be understood is left out together with the rules that it might restrict, so that an imported policy never
+evicts a pod because of a mistyped protection.
+"""
+
+from dataclasses import dataclass
+from typing import Final
+
+from pydantic import ValidationError
+
+from bayplan.importing import scopes
+from bayplan.importing.evictor import Evictor, read_evictor
+from bayplan.importing.finding import FoundPolicy
+from bayplan.importing.plugins import PLUGINS, Rules
+from bayplan.importing.profiles import Profile, read_profiles
+from bayplan.importing.schedule import ASSUMED_INTERVAL, Schedule, read_schedule
+from bayplan.importing.settings import CannotImportError, Note, Outcome, Raw, Settings
+from policies.model.document import path_text
+from policies.model.eviction import DEFAULT_LIMITS
+from policies.model.fields import FROM_TEXT, duration_text
+from policies.model.policy import DEFAULT_SCHEDULER
+from policies.model.rules.catalog import RULE_TYPES
+
+_LIMITS: Final = {
+    "maxNoOfPodsToEvictPerNamespace": "namespace",
+    "maxNoOfPodsToEvictPerNode": "node",
+    "maxNoOfPodsToEvictTotal": "cluster",
+}
+_LOAD_RULE: Final = "buoyancy"
+_ALWAYS: Final = (
+    ("single replicas", "a Deployment's replacement starts first; otherwise the last Ready replica stays"),
+    ("Jobs, new pods", "running pods of Jobs stay, and so do pods that became Ready less than 5m ago"),
+    ("kube-system, monitoring", "their pods stay, as they are in eviction.protectedNamespaces"),
+    ("annotation evict", 'only "true" counts, and it lifts only local-storage, claims and ready-floor'),
+)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Translation:
+    """The settings of a Bayplan policy, and what became of each setting of the original."""
+
+    policy: Raw
+    notes: tuple[Note, ...]
+
+
+def translate(found: FoundPolicy, *, interval: float | None = None) -> Translation:
+    """Translate a policy. `interval` is the time between its runs, and overrides what the file says.
+
+    Raises:
+        CannotImportError: a setting outside the plugins' arguments is invalid.
+    """
+    notes: list[Note] = []
+    running = Settings(found.running, "", notes)
+    flags = running.section("cmdOptions")
+    policy = Settings(_from_flags(flags, found.policy) | found.policy, "", notes)
+    schedule = read_schedule(running, flags)
+    window = duration_text(interval or (schedule.interval if schedule else ASSUMED_INTERVAL))
+    rules, evictors = _rules(read_profiles(policy), schedule, window=window)
+    preset = rules.get(_LOAD_RULE, {}).pop("source", None)
+    result: Raw = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy"} | ({"preset": preset} if preset else {})
+    result |= _signals(policy, preset)
+    result["scope"] = {"schedulerNames": [DEFAULT_SCHEDULER]} | _nodes(policy) | _shared_selector(rules)
+    result["rules"] = {name: {key: one for key, one in rule.items() if one != {}} for name, rule in rules.items()}
+    result["eviction"] = {"mode": "observe", "minReadyReplicas": 1, "surge": {"enabled": True}}
+    result["eviction"] |= _limits(policy, window, is_assumed=not interval and not schedule)
+    result["eviction"] |= _protections(evictors, policy)
+    _note_the_rest(policy, running, flags)
+    return Translation(policy=result, notes=tuple(dict.fromkeys(notes)))
+
+
+def _from_flags(flags: Settings, policy: Raw) -> Raw:
+    """Return the settings that early versions took as flags."""
+    found: Raw = {}
+    if (most := str(flags.values.get("max-pods-to-evict-per-node", 0))).isdecimal() and int(most):
+        flags.note(Outcome.SAME, "max-pods-to-evict-per-node", "read as maxNoOfPodsToEvictPerNode")
+        found["maxNoOfPodsToEvictPerNode"] = int(most)
+    if selector := flags.get("node-selector", str):
+        flags.note(Outcome.SAME, "node-selector", "read as nodeSelector")
+        found["nodeSelector"] = selector
+    if _is_on(flags, "evict-local-storage-pods") and "strategies" in policy:
+        flags.note(Outcome.SAME, "evict-local-storage-pods", "read as evictLocalStoragePods")
+        found["evictLocalStoragePods"] = True
+    return found
+
+
+def _is_on(flags: Settings, name: str) -> bool:
+    return name in flags.values and flags.values[name] not in (False, "false")
+
+
+def _rules(profiles: list[Profile], schedule: Schedule | None, *, window: str) -> tuple[Rules, list[Evictor]]:
+    """Return the rules of all profiles, and the evictors of those that have any."""
+    translated = [one for profile in profiles if (one := _translate_profile(profile, schedule, window=window))]
+    evictors = [evictor for evictor, _ in translated]
+    rules: Rules = {}
+    for _, own in translated:
+        for name, rule in own.items():
+            if name not in rules:
+                rules[name] = rule
+            elif name == _LOAD_RULE:
+                profiles[0].evictor.notes.append(Note(Outcome.NOT_HERE, "metricsUtilization", "only the first counts"))
+            else:
+                free = next(key for number in range(2, len(rules) + 3) if (key := f"{name}-{number}") not in rules)
+                rules[free] = {"type": name} | rule
+    return rules, evictors
+
+
+def _translate_profile(profile: Profile, schedule: Schedule | None, *, window: str) -> tuple[Evictor, Rules] | None:
+    notes = profile.evictor.notes
+    rules: Rules = {}
+    mark = len(notes)
+    try:
+        evictor = read_evictor(profile.evictor)
+    except CannotImportError as error:
+        del notes[mark:]
+        for args in profile.plugins.values():
+            args.note(Outcome.NEVER_RAN, "", f"left out, because {error}")
+        return None
+    for name, args in profile.plugins.items():
+        plugin, mark = PLUGINS[name], len(notes)
+        try:
+            own = {key: _completed(key, one, evictor, schedule, window) for key, one in plugin.rules(args).items()}
+        except CannotImportError as error:
+            del notes[mark:]
+            args.note(Outcome.NEVER_RAN, "", f"left out, because {error}")
+            continue
+        outcome = Outcome.NOT_HERE if not own else Outcome.OTHERWISE if plugin.difference else Outcome.SAME
+        text = "; ".join(filter(None, (", ".join(f"rules.{key}" for key in own), plugin.difference)))
+        notes.insert(mark, Note(outcome, args.name(), text))
+        rules |= own
+    return (evictor, rules) if rules else None
+
+
+def _completed(name: str, rule: Raw, evictor: Evictor, schedule: Schedule | None, window: str) -> Raw:
+    """Return a rule with its profile's scope and schedule, or raise `CannotImportError` if it is invalid."""
+    rule = rule | {"scope": scopes.both(evictor.scope, rule["scope"])}
+    if "limits" in rule:
+        rule["limits"] = [limit | {"window": window} for limit in rule["limits"]]
+    if schedule and schedule.windows:
+        rule["windows"] = list(schedule.windows)
+    settings = {key: value for key, value in rule.items() if key != "source"}
+    try:
+        RULE_TYPES[rule.get("type", name)].model_validate(settings, context=FROM_TEXT)
+    except ValidationError as invalid:
+        first = invalid.errors()[0]
+        raise CannotImportError(f"{path_text(first['loc'])}: {first['msg'].removeprefix('Value error, ')}") from None
+    return rule
+
+
+def _shared_selector(rules: Rules) -> Raw:
+    """Move a `podSelector` that all of several rules have to the policy's scope."""
+    selectors = [rule["scope"].get("podSelector") for rule in rules.values()]
+    if not selectors[1:] or selectors[0] is None or any(one != selectors[0] for one in selectors):
+        return {}
+    for rule in rules.values():
+        del rule["scope"]["podSelector"]
+    return {"podSelector": selectors[0]}
+
+
+def _signals(policy: Settings, preset: str | None) -> Raw:
+    signals: Raw = {} if preset else {"source": "none"}
+    used = "the policy's signals" if preset else "no enabled plugin asks for metrics"
+    for provider in policy.sections("metricsProviders"):
+        provider.note(Outcome.OTHERWISE if preset else Outcome.NEVER_RAN, "", used)
+        prometheus = provider.section("prometheus")
+        if preset and preset != "metrics-server" and (url := prometheus.get("url", str)):
+            prometheus.note(Outcome.SAME, "url", "signals.prometheus.url")
+            signals["prometheus"] = {"url": url}
+            if prometheus.get("authToken", dict):
+                text = "mount the Secret, and name its file in signals.prometheus.bearerTokenFile"
+                prometheus.note(Outcome.OTHERWISE, "authToken", text)
+    if policy.section("metricsCollector").get("enabled", bool):
+        policy.note(Outcome.OTHERWISE if preset else Outcome.NEVER_RAN, "metricsCollector", used)
+    return {"signals": signals} if signals else {}
+
+
+def _nodes(policy: Settings) -> Raw:
+    others = [*scopes.other_nodes(policy.get("nodeSelector", str) or "")]
+    if others:
+        policy.note(Outcome.SAME, "nodeSelector", "scope.excludeNodes has the other nodes")
+    return {"excludeNodes": others} if others else {}
+
+
+def _limits(policy: Settings, window: str, *, is_assumed: bool) -> Raw:
+    limits: dict[str, Raw] = {one.scope: one.model_dump(mode="json", exclude_none=True) for one in DEFAULT_LIMITS}
+    given = {key: most for key in _LIMITS if (most := policy.get(key, int)) is not None}
+    for key, most in given.items():
+        assumed = "; pass --interval if it ran at another interval" if is_assumed else ""
+        policy.note(Outcome.OTHERWISE, key, f"eviction.limits allows {most} in any {window}{assumed}")
+        limits[_LIMITS[key]] = {"scope": _LIMITS[key], "max": most, "window": window}
+    kept = (one for scope, one in limits.items() if scope not in {_LIMITS[key] for key in given})
+    text = ", ".join(f"{one['max']} per {one['scope']} in {one['window']}" for one in kept)
+    policy.note(Outcome.OTHERWISE, "no limit", f"eviction.limits allows {text}")
+    per_node = given.get("maxNoOfPodsToEvictPerNode")
+    return ({"limits": [*limits.values()]} if given else {}) | ({"victimsPerNode": per_node} if per_node else {})
+
+
+def _protections(evictors: list[Evictor], policy: Settings) -> Raw:
+    """Return the settings that hold for the whole policy. Where profiles differ, the stricter one wins."""
+    found: Raw = {}
+    if evictors and all(one.evicts_local_storage for one in evictors):
+        found |= {"discardEmptyDirs": {"all": True}, "evictPodsWithHostPaths": True}
+    if any(one.protects_claims for one in evictors):
+        found["evictPodsWithClaims"] = False
+    elif classes := sorted({name for one in evictors for name in one.protected_classes}):
+        found["protectedStorageClasses"] = classes
+    if len({(one.evicts_local_storage, one.protects_claims, one.protected_classes) for one in evictors}) > 1:
+        policy.note(Outcome.NOT_HERE, "storage by profile", "the volumes that one profile protects, all rules protect")
+    is_mandatory = any(one.is_preference_mandatory for one in evictors)
+    text = "it protects a pod from every rule" if is_mandatory else "it protects no pod; it raises the cost of a move"
+    policy.note(Outcome.SAME if is_mandatory else Outcome.OTHERWISE, "annotation prefer-no-eviction", text)
+    annotations = {"evictLiftsRails": True, "noEvictionPolicy": "Mandatory" if is_mandatory else "Preferred"}
+    return found | {"deschedulerAnnotations": annotations}
+
+
+def _note_the_rest(policy: Settings, running: Settings, flags: Settings) -> None:
+    for setting, text in _ALWAYS:
+        policy.note(Outcome.OTHERWISE, setting, text)
+    if policy.get("gracePeriodSeconds", int) is not None:
+        policy.note(Outcome.NOT_HERE, "gracePeriodSeconds", "every pod gets its own grace period")
+    if policy.get("evictionFailureEventNotification", bool):
+        policy.note(Outcome.SAME, "evictionFailureEventNotification", "a refused eviction always gets an event")
+    policy.skip("metadata")
+    policy.note_unknown()
+    if _is_on(flags, "dry-run"):
+        flags.note(Outcome.SAME, "dry-run", "eviction.mode: observe")
+    if "EvictionsInBackground=true" in str(flags.values.get("feature-gates")):
+        flags.note(Outcome.NOT_HERE, "feature-gates", "EvictionsInBackground: virtual machines are not migrated")
+    for key, stopping in (("suspend", True), ("enabled", False)):
+        if running.values.get(key) is stopping:
+            running.note(Outcome.NEVER_RAN, key, "the descheduler is switched off")

@@ -1,0 +1,384 @@
+"""`bayplan policy import`: the forms in which people keep a policy, and what becomes of each setting."""
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.common import Exit
+from policies.model.document import parse_yaml_document
+from policies.model.loading import load
+from simulator.cluster import SimulatedCluster, deployment, node
+from simulator.services import SimulatedDescheduler, policy_file
+
+TAINTS, RESTARTS = "RemovePodsViolatingNodeTaints", "RemovePodsHavingTooManyRestarts"
+SPREAD, LOW = "RemovePodsViolatingTopologySpreadConstraint", "LowNodeUtilization"
+BALANCE = {SPREAD, LOW, "HighNodeUtilization", "RemoveDuplicates"}
+HEAD = {"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy"}
+THRESHOLDS = {"thresholds": {"cpu": 20}, "targetThresholds": {"cpu": 52.5}}
+WEB = {"matchLabels": {"app": "web"}}
+
+
+def profile(name="default", **plugins):
+    points = {"balance": [*plugins.keys() & BALANCE], "deschedule": [*plugins.keys() - BALANCE - {"DefaultEvictor"}]}
+    return {
+        "name": name,
+        "pluginConfig": [{"name": plugin, "args": args} for plugin, args in plugins.items()],
+        "plugins": {point: {"enabled": sorted(names) or None} for point, names in points.items()},
+    }
+
+
+def plain(*profiles, **top):
+    return HEAD | top | {"profiles": list(profiles)}
+
+
+def wrapped(kind, **fields):
+    return {"apiVersion": "example.com/v1", "kind": kind, "metadata": {"name": "descheduler"}} | fields
+
+
+def run(*documents, flags=(), encoding="utf-8"):
+    text = "\n---\n".join(one if isinstance(one, str) else yaml.safe_dump(one) for one in documents)
+    Path("old.yaml").write_text(text, encoding=encoding)
+    return CliRunner().invoke(main, ["policy", "import", "old.yaml", *flags], catch_exceptions=False)
+
+
+def imported(*documents, **options):
+    """Return the policy as written and as loaded, and the report with single spaces."""
+    result = run(*documents, **options)
+    assert result.exit_code == 0, result.stderr
+    policy = load(result.stdout, file="new.yaml").policy
+    assert policy.eviction.mode == "observe"
+    return yaml.safe_load(result.stdout), policy, " ".join(result.stderr.split())
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+SIMPLE = plain(profile(**{TAINTS: None}))
+VALUES = {"deschedulerPolicy": {"profiles": SIMPLE["profiles"]}}
+CONFIG_MAP = wrapped("ConfigMap", data={"policy.yaml": yaml.safe_dump(SIMPLE)})
+FLUX = {"chart": {"spec": {"chart": "descheduler", "version": "0.33.0"}}}
+
+
+@pytest.mark.parametrize(
+    "documents",
+    [
+        [SIMPLE],
+        [json.dumps(SIMPLE, indent="\t")],
+        [wrapped("Namespace"), "", CONFIG_MAP, CONFIG_MAP],
+        [{"apiVersion": "v1", "kind": "List", "items": [CONFIG_MAP]}],
+        [VALUES],
+        ["USER-SUPPLIED VALUES:\nname: &name descheduler\nother: *name\n" + yaml.safe_dump(VALUES)],
+        [{"descheduler": VALUES, "other": {"profiles": []}}],
+        [wrapped("HelmRelease", spec=FLUX | {"values": VALUES})],
+        [wrapped("Application", spec={"source": {"helm": {"values": yaml.safe_dump(VALUES)}}})],
+    ],
+)
+def test_a_policy_is_found_however_it_is_kept(documents):
+    assert imported(*documents)[0]["rules"] == {"nodeTaints": {}}
+
+
+def test_a_file_that_powershell_saved_is_read():
+    assert imported(SIMPLE, encoding="utf-16")[0]["rules"] == {"nodeTaints": {}}
+
+
+@pytest.mark.parametrize(
+    "document",
+    [
+        {"kind": "Deployment"},
+        {"descheduler": {"replicas": 1}},
+        {"deschedulerPolicy": {"maxNoOfPodsToEvictTotal": 3}},
+        wrapped("HelmRelease", spec=FLUX),
+        wrapped("HelmRelease", spec=FLUX | {"values": {"deschedulerPolicy": {"strategies": {"PodLifeTime": {}}}}}),
+    ],
+)
+def test_values_without_profiles_mean_the_charts_default_policy(document):
+    _, policy, report = imported(document)
+
+    assert (len(policy.rules), policy.rules["tooManyRestarts"].threshold) == (7, 100)
+    assert (policy.eviction.discard_empty_dirs.all, policy.eviction.evict_pods_with_claims) == (True, False)
+    assert "the chart's default profile" in report
+
+
+@pytest.mark.parametrize(
+    ("plugin", "args", "rules"),
+    [
+        (
+            TAINTS,
+            {"includePreferNoSchedule": True, "excludedTaints": ["a=b"]},
+            {"nodeTaints": {"excludedTaints": ["a=b"]}, "preferNoSchedule": {"excludedTaints": ["a=b"]}},
+        ),
+        (
+            "RemovePodsViolatingNodeAffinity",
+            {"nodeAffinityType": ["preferredDuringSchedulingIgnoredDuringExecution"]},
+            {"preferredNodeAffinity": {}},
+        ),
+        (
+            "RemovePodsViolatingInterPodAntiAffinity",
+            {"labelSelector": WEB, "namespaces": {"include": ["no"]}},
+            {"podAntiAffinity": {"scope": {"podSelector": WEB, "namespaces": {"include": ["no"]}}}},
+        ),
+        (SPREAD, {}, {"topologySpread": {}}),
+        (SPREAD, {"constraints": ["ScheduleAnyway"]}, {"softTopologySpread": {}}),
+        (
+            "RemoveDuplicates",
+            {"excludeOwnerKinds": ["Job"]},
+            {"duplicates": {"scope": {"ownerKinds": {"exclude": ["Job"]}}}},
+        ),
+        (
+            LOW,
+            THRESHOLDS | {"numberOfNodes": 2, "evictionLimits": {"node": 3}},
+            {
+                "lowNodeUtilization": {
+                    "thresholds": {"cpu": "20%"},
+                    "targetThresholds": {"cpu": "52.5%"},
+                    "numberOfNodes": 2,
+                    "limits": [{"scope": "node", "max": 3, "window": "5m"}],
+                }
+            },
+        ),
+        (
+            RESTARTS,
+            {"podRestartThreshold": 5, "includingInitContainers": True, "states": ["Running"]},
+            {"tooManyRestarts": {"threshold": 5, "includeInitContainers": True, "states": ["Running"]}},
+        ),
+        (
+            "RemoveFailedPods",
+            {"minPodLifetimeSeconds": 0, "exitCodes": [1]},
+            {
+                "failedPods": {"olderThan": "0s", "exitCodes": [1]},
+                "failedJobPods": {
+                    "type": "failedPods",
+                    "olderThan": "0s",
+                    "exitCodes": [1],
+                    "scope": {"ownerKinds": {"include": ["Job"]}},
+                },
+            },
+        ),
+        (
+            "PodLifeTime",
+            {
+                "maxPodLifeTimeSeconds": 86400,
+                "conditions": [{"type": "Ready", "status": "False", "minTimeSinceLastTransitionSeconds": 60}],
+                "ownerKinds": {"include": ["Deployment", "StatefulSet"]},
+            },
+            {
+                "podLifetime": {
+                    "olderThan": "1d",
+                    "conditions": [{"type": "Ready", "status": "False", "lasting": "1m"}],
+                    "scope": {"ownerKinds": {"include": ["StatefulSet"]}},
+                }
+            },
+        ),
+        ("HighNodeUtilization", {"thresholds": {"cpu": 20}}, {}),
+    ],
+)
+def test_a_plugin_becomes_rules(plugin, args, rules):
+    result = run(plain(profile(**{plugin: args})))
+
+    assert parse_yaml_document(result.stdout, file="").data["rules"] == rules
+    assert f"  {plugin}: " in result.stderr
+
+
+def test_the_evictor_narrows_every_rule_of_its_profile():
+    evictor = {
+        "labelSelector": WEB,
+        "namespaceLabelSelector": WEB,
+        "priorityThreshold": {"name": "", "value": 1000},
+        "minReplicas": 2,
+        "minPodAge": "1h30m",
+        "noEvictionPolicy": "Mandatory",
+        "podProtections": {
+            "defaultDisabled": ["DaemonSetPods"],
+            "extraEnabled": ["PodsWithPVC", "PodsWithoutPDB"],
+            "config": {"PodsWithPVC": {"protectedStorageClasses": [{"name": "slow"}]}},
+        },
+    }
+    taints = {"labelSelector": {"matchLabels": {"app": "api"}}}
+
+    written, policy, report = imported(plain(profile(DefaultEvictor=evictor, **{TAINTS: taints})))
+
+    assert written["rules"]["nodeTaints"]["scope"] == {
+        "podSelector": WEB | {"matchExpressions": [{"key": "app", "operator": "In", "values": ["api"]}]},
+        "namespaceSelector": WEB,
+        "priorityBelow": 1000,
+        "minReplicas": 2,
+        "minPodAge": "90m",
+        "onlyWithPdb": True,
+    }
+    assert policy.eviction.protected_storage_classes == ("slow",)
+    assert policy.eviction.descheduler_annotations.no_eviction_policy == "Mandatory"
+    assert "not here DefaultEvictor.podProtections.defaultDisabled.DaemonSetPods" in report
+
+
+def test_where_profiles_differ_no_pod_loses_its_protection():
+    careful = profile("careful", DefaultEvictor={"ignorePvcPods": True}, **{TAINTS: {}})
+    bold = profile("bold", DefaultEvictor={"evictLocalStoragePods": True}, **{TAINTS: {}})
+
+    written, policy, report = imported(plain(careful, bold))
+
+    assert written["rules"] == {
+        "nodeTaints": {},
+        "nodeTaints-2": {"type": "nodeTaints"},
+    }
+    assert (policy.eviction.discard_empty_dirs.all, policy.eviction.evict_pods_with_claims) == (False, False)
+    assert "not here storage by profile" in report
+
+
+@pytest.mark.parametrize(
+    ("plugins", "reason"),
+    [
+        ({TAINTS: {"namespace": {"include": ["dev"]}}}, "namespace: unknown key (did you mean namespaces?)"),
+        ({TAINTS: {}, "DefaultEvictor": {"ignorePVCPods": True}}, "DefaultEvictor.ignorePVCPods: unknown key"),
+        ({TAINTS: {"namespaces": {"exclude": ["${NAMESPACE}"]}}}, "invalid namespace"),
+        ({RESTARTS: {}}, "podRestartThreshold: required argument is missing"),
+        ({RESTARTS: {"podRestartThreshold": "5"}}, "expected a whole number, got '5'"),
+        ({"PodLifeTime": {"includingInitContainers": True}}, "required argument is missing"),
+    ],
+)
+def test_a_plugin_with_a_mistake_is_left_out(plugins, reason):
+    _, policy, report = imported(plain(profile(**plugins)))
+
+    assert (policy.rules, reason in report, "this policy does nothing" in report) == ({}, True, True)
+
+
+def test_what_never_ran_is_reported_and_not_imported():
+    odd = profile(**{TAINTS: {}}) | {"maxNoOfPodsToEvictPerNode": 1}
+    odd["pluginConfig"].append({"name": "RemoveDuplicates"})
+    odd["plugins"] |= {"balance": {"enabled": [LOW], "disabled": [SPREAD]}, "filter": {"enabled": ["OfAFork"]}}
+
+    _, policy, report = imported(plain(odd, ignorePvcPods=True))
+
+    assert list(policy.rules) == ["nodeTaints"]
+    for setting in (
+        "RemoveDuplicates",
+        LOW,
+        "profile default",
+        "ignorePvcPods",
+        "profiles[0].maxNoOfPodsToEvictPerNode",
+    ):
+        assert f"never ran there {setting}:" in report
+    assert "not here OfAFork:" in report
+
+
+def test_v1alpha1_is_read_with_its_nested_and_misplaced_parameters():
+    strategies = {
+        LOW: {"enabled": True, "params": {"nodeResourceUtilizationThresholds": THRESHOLDS, "thresholdPriority": 9}},
+        SPREAD: {"enabled": True, "weight": 1, "params": {"includeSoftConstraints": True, "nodefit": True}},
+        "PodLifeTime": {"enabled": True, "params": {"podLifeTime": {"podStatusPhases": ["Pending"]}}},
+        RESTARTS: {"podRestartThreshold": 10},
+    }
+
+    _, policy, report = imported(
+        HEAD | {"apiVersion": "descheduler/v1alpha1", "ignorePvcPods": True, "strategies": strategies}
+    )
+
+    assert policy.rules.keys() == {"lowNodeUtilization", "topologySpread", "softTopologySpread", "podLifetime"}
+    assert (policy.rules["lowNodeUtilization"].scope.priority_below, policy.rules["podLifetime"].states) == (
+        9,
+        ("Pending",),
+    )
+    assert not policy.eviction.evict_pods_with_claims
+    assert f"never ran there {RESTARTS}: it lacks enabled" in report
+    assert f"never ran there {SPREAD}.params.nodefit" in report
+
+
+def test_measured_utilization_becomes_the_rule_for_load():
+    low = THRESHOLDS | {"metricsUtilization": {"source": "Prometheus", "prometheus": {"query": "q"}}}
+    providers = [{"source": "Prometheus", "prometheus": {"url": "https://metrics.example"}}]
+
+    written, policy, report = imported(plain(profile(**{LOW: low}), metricsProviders=providers))
+
+    assert (written["preset"], list(policy.rules)) == ("kubelet-psi", ["buoyancy"])
+    assert (policy.signals.prometheus.url, "need the extender" in report) == ("https://metrics.example", True)
+
+
+def test_nodes_outside_the_selector_are_excluded():
+    _, policy, _ = imported(SIMPLE | {"nodeSelector": "pool in (a, b),zone!=x, !gpu"})
+
+    def is_excluded(**labels):
+        return any(one.compiled().matches(labels) for one in policy.scope.exclude_nodes)
+
+    assert not is_excluded(pool="b", zone="y")
+    assert all((is_excluded(), is_excluded(pool="c"), is_excluded(pool="a", zone="x"), is_excluded(pool="a", gpu="")))
+
+
+LIMITED = {"profiles": SIMPLE["profiles"], "maxNoOfPodsToEvictPerNode": 4}
+CONTAINER = {"command": ["/bin/descheduler"], "args": ["--policy-config-file", "p", "--descheduling-interval=1h"]}
+
+
+@pytest.mark.parametrize(
+    ("documents", "flags", "window"),
+    [
+        ([HEAD | LIMITED], (), 300),
+        ([HEAD | LIMITED], ("--interval", "7m"), 420),
+        ([{"deschedulerPolicy": LIMITED}], (), 120),
+        ([{"deschedulerPolicy": LIMITED, "schedule": "5,20 * * * *"}], (), 900),
+        ([{"deschedulerPolicy": LIMITED, "kind": "Deployment", "deschedulingInterval": "10m"}], (), 600),
+        ([HEAD | LIMITED, wrapped("Deployment", spec={"template": {"spec": {"containers": [CONTAINER]}}})], (), 3600),
+    ],
+)
+def test_a_limit_for_a_run_counts_over_the_interval(documents, flags, window):
+    eviction = imported(*documents, flags=flags)[1].eviction
+
+    assert [(one.max, one.window) for one in eviction.limits if one.scope == "node"] == [(4, window)]
+    assert (len(eviction.limits), eviction.victims_per_node) == (4, 4)
+
+
+def test_a_nightly_schedule_stays_nightly():
+    values = VALUES | {"schedule": "*/10 1-3,23 * * SAT,0", "timeZone": "UTC"}
+
+    windows = imported(values)[1].rules["nodeTaints"].windows
+
+    assert [(one.days, one.start, one.end) for one in windows] == [
+        (("Sun", "Sat"), "01:00", "04:00"),
+        (("Sun", "Sat"), "23:00", "00:00"),
+    ]
+
+
+BOMB = "a0: &a0 [x, x, x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}, *a{n}, *a{n}]\n" for n in range(30))
+
+
+@pytest.mark.parametrize(
+    ("documents", "message"),
+    [
+        ([""], "expected a DeschedulerPolicy"),
+        ([wrapped("KubeSchedulerConfiguration", profiles=[])], "got only KubeSchedulerConfiguration"),
+        (["a: 1\nb: {{ .Values.b }}: c"], "old.yaml: line 2: invalid YAML"),
+        ([BOMB], "alias"),
+        (["a: &a [*a]"], "refers to itself"),
+        ([SIMPLE | {"apiVersion": "descheduler/v2"}], "apiVersion: expected descheduler/v1alpha2"),
+        ([HEAD | {"profiles": {"name": "x"}}], "profiles: expected a list"),
+        ([SIMPLE | {"nodeSelector": "size > 3"}], "nodeSelector: expected"),
+        ([SIMPLE, SIMPLE | {"nodeSelector": "a"}], "--pick"),
+    ],
+)
+def test_a_file_that_cannot_be_understood_prints_no_policy(documents, message):
+    result = run(*documents)
+
+    assert (result.exit_code, result.stdout) == (Exit.BAD_POLICY, "")
+    assert message in result.stderr
+
+
+MEASURED = profile(**{TAINTS: {}, LOW: THRESHOLDS | {"metricsUtilization": {"source": "KubernetesMetrics"}}})
+
+
+@pytest.mark.parametrize("values", [{}, {"profiles": [MEASURED]}], ids=["default", "with metrics"])
+def test_an_imported_policy_mends_a_pod_of_the_default_scheduler_without_the_extender(values):
+    text = run({"deschedulerPolicy": values}).stdout.replace("mode: observe", "mode: enforce")
+    cluster = SimulatedCluster()
+    cluster.server.put(node("n1"), deployment("web", namespace="shop", replicas=2, cores=1))
+    cluster.run(10)
+    cluster.server.put(node("n2"), node("n1") | {"spec": {"taints": [{"key": "retired", "effect": "NoSchedule"}]}})
+    cluster.clock.advance(600)
+    cluster.descheduler = SimulatedDescheduler(cluster.server, cluster.scraper, policy_file(text), seed=1)
+
+    cluster.run(60)
+    cluster.close()
+
+    assert sorted(pod["spec"]["nodeName"] for pod in cluster.server.all("pods")) == ["n1", "n2"]
