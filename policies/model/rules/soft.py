@@ -15,7 +15,10 @@ _STANDARD: Final = (CPU, MEMORY, PODS, "ephemeral-storage")
 
 
 class LowNodeUtilizationRule(RuleSettings):
-    """Moves the fewest pods from nodes above a target to underused nodes, by requests."""
+    """Moves the fewest pods from nodes above a target to underused nodes, by requests.
+
+    Like the five rules for soft placement, it makes [optional moves](../design/optional-moves.md).
+    """
 
     needs_destination: ClassVar[bool] = True
 
@@ -23,12 +26,12 @@ class LowNodeUtilizationRule(RuleSettings):
     thresholds: dict[LabelKey, Share] = Field(
         default=dict.fromkeys((CPU, MEMORY, PODS), 0.2),
         min_length=1,
-        description="A node at or below all of these is underused. Default 20% of `cpu`, `memory` and `pods`.",
+        description="A node at or below all of these is underused. Default 20%.",
     )
     target_thresholds: dict[LabelKey, Share] = Field(
         default=dict.fromkeys((CPU, MEMORY, PODS), 0.5),
         min_length=1,
-        description="Pods leave a node above any of these, and take no node above them. Default 50%.",
+        description="Pods leave a node above any of these. No move exceeds them. Default 50%.",
     )
     use_deviation_thresholds: Flag = Field(
         default=False, description="Read both as distances from the cluster's average. Default false."
