@@ -32,6 +32,7 @@ DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
 Command = TypeVar("Command", bound=Callable[..., Any])
 _FILE: Final = click.Path(dir_okay=False, path_type=Path)
 _OBJECT_NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")
+_CONTEXT: Final = "bayplan.context"
 _UNLIMITED_WIDTH: Final = 10_000  # columns; enough that no row is wrapped or truncated
 _LOG_RECORD_FIELDS: Final = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
 # These loggers report every connection and request, so they are limited to warnings.
@@ -70,6 +71,7 @@ class ProcessSettings:
     namespace: str = DEFAULT_NAMESPACE
     pod_name: str | None = None
     node_name: str | None = None
+    context: str | None = None
 
 
 def _object_name(_ctx: click.Context, _param: click.Parameter, text: str | None) -> str | None:
@@ -135,7 +137,16 @@ def _kubeconfig_option(
     unless: str | None = None,
     **settings: Any,  # noqa: ANN401  # click's settings
 ) -> Callable[[Command], Command]:
-    return click.option(
+    """Return a decorator that adds `--kubeconfig`, and `--context` for `kube_context`."""
+    context = click.option(
+        "--context",
+        envvar="BAYPLAN_CONTEXT",
+        show_envvar=True,
+        expose_value=False,
+        callback=lambda ctx, _param, name: ctx.meta.update({_CONTEXT: name or None}),
+        help="Context of the kubeconfig. Default: the current one.",
+    )
+    kubeconfig = click.option(
         "--kubeconfig",
         type=_Kubeconfig(only_with=only_with, unless=unless),
         envvar=["BAYPLAN_KUBECONFIG", "KUBECONFIG"],
@@ -143,6 +154,13 @@ def _kubeconfig_option(
         help=f"Path to the kubeconfig file. Default: {default}.",
         **settings,
     )
+    return lambda command: kubeconfig(context(command))
+
+
+def kube_context() -> str | None:
+    """Return the running command's `--context`."""
+    ctx = click.get_current_context(silent=True)
+    return None if ctx is None else ctx.meta.get(_CONTEXT)
 
 
 # For interactive commands only: a service must not pick up a user's credentials by default.
@@ -215,11 +233,11 @@ _SERVICE_OPTIONS: Final = (
 
 def common_options(command: Command) -> Callable[..., Any]:
     """Add the options that both services share. The command receives them as `process: ProcessSettings`."""
-    names = ProcessSettings.__dataclass_fields__
+    names = ProcessSettings.__dataclass_fields__.keys() - {"context"}
 
     @functools.wraps(command)
     def with_settings(**given: Any) -> Any:  # noqa: ANN401  # click passes whatever the other options are
-        settings = ProcessSettings(**{name: given.pop(name) for name in names})
+        settings = ProcessSettings(**{name: given.pop(name) for name in names}, context=kube_context())
         return command(process=settings, **given)
 
     wrapped: Callable[..., Any] = with_settings

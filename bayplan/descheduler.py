@@ -111,7 +111,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     with exit_on_bad_policy():
         policy = _read_policy(process)
     try:
-        api = connect(process.kubeconfig, trim=True)
+        api = connect(process.kubeconfig, context=process.context, trim=True)
     except ApiError as problem:
         raise ClusterUnreachable(str(problem)) from problem
     setting = _setting(process, api, policy, stop=stop, interval=interval)
@@ -140,7 +140,7 @@ def _read_policy(process: ProcessSettings) -> PolicyFile:
         return PolicyFile(process.policy)
     except PolicyErrors as errors:
         cause = f"the descheduler cannot start: {errors.problems[0]}"
-        with suppress(ApiError), closing(connect(process.kubeconfig)) as api:
+        with suppress(ApiError), closing(connect(process.kubeconfig, context=process.context)) as api:
             report_rejected_policy(api, cause, namespace=process.namespace, holder=_holder(process))
         raise
 

@@ -124,7 +124,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
 def _check_api(process: ProcessSettings) -> None:
     """Reject unusable credentials before the worker is forked, while the command can still set its exit code."""
     try:
-        connect(process.kubeconfig).close()
+        connect(process.kubeconfig, context=process.context).close()
     except Misconfigured as problem:
         raise ClusterUnreachable(str(problem)) from problem
 
@@ -133,7 +133,7 @@ def _service(
     process: ProcessSettings, policy_file: PolicyFile, listening: ListenerConfig, admin: AdminAddress
 ) -> ExtenderService:
     policy_file.poll()  # a restarted worker must start with the current policy
-    api = connect(process.kubeconfig, trim=True)
+    api = connect(process.kubeconfig, context=process.context, trim=True)
     return ExtenderService(
         ExtenderDependencies(
             api=api,

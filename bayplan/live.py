@@ -15,6 +15,7 @@ from bayplan.common import (
     default_kubeconfig_path,
     exit_on_bad_policy,
     in_pod,
+    kube_context,
     kubeconfig_option,
     namespace_option,
     policy_option,
@@ -59,7 +60,7 @@ def cluster_connection(kubeconfig: Path | None) -> Iterator[KubeClient]:
         hint = f"set --kubeconfig, BAYPLAN_KUBECONFIG or KUBECONFIG, or create {default_kubeconfig_path()}"
         raise ClusterUnreachable(f"no kubeconfig found, and not in a pod with a ServiceAccount: {hint}")
     try:
-        api = connect(kubeconfig)
+        api = connect(kubeconfig, context=kube_context())
         with closing(api), progress("reading the cluster"):
             yield api
     except NotFound as problem:

@@ -11,7 +11,7 @@ from typing import Final
 import click
 from flask import Flask, Response, redirect, request
 
-from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option, stop_on_signals
+from bayplan.common import ClusterUnreachable, kube_context, kubeconfig_option, namespace_option, stop_on_signals
 from bayplan.terminal import echo
 from extender.admin import AdminServer
 from extender.page.live import error_response, loopback_blueprint
@@ -111,7 +111,7 @@ def page(*, kubeconfig: Path | None, namespace: str, port: int, no_browser: bool
 
 def _connect(kubeconfig: Path | None, namespace: str) -> PageForwarder:
     try:
-        forwarder = PageForwarder(connect(kubeconfig), namespace)
+        forwarder = PageForwarder(connect(kubeconfig, context=kube_context()), namespace)
         answer = forwarder.get("")
     except ApiError as error:
         raise ClusterUnreachable(f"{error}\n{_RIGHTS}" if "403 Forbidden" in str(error) else str(error)) from error

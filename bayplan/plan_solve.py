@@ -74,7 +74,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
 
 
 @click.command()
-@click.argument("snapshot", type=click.Path(exists=True, dir_okay=False, path_type=Path), required=False)
+@click.argument("snapshot", type=click.Path(exists=True, path_type=Path), required=False)
 @click.option(
     "--live",
     is_flag=True,
@@ -169,9 +169,11 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 def _read(path: Path) -> Snapshot:
     try:
         with progress(f"reading {path}"):
-            return read_snapshot(path)
+            snapshot = read_snapshot(path)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
+    echo(*(f"warning: {kind}: {why}" for kind, why in snapshot.lacks.items()), err=True)
+    return snapshot
 
 
 @click.command()

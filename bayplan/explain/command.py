@@ -49,7 +49,10 @@ class _SubjectChoice(click.Choice[str]):
 @click.argument("subject", type=_SubjectChoice(list(_FORMS), case_sensitive=False))
 @click.argument("name")
 @click.option(
-    "--snapshot", type=_FILE, is_eager=True, help="Work offline from a file saved by `bayplan snapshot save`."
+    "--snapshot",
+    type=click.Path(exists=True, path_type=Path),
+    is_eager=True,
+    help="Work offline from a file saved by `bayplan snapshot save`, or from kubectl's output.",
 )
 @click.option(
     "--policy",

@@ -333,7 +333,7 @@ class SavedInputs:
 
     def __init__(self, snapshot: Snapshot, *, namespace: str, policy: Path | None) -> None:
         self.namespace, self.records, self.loaded = namespace, snapshot.records, policy_or_default(policy)
-        self.missing = dict(snapshot.cluster.unreadable)
+        self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
         self.traces: Mapping[str, Traces | None] = {}
         self.report: Json = {}
         self.controls = Controls()

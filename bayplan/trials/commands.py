@@ -56,7 +56,6 @@ def _is_preset(name: str | os.PathLike[str]) -> bool:
     return os.fspath(name) in preset_names() and not Path(name).is_file()
 
 
-_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _POLICY: Final = _PolicyPath(exists=True, dir_okay=False, path_type=Path)
 _compare_option = click.option("--compare", type=_POLICY, help="A second policy to compare with the first.")
 _enforce_option = click.option(
@@ -124,7 +123,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 
 
 @click.command()
-@click.argument("file", type=_FILE)
+@click.argument("file", type=click.Path(exists=True, path_type=Path))
 @click.option(
     "--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="Policy file or preset."
 )
@@ -138,9 +137,9 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Replay a recording to see what a policy would have done.
 
-    FILE comes from `bayplan record` or `bayplan snapshot save`. The extender and descheduler run on a simulated
-    copy of the cluster; the real one is not contacted. Exits with status 8 if a policy needs a query that was not
-    recorded.
+    FILE comes from `bayplan record`, `bayplan snapshot save` or kubectl. The extender and descheduler run on a
+    simulated copy of the cluster; the real one is not contacted. Exits with status 8 if a policy needs a query that
+    was not recorded.
     """
     refuse_overwriting(html, inputs=(file, policy, compare))
     policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]

@@ -125,6 +125,7 @@ def recording_notes(recording: Recording) -> Iterator[str]:
         "replacement is Ready 2 s after binding. Services, NetworkPolicies and quotas, which can forbid a surge, are "
         "not recorded."
     )
+    yield from (f"{kind}: {why}." for kind, why in recording.snapshot.lacks.items())
     if recording.from_snapshot:
         yield "A snapshot contains no metrics or history, so only scheduling and plans are replayed."
     else:

@@ -156,6 +156,8 @@ def load(kubeconfig: Path | None, *, context: str | None = None) -> KubeConfigur
     Raises:
         Misconfigured: no usable credentials were found; the message lists the places searched.
     """
+    if kubeconfig is None and context is not None:
+        raise Misconfigured(f"the context {context} needs a kubeconfig: set --kubeconfig or KUBECONFIG")
     configuration = KubeConfiguration()
     try:
         if kubeconfig is None:

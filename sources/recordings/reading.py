@@ -1,10 +1,10 @@
-"""Read and validate a recording, reporting all errors with their lines. A snapshot is also accepted."""
+"""Read and validate a recording, reporting all errors with their lines. A snapshot serves too."""
 
 import io
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Final, NoReturn, TypeVar
 
@@ -27,7 +27,7 @@ from sources.recordings.format import (
     exceeded_limit,
     for_recording,
 )
-from sources.snapshots.reading import SnapshotErrors, SnapshotProblem, parse_snapshot, shown
+from sources.snapshots.reading import SnapshotErrors, SnapshotProblem, parse_snapshot, read_snapshot, shown, snapshot_in
 from sources.snapshots.snapshot import Snapshot
 
 SNAPSHOT_DURATION: Final = 600.0  # how long a snapshot is replayed: enough for a plan
@@ -79,20 +79,20 @@ class Recording:
 
 
 def read_recording(path: Path) -> Recording:
-    """Read a recording or a saved snapshot.
+    """Read a recording, or anything that `read_snapshot` reads.
 
     Raises:
         SnapshotErrors: the file cannot be read, is invalid or exceeds a limit.
     """
     file = str(path)
     try:
-        content = read_input(path, limit=MAX_BYTES)
+        content = b"" if path.is_dir() else read_input(path, limit=MAX_BYTES)
     except InputError as error:
         _refuse(file, str(error))
     if _HEADER.match(content):
         recording = _RecordingParser(file).parse(io.BytesIO(content))
     else:
-        recording = _from_snapshot(content, file)
+        recording = _from_snapshot(content, path)
     nodes = set(recording.snapshot.cluster.nodes)
     pods = set(recording.snapshot.cluster.pods)
     _check_limits(file, nodes=len(nodes), pods=len(pods))
@@ -103,12 +103,14 @@ def read_recording(path: Path) -> Recording:
     return recording
 
 
-def _from_snapshot(content: bytes, file: str) -> Recording:
+def _from_snapshot(content: bytes, path: Path) -> Recording:
+    file = str(path)
     try:
-        snapshot = for_recording(parse_snapshot(content, file=file))
+        saved = read_snapshot(path) if path.is_dir() else snapshot_in(content, path)
     except SnapshotErrors as errors:
         first = SnapshotProblem(file, "", "neither a recording (no header line) nor a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors
+    snapshot = replace(for_recording(saved), lacks=saved.lacks)
     header = _validated(RecordingHeader, {"start": snapshot.cluster.now, "step": _SNAPSHOT_STEP}, file)
     times = header.start + np.arange(0, SNAPSHOT_DURATION + 1, header.step, dtype=np.float64)
     return Recording(header=header, snapshot=snapshot, times=times, from_snapshot=True)

@@ -8,7 +8,7 @@ import json
 import math
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from pathlib import Path
 from types import NoneType
@@ -21,6 +21,8 @@ from policies.model.document import path_text
 from policies.model.fields import Location
 from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
+from sources.snapshots.from_objects import KUBECTL_GET, MalformedObjectsError, snapshot_from_objects
+from sources.snapshots.kubectl import ObjectsByKind, files_in, is_kubectl_output, parse_objects
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
 
 _SHOWN: Final = 60  # characters of a value that a message repeats
@@ -218,16 +220,60 @@ def _refused(file: str, message: str) -> SnapshotErrors:
 
 
 def read_snapshot(path: Path) -> Snapshot:
-    """Read a saved snapshot.
+    """Read a saved snapshot, a file of kubectl's output, or a folder of such files.
 
     Raises:
         SnapshotErrors: the file cannot be read or is not a valid snapshot; lists all errors.
     """
+    if path.is_dir():
+        return read_kubectl_files([path])[0]
     try:
         content = read_input(path)
     except InputError as cause:
         raise _refused(str(path), str(cause)) from cause
+    return snapshot_in(content, path)
+
+
+def snapshot_in(content: bytes, path: Path) -> Snapshot:
+    """Parse the content of a file that is either a saved snapshot or kubectl's output.
+
+    Raises:
+        SnapshotErrors: it is neither; lists all errors.
+    """
+    if is_kubectl_output(content):
+        return read_kubectl_files([path], read=lambda _: content)[0]  # a pipe cannot be read twice
     return parse_snapshot(content, file=str(path))
+
+
+def read_kubectl_files(
+    paths: Sequence[Path], *, read: Callable[[Path], bytes] = read_input
+) -> tuple[Snapshot, ObjectsByKind]:
+    """Read kubectl's output from files and folders. Return its snapshot, and all of its objects as they were saved.
+
+    An object that is in several files counts once.
+
+    Raises:
+        SnapshotErrors: a file cannot be read, or together they have neither pods nor nodes; lists all errors.
+    """
+    objects: ObjectsByKind = {}
+    problems, saved_at = [], 0.0
+    for file in (file for path in paths for file in files_in(path)):
+        try:
+            for kind, listed in parse_objects(read(file)).items():
+                objects.setdefault(kind, []).extend(listed)
+            saved_at = max(saved_at, file.stat().st_mtime)
+        except InputError as cause:
+            problems.append(SnapshotProblem(str(file), "", str(cause)))
+    names = ", ".join(map(str, paths))
+    if problems:
+        raise SnapshotErrors(problems)
+    if not objects.get("Pod") and not objects.get("Node"):
+        found = ", ".join(kind for kind in sorted(objects) if objects[kind]) or "no objects"
+        raise _refused(names, f"expected pods or nodes, got {found}; save them with `{KUBECTL_GET}`")
+    try:
+        return snapshot_from_objects(objects, saved_at=saved_at), objects
+    except MalformedObjectsError as cause:
+        raise SnapshotErrors([SnapshotProblem(names, "", one) for one in cause.problems]) from cause
 
 
 def parse_snapshot(content: bytes, *, file: str) -> Snapshot:

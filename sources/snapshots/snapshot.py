@@ -28,6 +28,7 @@ class Snapshot:
 
     `use` is keyed by resource, then by pod UID. Its values are in cores or base units. `deviations` is keyed alike,
     with one pod for each workload, and holds how the workload's past use per replica differed from the present.
+    `lacks` says which kinds were missing from kubectl's output, and what was assumed instead; it is not saved.
     """
 
     cluster: Cluster
@@ -35,6 +36,7 @@ class Snapshot:
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     use: Use = field(default_factory=dict)
     deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
+    lacks: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

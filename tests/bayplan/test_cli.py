@@ -13,6 +13,7 @@ from click.testing import CliRunner
 from bayplan.cli import COMMANDS, main
 from bayplan.common import BadPolicy, ClusterUnreachable, Exit, NoLease
 from policies.model.document import PolicyProblem
+from tests.sources.kube.connections import kubeconfig
 
 HEAVY = {
     "flask",
@@ -107,3 +108,23 @@ def test_the_descheduler_starts_without_planner_solver_and_snapshot_schema() -> 
 
     assert "descheduler.cycle" in modules
     assert not modules & {"descheduler.plans.planner", "descheduler.solver", "sources.snapshots"}
+
+
+def commands_below(group, path=()):
+    for name in group.list_commands(None):
+        command = group.get_command(None, name)
+        yield from (
+            commands_below(command, (*path, name)) if isinstance(command, click.Group) else [((*path, name), command)]
+        )
+
+
+def test_every_command_with_a_kubeconfig_takes_a_context(tmp_path):
+    flags = {path: {flag for one in command.params for flag in one.opts} for path, command in commands_below(main)}
+    assert [path for path, own in flags.items() if "--kubeconfig" in own and "--context" not in own] == []
+
+    config = str(kubeconfig(tmp_path, "http://127.0.0.1:1"))
+    policy = tmp_path / "policy.yaml"
+    policy.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n")
+    for command in (["doctor"], ["page"], ["descheduler", "run", "--once", "--policy", str(policy)]):
+        result = CliRunner().invoke(main, [*command, "--kubeconfig", config, "--context", "prod"])
+        assert "there is no context prod; expected one of: c" in result.output

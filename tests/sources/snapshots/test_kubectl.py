@@ -1,0 +1,119 @@
+"""kubectl's output reads as the same snapshot however it was saved, and what is missing from it is named."""
+
+import json
+import threading
+from dataclasses import replace
+
+import pytest
+import yaml
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from sources.snapshots.reading import SnapshotErrors, read_kubectl_files, read_snapshot
+from tests.raw import raw_namespace, raw_node, raw_pdb, raw_workload
+
+NODES = [raw_node("n1"), raw_node("n2")]
+WORKLOAD = raw_workload("web", nodes=("n1", "n1", "n2"))
+PODS = [one for one in WORKLOAD if one["kind"] == "Pod"]
+OBJECTS = [*NODES, raw_namespace("default"), *WORKLOAD, raw_pdb("web")]
+LOGS = "==== START logs for container a of pod b/c ====\n{cut off\n==== END logs for container a of pod b/c ====\n"
+
+
+def listed(objects):
+    return {"apiVersion": "v1", "items": objects, "kind": "List"}
+
+
+def typed_lists():
+    """Return one list for each kind, whose items do not name their kind, as in a dump."""
+    lists = {}
+    for one in OBJECTS:
+        head = {"kind": f"{one['kind']}List", "apiVersion": one["apiVersion"], "items": []}
+        lists.setdefault(one["kind"], head)["items"].append(
+            {key: one[key] for key in one.keys() - {"kind", "apiVersion"}}
+        )
+    return lists
+
+
+def read(folder, content, name="saved"):
+    (folder / name).write_bytes(content if isinstance(content, bytes) else content.encode())
+    return read_snapshot(folder / name)
+
+
+def timeless(snapshot):
+    return replace(snapshot.cluster, now=0.0)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        yaml.safe_dump(listed(OBJECTS)),
+        yaml.safe_dump_all(OBJECTS),
+        yaml.safe_dump(listed(NODES)) + yaml.safe_dump(listed(OBJECTS[2:])),
+        json.dumps(listed(OBJECTS), indent=4).replace("\n", "\r\n").encode("utf-16"),
+        json.dumps(listed([*OBJECTS, {"kind": "Secret", "apiVersion": "v1", "note": "é"}]), ensure_ascii=False).encode(
+            "cp1252"
+        ),
+        json.dumps(listed(OBJECTS)) + "\n" + json.dumps(listed(PODS)),
+        f"\n{LOGS}".join(json.dumps(one, indent=4) for one in typed_lists().values()),
+    ],
+    ids=["YAML", "documents", "appended YAML", "PowerShell", "a code page", "appended JSON", "a dump with logs"],
+)
+def test_every_way_of_saving_gives_the_same_cluster(content, tmp_path):
+    clean = read(tmp_path, json.dumps(listed(OBJECTS)))
+
+    assert (len(clean.cluster.workload_of), len(clean.cluster.pdbs), clean.lacks) == (3, 1, {})
+    assert timeless(read(tmp_path, content)) == timeless(clean)
+
+
+def test_a_dumps_folder_and_several_files_give_the_same_cluster(tmp_path):
+    clean, folder = read(tmp_path, json.dumps(listed(OBJECTS))), tmp_path / "dump"
+    (folder / "default/web-0").mkdir(parents=True)
+    (folder / "default/web-0/logs.txt").write_text(LOGS)
+    for kind, one in typed_lists().items():
+        (folder / f"default/{kind}.json").write_text(json.dumps(one))
+
+    assert timeless(read_snapshot(folder)) == timeless(clean)
+    assert timeless(read_kubectl_files([*folder.glob("default/*.json"), tmp_path / "saved"])[0]) == timeless(clean)
+
+
+def test_from_pods_alone_the_rest_is_inferred_and_named(tmp_path):
+    snapshot = read(tmp_path, json.dumps(listed(PODS)))
+
+    (ref,) = set(snapshot.cluster.workload_of.values())
+    workload = snapshot.cluster.workloads[ref]
+    assert (workload.ref.kind, workload.ref.name, workload.wanted, workload.rollout) == ("Deployment", "web", 3, None)
+    assert [*snapshot.lacks] == ["nodes", "deployments, replicasets", "poddisruptionbudgets"]
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["explain node n1 --snapshot", "plan solve", "replay --policy recommended"],
+    ids=lambda one: one.split()[0],
+)
+def test_every_command_that_reads_a_snapshot_takes_it_and_says_what_it_lacks(command, tmp_path, monkeypatch):
+    monkeypatch.setattr("sources.recordings.reading.SNAPSHOT_DURATION", 15.0)
+    for module in ("trials.commands", "plan_solve"):
+        monkeypatch.setattr(f"bayplan.{module}.stop_on_signals", threading.Event)
+    (tmp_path / "pods.json").write_text(json.dumps(listed([*NODES, *PODS])))
+
+    result = CliRunner().invoke(main, [*command.split(), str(tmp_path)], catch_exceptions=False)
+
+    assert result.exit_code == 0
+    assert "poddisruptionbudgets: none in the files" in result.output
+
+
+@pytest.mark.parametrize(
+    ("content", "message"),
+    [
+        (json.dumps(listed(OBJECTS), indent=1)[:-900], r"saved: line \d+: the file ends in the middle of an object"),
+        (json.dumps(listed([raw_pdb()])), "expected pods or nodes, got PodDisruptionBudget.policy; save them with"),
+        (json.dumps(listed([])), "expected pods or nodes, got no objects"),
+        ('{"kind": "Status", "apiVersion": "v1", "message": "forbidden"}', "error of the API server: forbidden"),
+        ("apiVersion: v1\nkind: Pod\nmetadata: {name: a}", "Pod a: KeyError.*expected the object as the API server"),
+        ("apiVersion: v1\nitems: 3", "expected a list in the items"),
+    ],
+    ids=["cut off", "no pods", "empty", "an error", "a manifest", "no list"],
+)
+def test_what_is_unusable_is_refused_with_its_cause(content, message, tmp_path):
+    with pytest.raises(SnapshotErrors, match=message):
+        read(tmp_path, content)
