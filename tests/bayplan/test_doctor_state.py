@@ -22,3 +22,12 @@ def test_a_descheduler_that_is_stopped_is_a_warning_with_its_cause():
     cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "stopped", "cause": "ledger: full"}
 
     assert "warning [descheduler] the descheduler's state is stopped: ledger: full" in cluster.report("descheduler")
+
+
+def test_a_rule_that_rests_is_a_warning_with_advice():
+    cluster = FakeInstallation()
+    cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "resting", "cause": "rule memory rests"}
+
+    text = cluster.report("descheduler")
+    assert "the descheduler's state is resting: rule memory rests" in text
+    assert "raise buoyancy.descheduleAfter" in text

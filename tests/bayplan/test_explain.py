@@ -12,7 +12,7 @@ from bayplan.explain import command
 from bayplan.explain.printing import sparkline
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause
-from policies.values.evictions import Landing, RecordState, Verification
+from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from policies.values.signals import Confidence, NodeStanding
 from simulator.kube.objects import merged
@@ -124,6 +124,14 @@ def test_a_pending_pod_is_told_what_forbids_a_plan(saved):
     assert "0/2 nodes are available" in text
     assert "plan.eviction.minReadyReplicas" in text
     assert "plan.trigger is off" in text
+
+
+def test_an_eviction_shows_the_overload_that_it_has_removed(saved):
+    benefit = Benefit(verdict=Verdict.HELPED, removed={"cpu": 120.0}, seconds=600.0)
+    record = replace(RECORD, verification=replace(MOVED, benefit=benefit))
+
+    text = " ".join(explain("eviction", "uid-gone", *saved(records=(record,))).split())
+    assert "benefit removed 2 node-minutes of cpu overload in 10 min so far helped yes" in text
 
 
 def test_a_node_and_an_eviction_are_explained_offline(saved):

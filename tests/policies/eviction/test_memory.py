@@ -8,8 +8,10 @@ import pytest
 from descheduler import observing
 from descheduler.ledger import Ledger
 from policies.eviction.choosing import choose
+from policies.eviction.context import EvictionContext
 from policies.eviction.rules import analysis
 from policies.eviction.rules.registry import rules_for
+from policies.eviction.what_if import EvictionCase, judge_eviction
 from policies.values.evictions import Landing
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, SignalHistory, Traces
@@ -46,14 +48,18 @@ def rising(to, *, per_minute):
     return lambda at: max(0.0, to + (at - NOW) / 60 * per_minute)
 
 
-def decide(nodes, pods, *, records=()):
-    """Return the outcomes, given the nodes' shares of 100Gi and a list of pods with their working sets in Gi."""
+def measure(nodes, pods):
+    """Return cluster and signals, given the nodes' shares of 100Gi and a list of pods with their working sets in Gi."""
     grid = ScriptedSignals()._grid
     cluster = make_cluster([make_node(name, allocatable=ROOM) for name in nodes], [one for one, _ in pods])
     history = SignalHistory(times=TIMES, step=15.0, resources={"memory": ResourceReadings(node=grid(nodes, TIMES))})
-    state = observing.evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
     past = grid({str(one): size for one, size in pods}, TIMES)
-    past = replace(past, values=past.values * GI)
+    return cluster, history, replace(past, values=past.values * GI)
+
+
+def decide(nodes, pods, *, records=()):
+    cluster, history, past = measure(nodes, pods)
+    state = observing.evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
     if (wanted := analysis.pods_to_size(state.analysis)) is not None:
         state = replace(
             state, analysis=analysis.with_memory(state.analysis, wanted, past, Traces(times=TIMES, use=past))
@@ -147,3 +153,14 @@ def test_a_pod_that_outgrows_the_one_that_was_moved_for_memory_is_not_moved_agai
     (outcome,) = decide({"n1": 0.97, "n2": 0.2}, [(pod("web-0", "n1"), rising(30, per_minute=0.1))], records=(record,))
 
     assert "its predecessor was moved at 20Gi" in outcome.proposal.refusal.message
+
+
+def test_explain_names_the_leak():
+    pods = [(pod("web-0", "n1"), rising(30, per_minute=0.1)), (pod("web-1", "n2"), 5)]
+    cluster, history, past = measure({"n1": 0.97, "n2": 0.2}, pods)
+    context = EvictionContext(cluster=cluster, policy=POLICY, observing=False)
+    signals = {"history": history, "pod_use": {"memory": past}, "past_memory": Traces(times=TIMES, use=past)}
+
+    verdict = judge_eviction(EvictionCase(context=context, measured=("n1",), **signals), "uid-web-0")
+
+    assert [one.refusal.rail for one in verdict.declined] == ["memory-leak"]
