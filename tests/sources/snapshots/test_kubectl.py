@@ -1,5 +1,6 @@
 """kubectl's output reads as the same snapshot however it was saved, and what is missing from it is named."""
 
+import copy
 import json
 import threading
 from dataclasses import replace
@@ -77,7 +78,10 @@ def test_a_dumps_folder_and_several_files_give_the_same_cluster(tmp_path):
 
 
 def test_from_pods_alone_the_rest_is_inferred_and_named(tmp_path):
-    snapshot = read(tmp_path, json.dumps(listed(PODS)))
+    pods = copy.deepcopy(PODS)
+    for pod in pods:
+        pod["metadata"]["labels"]["pod-template-hash"] = "rs"
+    snapshot = read(tmp_path, json.dumps(listed(pods)))
 
     (ref,) = set(snapshot.cluster.workload_of.values())
     workload = snapshot.cluster.workloads[ref]
