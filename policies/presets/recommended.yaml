@@ -141,6 +141,7 @@ rules:  # besides soft-slo and buoyancy; see docs/reference/rules.md
   nodeTaints: {enabled: true}  # NoSchedule taints, except those of drains, autoscalers and starting agents
   nodeAffinity: {enabled: true}  # required node affinity and nodeSelector
   podAntiAffinity: {enabled: true}  # required terms
+  podAffinity: {enabled: true}  # required terms
   topologySpread: {enabled: true}  # DoNotSchedule constraints
   tooManyRestarts:  # a new pod starts afresh, perhaps on a healthier node
     threshold: 100  # about eight hours of crashing
