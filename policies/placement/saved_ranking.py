@@ -58,12 +58,14 @@ def _replica_use(
     uses: dict[str, list[float]] = {}
     for uid in use.keys() & pods.keys():
         uses.setdefault(workload_of(pods[uid]), []).append(use[uid])
-    row = {workload: at for at, workload in enumerate(uses)}
-    table = np.zeros((len(row) + 1, HISTORY_POINTS))
-    for uid in deviations.keys() & use.keys() & pods.keys():
-        if len(deviations[uid]) == HISTORY_POINTS:  # another version may sample other moments
-            table[row[workload_of(pods[uid])]] = deviations[uid]
-    return ReplicaUse(row=row, present=np.array([*map(np.mean, uses.values()), np.nan]), deviations=table)
+    known = deviations.keys() & use.keys() & pods.keys()
+    # Another version may have sampled other moments.
+    rows = {workload_of(pods[uid]): deviations[uid] for uid in known if len(deviations[uid]) == HISTORY_POINTS}
+    return ReplicaUse(
+        row={workload: at for at, workload in enumerate(rows)},
+        present=np.array([*(np.mean(uses[workload]) for workload in rows), np.nan]),
+        deviations=np.array([*rows.values(), np.zeros(HISTORY_POINTS)]),
+    )
 
 
 def _saturation(standings: Sequence[NodeStanding], resources: Sequence[str], *, now: float) -> Saturation:

@@ -30,14 +30,11 @@ class RiskModel:
     """
 
     limit: float = 0.9
-    penalty: float = 0.6
-    error: float = 0.04
-    present: float = 0.2
+    penalty: float = 1.2
+    error: float = 0.03
+    present: float = 0.1
     price: float = DEFAULT_PRICE
-    doubling: float = 0.05
-    power: float = 2.0
-    wide: float = 2.0
-    floor: float = 0.0
+    doubling: float = 0.07
 
     def weights(self, scenarios: int) -> Floats:
         """Return the probability of each scenario. The first one is the present."""
@@ -115,7 +112,7 @@ class NodeLoads:
 
 def move_price(model: RiskModel, *, recent_moves: float, pods: int) -> float:
     """Return the expected overload that moving a pod of cost 1 must remove, given the moves within `PRICE_WINDOW`."""
-    return float(model.price * (1.0 + (recent_moves / (max(pods, _FEWEST_PODS) * model.doubling)) ** model.power))
+    return model.price * (1.0 + (recent_moves / (max(pods, _FEWEST_PODS) * model.doubling)) ** 2)
 
 
 def is_cluster_overloaded(nodes: NodeLoads) -> bool:
@@ -190,7 +187,7 @@ def marginal_overload(nodes: NodeLoads) -> Floats:
     scheduling request. The error is doubled to allow for the size of the pod.
     """
     model = nodes.model
-    slope = np.maximum(_logistic((nodes.load - model.limit) / (model.wide * model.error)), model.floor)
+    slope = _logistic((nodes.load - model.limit) / (2.0 * model.error))
     return slope * model.weights(slope.shape[-1]) / nodes.capacity[:, None]
 
 

@@ -62,6 +62,9 @@ class RiskRanking:
 
     Contention that pods' use does not add up to, such as pressure or an SLO breach, caps a node's score at what it
     would be without ranking.
+
+    A pod whose workload has no history may use far more than is assumed, so a burst of such pods must not all go to
+    the best node. They get the wide steps of `node_scores`, for a load halfway between the present and the peak.
     """
 
     def __init__(
@@ -79,6 +82,7 @@ class RiskRanking:
         # The extra last row stands for all unknown nodes. The extra last column is each node's `exposure`.
         self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
         self._ceilings = np.full(count + 1, UNRANKED, np.int8)
+        self._unknown_pod_scores = self._ceilings.copy()
         self._fill(slice(count), standings.loads, workloads)
 
     @property
@@ -97,6 +101,9 @@ class RiskRanking:
 
     def scores(self, pod: Pod, rows: NDArray[np.intp]) -> NDArray[np.int8]:
         """Return the pod's score on each of the nodes, or `UNRANKED` for a node that is not fully measured."""
+        workload = workload_of(pod)
+        if not any(self._estimator.has_history(workload, one.name) for one in self._resources):
+            return self._unknown_pod_scores.take(rows)
         use, weights, ceilings = self._use(pod), self._weights, self._ceilings.take(rows)
         # Copying a row costs more than multiplying it.
         added = weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
@@ -139,7 +146,7 @@ class RiskRanking:
     def _fill(self, rows: slice, assumed: Floats, workloads: Sequence[Sequence[str]]) -> None:
         standings, newest = self._standings, self._standings.newest
         scores, known = with_load(newest.scores[:, rows], assumed), standings.full[rows]
-        weights = np.zeros((len(workloads), self._weights.shape[1]))
+        weights, raised = np.zeros((len(workloads), self._weights.shape[1])), scores.copy()
         for one in self._resources:
             capacity, pressure = one.capacity[rows], self._estimator.saturation.pressure[one.index, rows, -1]
             present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
@@ -147,8 +154,10 @@ class RiskRanking:
             nodes = NodeLoads(use=use, capacity=capacity, model=self._model)
             one.load[rows], weights[:, one.columns] = nodes.load, marginal_overload(nodes)
             weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
+            raised[one.index] += (nodes.load.max(axis=1) - nodes.load[:, 0]) / 2
             known = known & (capacity > 0)
         rest = score_buoyancy(headroom(scores[self._others]), newest.slack[rows], newest.include)
         ceilings = node_scores(np.fmin(rest, 1.0)) * (headroom(scores) > 0)
         self._weights[rows] = np.where(known[:, None], weights, 0.0)
         self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
+        self._unknown_pod_scores[rows] = np.minimum(self._ceilings[rows], node_scores(headroom(raised)))

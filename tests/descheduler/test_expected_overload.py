@@ -132,7 +132,7 @@ def test_move_must_be_worth_its_price():
 
 @pytest.mark.parametrize(("hours_ago", "moved"), [(23, False), (25, True)])
 def test_moves_of_the_last_day_raise_the_price(hours_ago, moved):
-    site = site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, {"web": ("n1", 1.2)}, rule={"price": 0.3})
+    site = site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, {"web": ("n1", 1.2)}, rule={"price": 0.5})
     for at in range(15):
         old = make_record(f"old-{at}", pod_uid=f"old-{at}", workload=None, controller=None, evidence={GAIN: 1.0})
         created = {"metadata": {"creationTimestamp": timestamp(NOW - 3600 * hours_ago)}}

@@ -67,10 +67,16 @@ def test_pod_avoids_the_emptier_node_whose_pods_peak_when_it_does():
     assert extender.board.lines == {}
 
 
-def test_without_history_the_emptier_node_wins_even_for_a_pod_without_requests():
-    extender = Extender({"n1": 0.7, "n2": 0.75}, past=None)
+def test_without_history_nodes_have_their_buoyancy_scores():
+    extender = Extender({"n1": 0.1, "n2": 0.2, "n3": 0.7, "n4": 1.1}, past=None)
 
-    assert extender.scores(["n1", "n2"], "new", requests=make_resources(cpu=0)) == [4, 1]
+    assert extender.scores(["n1", "n2", "n3", "n4"]) == [*extender.board.ratings.scores.values()] == [4, 4, 2, 0]
+
+
+def test_pods_of_a_new_workload_have_several_best_nodes_but_avoid_one_that_is_often_busy():
+    extender = Extender({"n1": 0.1, "n3": 0.15, "n4": 0.2})
+
+    assert extender.scores(["n1", "n3", "n4"], "new", requests=make_resources(cpu=0)) == [3, 4, 4]
 
 
 def test_bound_pod_counts_at_once():

@@ -7,7 +7,7 @@ from pydantic import Field
 from policies.model.fields import Flag, Number
 from policies.model.rules.base import RuleSettings
 
-DEFAULT_PRICE: Final = 0.012
+DEFAULT_PRICE: Final = 0.02
 
 
 class ExpectedOverloadRule(RuleSettings):
