@@ -12,6 +12,7 @@ import requests
 import yaml
 from click.testing import CliRunner
 
+from bayplan.cli import main
 from bayplan.doctor.command import CHECKS, doctor
 from controlplane import configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
@@ -21,7 +22,8 @@ from launching.cluster_objects import RECORDS
 from sources.policy_file import read_policy
 from tests.e2e.charts import CHART, OWNERS, by_identity, helm, render
 from tests.e2e.descheduling import Descheduling
-from tests.e2e.scenes import Scene
+from tests.e2e.scenes import Scene, node_of
+from tests.e2e.services import Services
 from tests.e2e.shipped import Layout
 from tests.manifests import DEPLOY, NAMESPACE, pod_spec
 
@@ -135,8 +137,10 @@ def test_descheduler_alone_has_only_the_rights_that_it_needs(policy_of):
     assert [name for kind, _, name in found if kind in {"ServiceAccount", "Deployment", "CronJob"}] == [
         "bayplan-descheduler"
     ] * 2
-    for resource in ("pods/eviction", "placementplans", "planslots", "metrics.k8s.io", "services"):
+    for resource in ("pods/eviction", "pods/binding", "metrics.k8s.io", "services"):
         assert granted(found, resource) == set()
+    created = [rule for rule in found["Role", NAMESPACE, "bayplan-descheduler"]["rules"] if "create" in rule["verbs"]]
+    assert [rule["resources"] for rule in created] == [["evictionrecords"], ["deschedulerreports"], ["leases"]]
     assert (policy_of(found).needs_extender, policy_of(surging).needs_extender) == (False, False)
     assert granted(surging, "services") == {None}
 
@@ -390,6 +394,26 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
     assert len(cluster.admin.items(RECORDS)) == 1
     (removal,) = re.findall(r"kubectl (delete crd .*)", notes)
     assert cluster.kubectl(*removal.split(), "--wait=false").count("deleted") == 4
+
+
+def test_descheduler_alone_carries_out_an_imported_policy_under_its_own_rights(cluster, tmp_path):
+    (tmp_path / "old.yaml").write_text("deschedulerPolicy: {}")
+    text = CliRunner().invoke(main, ["policy", "import", str(tmp_path / "old.yaml")]).stdout
+    values = {"layout": "descheduler", "policyText": text, "descheduler": {"kind": "Deployment"}}
+    values["policy"] = {"signals": {"step": "1s"}, "eviction": {"mode": "enforce", "minPodAge": "0s"}}
+    helm("install", "bayplan", CHART, "--create-namespace", values=values, kubeconfig=cluster.admin_kubeconfig)
+    check_with_doctor(cluster)
+    policy = Layout(cluster, "base").config_map("bayplan-policy", "policy.yaml")
+    account = cluster.kubeconfig("alone", cluster.service_account_token(NAMESPACE, "bayplan-descheduler"))
+
+    with contextlib.closing(Scene(cluster)) as scene:
+        scene.nodes(2)
+        tainted = node_of(scene.deployment("web", 2)[0])
+        scene.api.patch(f"/api/v1/nodes/{tainted}", {"spec": {"taints": [{"key": "retired", "effect": "NoSchedule"}]}})
+        with Services(cluster).descheduler(policy, kubeconfig=account) as loop:
+            wait_until(lambda: scene.events("Evicted"), "an eviction", seen=loop.program.tail)
+
+            assert "forbidden" not in loop.program.tail(1000).lower()
 
 
 def check_with_doctor(cluster):

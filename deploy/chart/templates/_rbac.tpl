@@ -46,11 +46,9 @@ rules that write are printed as Roles there. Reading stays cluster-wide: every p
   {{- $_ := set .object "rules" $kept -}}
 {{- end -}}
 
-{{/* Drops the rules for plans from a Role, in place. Plans need the extender. */}}
+{{/* Changes a Role in place: it may close a plan that another layout left open, but make none. Plans need the extender. */}}
 {{- define "bayplan.withoutPlans" -}}
-  {{- $kept := list -}}
   {{- range .rules -}}
-    {{- if without .resources "placementplans" "planslots" }}{{ $kept = append $kept . }}{{ end -}}
+    {{- if not (without .resources "placementplans" "planslots") }}{{ $_ := set . "verbs" (without .verbs "create" "delete") }}{{ end -}}
   {{- end -}}
-  {{- $_ := set . "rules" $kept -}}
 {{- end -}}

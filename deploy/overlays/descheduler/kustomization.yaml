@@ -25,9 +25,9 @@ patches:
   patch: |-
     - {op: test, path: /rules/7/apiGroups, value: [metrics.k8s.io]}
     - {op: remove, path: /rules/7}
-- target: {kind: Role, name: bayplan-descheduler}  # plans need the extender
+- target: {kind: Role, name: bayplan-descheduler}  # it may close a plan that another layout left open, but make none
   patch: |-
     - {op: test, path: /rules/2/resources, value: [placementplans]}
-    - {op: remove, path: /rules/2}
-    - {op: test, path: /rules/2/resources, value: [planslots]}
-    - {op: remove, path: /rules/2}
+    - {op: replace, path: /rules/2/verbs, value: [get, list, patch]}
+    - {op: test, path: /rules/3/resources, value: [planslots]}
+    - {op: replace, path: /rules/3/verbs, value: [get, update]}
