@@ -186,9 +186,10 @@ def _check_candidate(candidate: Candidate, forecast: ClusterForecast, stops: _St
     stopped = next((stops[key] for key in _scopes(candidate, context) if key in stops), None)
     if stopped is not None:
         return stopped
+    gap_matters = candidate.action is Action.MOVE or (candidate.action is Action.RESTART and candidate.pod.ready)
     answer = (
         _surge_or_evict(candidate, forecast)
-        if context.policy.eviction.surge.enabled and (candidate.action is Action.MOVE or candidate.pod.ready)
+        if context.policy.eviction.surge.enabled and gap_matters
         else _check_move(candidate, forecast)
     )
     if isinstance(answer, Refusal) and answer.scope is not Scope.POD:

@@ -20,6 +20,7 @@ def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: a part is malformed.
     """
+    ready = ready and status.get("phase") == "Running"  # the condition can outlive a pod that has failed
     if ready and not _has_restarted(status):
         return None
     containers = [

@@ -85,13 +85,13 @@
 - name: keys are written in camelCase only
   body: |
     steering: {avoid_source: 1m}
-  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: avoidSource, requireExtender"]
+  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: avoidSource, reserveDestination, requireExtender"]
 
 - name: an unknown key that resembles nothing
   body: |
     zzz: 1
   errors:
-  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, scope, scheduler, signals, slos, buoyancy, eviction, steering, plan, preset"
+  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, scope, scheduler, signals, slos, buoyancy, rules, eviction, steering, plan, preset"
 
 - name: another kind of value than a section, a list, a mapping
   body: |
@@ -171,7 +171,7 @@
   body: |
     signals: {source: prometheus-prometheus-prometheus-prometheus-prometheus-prometheus}
   errors:
-  - "p.yaml:3: signals.source: expected 'prometheus' or 'metrics-server', got 'prometheus-prometheus-prometheus-prometheus-prometheus-prom… (a string)"
+  - "p.yaml:3: signals.source: expected 'prometheus', 'metrics-server' or 'none', got 'prometheus-prometheus-prometheus-prometheus-prometheus-prom… (a string)"
 
 # --- scope ---
 

@@ -5,7 +5,7 @@ from itertools import pairwise
 from descheduler.decisions import DecisionKind
 from policies.scope import steered_nodes
 from policies.values.status import State
-from simulator.kube.objects import timestamp
+from simulator.kube.objects import merged, timestamp
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import eviction_times, refusals
 from tests.descheduler.site import EXTENDER, OWN, WIDE, Site
@@ -238,3 +238,14 @@ def test_a_misplaced_pod_is_evicted_for_a_new_node_only_once_while_none_comes():
 
     assert "its replacement will wait for a new one" in site.events("Evicted")[0][1]
     assert ([*refusals(process, after=700).values()], len(site.evictions())) == (["failed-replacement"], 1)
+
+
+def test_a_failed_pod_that_still_shows_as_ready_is_removed_without_a_surge():
+    site = single()
+    site.policy = alone(FAILED, surge={"enabled": True}).policy
+    (running,) = site.server.all("pods")
+    site.server.put(merged(running, {"metadata": {"name": "dead-0", "uid": "dead"}, "status": {"phase": "Failed"}}))
+
+    (line,) = site.process().run().decisions
+
+    assert (site.evictions(), line.surge) == (["dead-0"], False)

@@ -89,7 +89,7 @@ def test_every_old_attribute_stands_for_one_that_the_class_has():
 
 
 def test_an_old_keyword_is_accepted_and_the_caller_is_told(monkeypatch):
-    monkeypatch.setattr("policies.eviction.rails.order.RAILS", ())
+    monkeypatch.setattr("policies.eviction.rails.order.rails_for", lambda _: ())
 
     with pytest.warns(DeprecationWarning, match="first_refusal: the argument situation is now context") as warned:
         assert first_refusal(None, situation=None) is None

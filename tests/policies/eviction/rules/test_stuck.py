@@ -50,6 +50,7 @@ CASES = [
     ("failedPods: {}", pod("Succeeded"), False),
     ("failedPods: {olderThan: 2h}", pod("Failed"), False),
     ("failedPods: {reasons: [Evicted]}", pod("Failed", reason="Evicted"), True),
+    ("failedPods: {reasons: [Evicted]}", pod("Failed", reason="Evicted", ready=True), True),
     ("failedPods: {reasons: [Evicted]}", pod("Failed", KILLED), False),
     ("failedPods: {reasons: [OOMKilled], exitCodes: [137]}", pod("Failed", KILLED), True),
     ("failedPods: {reasons: [OOMKilled], exitCodes: [1]}", pod("Failed", KILLED), False),
