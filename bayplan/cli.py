@@ -111,7 +111,7 @@ COMMANDS: Final = {
     "replay": LazyCommand(
         "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
     ),
-    "policy": LazyCommand("bayplan.policy", "policy", "Validate a policy, or print a preset or the schema."),
+    "policy": LazyCommand("bayplan.policy", "policy", "Validate or import a policy, or print a preset or the schema."),
     "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
     "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and use them to benchmark the planner."),
 }

@@ -30,7 +30,7 @@ _LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
 
 @click.group()
 def policy() -> None:
-    """Validate a policy, or print a preset or the schema."""
+    """Validate or import a policy, or print a preset or the schema."""
 
 
 @policy.command()
