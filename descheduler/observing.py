@@ -210,9 +210,14 @@ def on_one_clock(cluster: Cluster, ledger: Ledger | LedgerUnreadable) -> tuple[C
 
 
 def _expected_use(seen: SignalAnalysis, history: SignalHistory, turns: Sequence[PodTransition]) -> ExpectedUse:
-    """Return the expected use of workloads. Only newly bound pods need ratios, so other namespaces get none."""
+    """Return the expected use of workloads.
+
+    Ratios are needed for newly bound pods, so other namespaces get none. But an optional move may take any pod, whose
+    own use is not read.
+    """
+    any_pod = any(rule.enabled and rule.needs_destination for rule in seen.policy.rules.values())
     namespaces = {turn.pod.namespace for turn in turns}
-    neighbours = [pod for pod in seen.bound_pods if pod.namespace in namespaces] if turns else []
+    neighbours = [pod for pod in seen.bound_pods if any_pod or pod.namespace in namespaces] if turns or any_pod else []
     return estimate_use_of(seen.bound_pods.by_node, history, signals=seen.policy.signals, ratios_for=neighbours)
 
 

@@ -1,4 +1,4 @@
-"""A move for a preference, made by the descheduler alone in a simulated cluster."""
+"""A move for a preference, made in a simulated cluster."""
 
 from contextlib import closing
 
@@ -7,6 +7,7 @@ import pytest
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.kube.objects import merged
 from simulator.services import SimulatedDescheduler, policy_file
+from tests.simulator.shop import Shop
 
 POLICY = """
 apiVersion: bayplan.dev/v1alpha1
@@ -60,3 +61,15 @@ def test_surge_that_lands_badly_is_given_back_and_not_repeated(cluster):
     assert "the replacement landed on n2, where it gains nothing" in str(record["status"])
     assert places(cluster) == ["n1"]
     assert not server.calls.of("create", "pods/eviction")
+
+
+def test_pod_that_uses_far_more_than_it_requests_is_not_sent_where_it_would_congest():
+    with Shop(nodes=2) as shop:
+        shop.deploy("web", "n1", "n1", "n1", uses=2.0)
+        shop.deploy("other", "n2", uses=6.0)
+        shop.install(rules={"duplicates": {}})
+
+        shop.run(45)
+
+        assert not shop.evicted()
+        assert "1 that the pod's load would congest" in shop.refusals["no-useful-move"]
