@@ -38,7 +38,7 @@ PEERS: Final[Mapping[str, Callable[[], Strategy]]] = {
 }
 # Multiples of the price of a move, which trace the curve of moves against relief.
 CURVE: Final = {
-    RECOMMENDED if factor == 1 else f"{RECOMMENDED}, price x {factor}": factor for factor in (0.125, 1, 4, 16)
+    RECOMMENDED if factor == 1 else f"{RECOMMENDED}, price x {factor}": factor for factor in (0.25, 1, 4, 8)
 }
 
 
