@@ -186,7 +186,8 @@ class LiveInputs:
             self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
         wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
         if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
-            self._objects.read(map(ObjectQuery, (listing.NODES, listing.PODS, *CONTROLLERS.values())))
+            self._objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS)])
+            self._objects.read(map(ObjectQuery, CONTROLLERS.values()))
         if any(type(rule) in violations.CHECKS and rule.enabled for rule in policy.rules.values()):
             self._objects.read_constraints(pods)
             self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"

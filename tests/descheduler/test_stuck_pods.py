@@ -154,7 +154,8 @@ def test_the_record_of_a_clean_up_is_deleted_once_no_limit_needs_it():
 
     process.run()
     kept = [*site.records()]
-    process.run(after=3700)
+    site.clock.advance(3700)
+    process.run()
 
     assert (kept, site.records()) == (["dead-0"], {})
 
