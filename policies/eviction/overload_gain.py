@@ -72,9 +72,13 @@ class OverloadGain:
         """Return the expected overload that moving this pod must remove."""
         return move_cost(candidate.pod, forecast.context.policy) * self._unit_price(candidate, forecast)
 
-    def at_most(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
-        """Return the gain less the price if the pod added nothing to its destination. No node can do better."""
-        return self._relief(candidate, forecast) - self.price(candidate, forecast)
+    def at_most(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
+        """Return the gain less the price for pods of one node, if they added nothing to their destinations."""
+        source = forecast.occupancy.rows.row[candidates[0].node]
+        relief = overload.relief(
+            self.nodes(forecast), source, np.stack([self.use(one, forecast) for one in candidates])
+        )
+        return np.asarray(relief - [self.price(one, forecast) for one in candidates])
 
     def by_node(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         """Return the gain less the price for each destination.
@@ -91,14 +95,16 @@ class OverloadGain:
 
     def check_worth(self, candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
         """Refuse a pod whose leaving would not pay wherever it went."""
-        if candidate.node not in forecast.occupancy.rows.row or not self.at_most(candidate, forecast) <= 0:
+        if candidate.node not in forecast.occupancy.rows.row or not self.at_most([candidate], forecast)[0] <= 0:
             return None  # the search for destinations reports a node that is not measured
         before, after = self._time_over(candidate, forecast, candidate.node, sign=-1)
+        price = self.price(candidate, forecast)
+        relief = max(0.0, self.at_most([candidate], forecast)[0] + price)
         return Refusal(
             NOT_WORTH_MOVING,
             f"{candidate.node} is expected to be above {format_share(self.model.limit)} for {before} of the time, and "
-            f"for {after} without the pod; that gains {self._relief(candidate, forecast):.3f}, "
-            f"but a move must gain {self.price(candidate, forecast):.3f}",
+            f"for {after} without the pod; that gains {relief:.3f}, "
+            f"but a move must gain {price:.3f}",
         )
 
     def explain(self, victim: Victim, forecast: "ClusterForecast") -> Victim:
@@ -116,10 +122,6 @@ class OverloadGain:
         )
         evidence = {**candidate.evidence, GAIN: gain, PRICE: price}
         return replace(victim, candidate=replace(candidate, reason=reason, evidence=evidence))
-
-    def _relief(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
-        source = forecast.occupancy.rows.row[candidate.node]
-        return float(overload.relief(self.nodes(forecast), source, self.use(candidate, forecast)))
 
     def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
         context = forecast.context
@@ -191,7 +193,7 @@ def best_first(
     rows, gain = forecast.occupancy.rows.row, candidates[0].gain if candidates else None
     if not isinstance(gain, OverloadGain) or candidates[0].node not in rows:
         return [*candidates]
-    bounds = {one.pod.uid: gain.at_most(one, forecast) for one in candidates}
+    bounds = dict(zip((one.pod.uid for one in candidates), gain.at_most(candidates, forecast).tolist(), strict=True))
     waiting = sorted(candidates, key=lambda one: -bounds[one.pod.uid])
     refused, passed, net = list[Candidate](), list[Candidate](), dict[str, float]()
     for candidate in waiting:
@@ -201,7 +203,9 @@ def best_first(
         if isinstance(answer, Victim) and answer.destination is not None:
             net[candidate.pod.uid] = float(gain.by_node(candidate, forecast)[rows[answer.destination]])
             passed.append(candidate)
-        else:
-            refused.append(candidate)
+            continue
+        refused.append(candidate)
+        if isinstance(answer, Refusal) and answer.rail == NOT_WORTH_MOVING:
+            return refused  # no pod has passed, and the rest are worth even less
     passed.sort(key=lambda one: -net[one.pod.uid])
     return [*refused, *passed, *waiting[len(refused) + len(passed) :]]

@@ -123,10 +123,12 @@ def test_overloaded_cluster_asks_for_capacity():
     )
 
 
-def test_move_must_be_worth_its_price():
-    (line,) = decide(site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, {"web": ("n1", 1.2)}, rule={"price": 2}))
+def test_move_must_be_worth_its_price_and_only_the_best_pod_is_reported():
+    pods = {"api": ("n1", 0.3), "web": ("n1", 1.2)}
 
-    assert line.rail == "not-worth-moving"
+    (line,) = decide(site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, pods, rule={"price": 2}))
+
+    assert (line.pod.name, line.rail) == ("web-0", "not-worth-moving")
     assert line.message.startswith("n1 is expected to be above 90% for 100% of the time, and for 0% without the pod")
 
 
