@@ -19,7 +19,7 @@ from policies.eviction.destinations import (
     forecast_cluster,
     search_destinations,
 )
-from policies.eviction.gains import UNSAFE_LANDING, check_landing, check_needed, with_advice
+from policies.eviction.gains import UNSAFE_LANDING, ForecastGain, check_landing, check_needed, with_advice
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
@@ -229,6 +229,8 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     if candidate.action is Action.CLEAN_UP or (in_place and _check_own_node(candidate, forecast) is None):
         return Victim(candidate=candidate, destination=None)
     if isinstance(candidate.gain, OverloadGain) and (refusal := candidate.gain.check_worth(candidate, forecast)):
+        return refusal
+    if isinstance(candidate.gain, ForecastGain) and (refusal := candidate.gain.check_timing(candidate, forecast)):
         return refusal
     found = search_destinations(candidate, forecast)
     refusal = found.refusal()

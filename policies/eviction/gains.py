@@ -28,12 +28,15 @@ class ForecastGain:
     `is_needed` returns False if the moves already chosen or in flight solve the problem. `check_landing` may refuse a
     move, with or without a destination, because of the other nodes that kube-scheduler could choose. `advise`
     returns what to add to the message if there is no destination.
+
+    `check_timing` may refuse a move because of the moves already chosen, which saves the search for a destination.
     """
 
     otherwise: str = "no better"
     by_node: "Callable[[Candidate, ClusterForecast, Mask], Floats | Mask]" = lambda _candidate, _forecast, fits: fits
     rejects: "Callable[[Candidate, ClusterForecast], Iterable[RejectedNodes]]" = lambda _candidate, _forecast: ()
     is_needed: "Callable[[Candidate, ClusterForecast], bool]" = lambda _candidate, _forecast: True
+    check_timing: "Callable[[Candidate, ClusterForecast], Refusal | None]" = lambda _candidate, _forecast: None
     check_landing: "Callable[[Victim, ClusterForecast], Refusal | None]" = lambda _victim, _forecast: None
     advise: "Callable[[Candidate, ClusterForecast], str]" = lambda _candidate, _forecast: ""
 

@@ -70,7 +70,7 @@ def gain_in(aim: Aim) -> ForecastGain:
         yield RejectedNodes("no better in kube-scheduler's scores", ~_scored_above_source(candidate, forecast))
         yield from _harmful(candidate, forecast)
 
-    return ForecastGain(by_node=_rank, rejects=useless, check_landing=_check_landing)
+    return ForecastGain(by_node=_rank, rejects=useless, check_timing=_check_timing, check_landing=_check_landing)
 
 
 def gain_in_evenness(useless: NodeTest, is_needed: Callable[[Candidate, ClusterForecast], bool]) -> ForecastGain:
@@ -84,7 +84,13 @@ def gain_in_evenness(useless: NodeTest, is_needed: Callable[[Candidate, ClusterF
             yield _worse_for(aim, candidate, forecast)
         yield from _harmful(candidate, forecast)
 
-    return ForecastGain(by_node=_rank, rejects=useless_or_worse, is_needed=is_needed, check_landing=_check_landing)
+    return ForecastGain(
+        by_node=_rank,
+        rejects=useless_or_worse,
+        is_needed=is_needed,
+        check_timing=_check_timing,
+        check_landing=_check_landing,
+    )
 
 
 def _cost_change(aim: Aim, candidate: Candidate, forecast: ClusterForecast) -> Counts:
@@ -131,11 +137,13 @@ def _full_capacities(resource: str, forecast: ClusterForecast) -> Floats:
 
 def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse a move unless the extender will steer it, or kube-scheduler would choose a useful node by itself."""
-    candidate, context, rows = victim.candidate, forecast.context, forecast.occupancy.rows
+    candidate, rows = victim.candidate, forecast.occupancy.rows
     if victim.destination is None:  # `eviction.destination: off` does not apply
         return search_destinations(candidate, forecast).refusal()
-    if context.policy.steering.reserve_destination and context.is_steered(candidate.pod):
+    if _is_reserved(candidate, forecast):
         return None
+    if (refusal := _check_timing(candidate, forecast)) is not None:
+        return refusal
     useful = rows.named(one.node for one in search_destinations(candidate, forecast).ranked)
     scores = _landing_scores(candidate, forecast)
     others = np.where(useful, -1, scores)
@@ -143,12 +151,29 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     chance = 1 - math.pow(1 - scored_share(len(scores), int(np.count_nonzero(scores >= 0))), winners)
     if not winners:
         why = f"kube-scheduler would not prefer {victim.destination} to {rows.nodes[int(others.argmax())].name}"
-    elif not candidate.surge and any(map(_may_land_anywhere, context.victims)):
-        why = "kube-scheduler's choice depends on where the replacements of this cycle's other evictions land"
     elif not candidate.surge and chance < _CERTAIN_ENOUGH:
         why = f"kube-scheduler scores only a sample of the nodes, and may miss {victim.destination}"
     else:
         return None
+    return _unsteered(why)
+
+
+def _check_timing(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+    """Refuse an eviction that is not steered in a cycle with replacements whose node cannot be predicted."""
+    if (
+        candidate.surge
+        or _is_reserved(candidate, forecast)
+        or not any(map(_may_land_anywhere, forecast.context.victims))
+    ):
+        return None
+    return _unsteered("kube-scheduler's choice depends on where the replacements of this cycle's other evictions land")
+
+
+def _is_reserved(candidate: Candidate, forecast: ClusterForecast) -> bool:
+    return forecast.context.policy.steering.reserve_destination and forecast.context.is_steered(candidate.pod)
+
+
+def _unsteered(why: str) -> Refusal:
     return Refusal(
         UNSAFE_LANDING, f"{why}; only the extender can steer the replacement, with steering.reserveDestination"
     )
