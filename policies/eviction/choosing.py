@@ -224,13 +224,18 @@ def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Ref
     return answer if isinstance(answer, Refusal) else check_landing(answer, forecast) or answer
 
 
+def _check_before_search(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+    gain = candidate.gain
+    if isinstance(gain, OverloadGain):
+        return gain.check_worth(candidate, forecast)
+    return gain.check_timing(candidate, forecast) if isinstance(gain, ForecastGain) else None
+
+
 def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
     in_place = candidate.action is Action.RESTART and not candidate.surge
     if candidate.action is Action.CLEAN_UP or (in_place and _check_own_node(candidate, forecast) is None):
         return Victim(candidate=candidate, destination=None)
-    if isinstance(candidate.gain, OverloadGain) and (refusal := candidate.gain.check_worth(candidate, forecast)):
-        return refusal
-    if isinstance(candidate.gain, ForecastGain) and (refusal := candidate.gain.check_timing(candidate, forecast)):
+    if (refusal := _check_before_search(candidate, forecast)) is not None:
         return refusal
     found = search_destinations(candidate, forecast)
     refusal = found.refusal()

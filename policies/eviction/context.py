@@ -1,7 +1,8 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
-from collections.abc import Callable, Container, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from itertools import filterfalse
 
 from policies.enrolment import next_scheduler
@@ -14,7 +15,37 @@ from policies.values.evictions import Action, Candidate, EvictionRecord, RecordS
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 
+
+class VictimIndex:
+    """Lookups into the victims of a cycle, so that a rail does not take longer with each victim."""
+
+    def __init__(self, victims: tuple[Victim, ...], cluster: Cluster) -> None:
+        self.victims, self.cluster = victims, cluster
+
+    @cached_property
+    def uids(self) -> frozenset[str]:
+        """The UIDs of the victims' pods."""
+        return frozenset(victim.candidate.pod.uid for victim in self.victims)
+
+    def of_workload(self, ref: WorkloadRef | None) -> list[Victim]:
+        """Return the victims of a workload, in order."""
+        namesakes = self._by_name.get(None if ref is None else ref.name, ())
+        return [victim for victim in namesakes if self._ref(victim) == ref]
+
+    @cached_property
+    def _by_name(self) -> Mapping[str | None, list[Victim]]:
+        found: dict[str | None, list[Victim]] = {}
+        for victim in self.victims:
+            ref = self._ref(victim)
+            found.setdefault(None if ref is None else ref.name, []).append(victim)
+        return found
+
+    def _ref(self, victim: Victim) -> WorkloadRef | None:
+        return victim.candidate.workload or self.cluster.workload_of.get(victim.candidate.pod.uid)
+
+
 _EMPTY_INDEX = ClusterIndex(Cluster(now=0.0), ())
+_NO_VICTIMS = VictimIndex((), _EMPTY_INDEX.cluster)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -54,9 +85,12 @@ class EvictionContext:
     expected: ExpectedUse = field(default_factory=ExpectedUse, repr=False, compare=False)
     surge_obstacle: Callable[[Pod], str | None] = field(default=lambda _: None, repr=False, compare=False)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
+    chosen: VictimIndex = field(default=_NO_VICTIMS, repr=False, compare=False)
 
     def __post_init__(self) -> None:
-        """Rebuild the index, unless it was built from the same cluster and records."""
+        """Rebuild the indexes, unless they were built from the same cluster, records and victims."""
+        if self.chosen.victims is not self.victims or self.chosen.cluster is not self.cluster:
+            object.__setattr__(self, "chosen", VictimIndex(self.victims, self.cluster))
         if not self.view.shows(self.cluster, self.records):
             left_out = left_out_nodes(self.cluster.nodes, self.policy, measured=self.measured)
             object.__setattr__(self, "view", ClusterIndex(self.cluster, self.records, left_out=left_out))
@@ -86,9 +120,8 @@ class EvictionContext:
 
     def siblings(self, candidate: Candidate) -> tuple[Pod, ...]:
         """Return the other live pods of the candidate's workload, victims excluded."""
-        leaving = self._leaving(candidate)
         pods = self.view.pods_in(self.ref(candidate)) if self.ref(candidate) else ()
-        return tuple(pod for pod in pods if pod.uid not in leaving)
+        return tuple(self._others(pods, candidate))
 
     def ready_siblings(self, candidate: Candidate) -> int:
         """Count the workload's other pods that are Ready and not terminating.
@@ -96,16 +129,15 @@ class EvictionContext:
         The time this takes does not grow with the size of the workload.
         """
         ready = self.view.ready_in(self.ref(candidate)) if self.ref(candidate) else frozenset()
-        return len(ready) - sum(1 for uid in self._leaving(candidate) if uid in ready)
+        return len(ready) - len(ready & self.chosen.uids | ready & {candidate.pod.uid})
 
     def unready_siblings(self, candidate: Candidate) -> Iterator[Pod]:
         """Yield the workload's other pods that are neither Ready nor terminating."""
-        leaving = self._leaving(candidate)
         pods = self.view.unready_of.get(self.ref(candidate), ()) if self.ref(candidate) else ()
-        return (pod for pod in pods if pod.uid not in leaving)
+        return self._others(pods, candidate)
 
-    def _leaving(self, candidate: Candidate) -> set[str]:
-        return {victim.candidate.pod.uid for victim in self.victims} | {candidate.pod.uid}
+    def _others(self, pods: Iterable[Pod], candidate: Candidate) -> Iterator[Pod]:
+        return (pod for pod in pods if pod.uid != candidate.pod.uid and pod.uid not in self.chosen.uids)
 
     def counts(self, record: EvictionRecord) -> bool:
         """Return whether a record counts against the eviction limits.

@@ -377,6 +377,7 @@ class Occupancy:
         self._planned: dict[str, list[Pod]] = {}
         self._leaving: set[str] = set()
         self._free: dict[str, Amounts] = {}
+        self._sums: dict[Hashable, tuple[Callable[[Pod], int], Amounts]] = {}
         self._masks: dict[Hashable, Mask] = {}
 
     @property
@@ -390,6 +391,8 @@ class Occupancy:
         self._planned.setdefault(node, []).append(coming)
         for resource, left in self._free.items():
             left[self.rows.row[node]] -= coming.requests[resource]
+        for amount_of, sums in self._sums.values():
+            sums[self.rows.row[node]] += amount_of(coming)
         if "crowd" in self.__dict__:
             self.crowd.add(coming)
         if "attached" in self.__dict__:
@@ -470,10 +473,16 @@ class Occupancy:
 
     def planned(self, resource: str) -> Amounts:
         """Return how much of a resource planned moves take on each node."""
-        taken = np.zeros(len(self.rows.nodes), np.int64)
-        for node in self._planned.keys() & self.rows.row.keys():
-            taken[self.rows.row[node]] = sum(pod.requests[resource] for pod in self._planned[node])
-        return taken
+        return self.planned_sum(resource, lambda pod: pod.requests[resource])
+
+    def planned_sum(self, key: Hashable, amount_of: Callable[[Pod], int]) -> Amounts:
+        """Return the sum of an amount over the planned pods of each node. It is kept up to date under `key`."""
+        if key not in self._sums:
+            sums = np.zeros(len(self.rows.nodes), np.int64)
+            for node in self._planned.keys() & self.rows.row.keys():
+                sums[self.rows.row[node]] = sum(map(amount_of, self._planned[node]))
+            self._sums[key] = amount_of, sums
+        return self._sums[key][1].copy()
 
     @cached_property
     def _used(self) -> Mapping[str, list[int]]:

@@ -126,9 +126,8 @@ def _assumed_on_nodes(placing: PodToPlace, occupancy: Occupancy, resource: str) 
         pods_on = occupancy.view.pods_on
         return np.array([sum(map(assumed, pods_on.get(node, ()))) for node in occupancy.rows.row], np.int64)
 
-    amounts = occupancy.view.memo(("assumed requests", resource), bound).copy()
-    for pod in occupancy.planned_pods():
-        amounts[occupancy.row_of(pod)] += assumed(pod)
+    key = "assumed requests", resource
+    amounts = occupancy.view.memo(key, bound) + occupancy.planned_sum(key, assumed)
     if (old := _gone(placing, occupancy)) is not None:
         amounts[occupancy.row_of(old)] -= assumed(old)
     return amounts

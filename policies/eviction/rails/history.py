@@ -20,7 +20,7 @@ def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | 
     Only a refused attempt may be repeated. Observe mode likewise reports each pod only once.
     """
     uid = candidate.pod.uid
-    if any(victim.candidate.pod.uid == uid for victim in context.victims):
+    if uid in context.chosen.uids:
         return Refusal(RECORDED, f"{candidate.pod} was already chosen in this cycle")
     for record in context.view.pod_records(uid):
         if context.counts(record) or context.counts_as_clean_up(record) or (context.observing and record.hypothetical):
@@ -70,8 +70,8 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
 
 def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str]:
     """Yield a description of each in-flight eviction of a workload."""
-    for victim in context.victims:
-        if context.ref(victim.candidate) == ref and not victim.candidate.pod.ended and not context.is_recorded(victim):
+    for victim in context.chosen.of_workload(ref):
+        if not victim.candidate.pod.ended and not context.is_recorded(victim):
             yield f"{victim.candidate.pod} of {ref} was chosen in this cycle"
     for record in context.view.workload_records(ref):
         if record.surging:
@@ -147,7 +147,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     replacement came back, found no node or did no better. A helpful move resets it; a restart does not.
     """
     records = context.view.workload_records(context.ref(candidate))
-    together = {victim.candidate.pod.uid for victim in context.victims}  # one plan's victims don't block each other
+    together = context.chosen.uids  # one plan's victims don't block each other
     pair = [
         record
         for record in records

@@ -7,6 +7,7 @@ mends spread lowers one excess and raises none, so such moves come to an end.
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from typing import TypeAlias
 
 import numpy as np
 
@@ -24,6 +25,9 @@ from policies.feasibility.violations.base import (
 )
 from policies.values.formatting import format_count
 from policies.values.pods import Pod, PodTerm, SpreadConstraint
+from policies.values.resources import Label, LabelSelector
+
+_ConstraintIndex: TypeAlias = dict[tuple[str, Label | None], list[tuple[Pod, SpreadConstraint, LabelSelector]]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,14 +198,14 @@ def nodes_that_break_spread(pod: Pod, replacement: Pod, occupancy: Occupancy) ->
 
     kube-scheduler's filter does not prevent this: it ignores other pods' constraints and the domain that the pod left.
     """
-    for group in _groups_by_namespace(occupancy).get(pod.namespace, ()):
-        for constraint in group[0].constraints.spread:
-            selector = constraint.counting
-            if selector is not None and (selector.matches(pod.labels) or selector.matches(replacement.labels)):
-                skew = _Skew(group[0], constraint, occupancy)
-                rows = skew.raising_nodes(pod, counts_replacement=selector.matches(replacement.labels))
-                own = group[0].constraints == pod.constraints
-                yield RejectedNodes("topology spread" if own else f"topology spread of {group[0]}", rows)
+    index = occupancy.view.memo(_index_constraints, lambda: _index_constraints(occupancy))
+    labels = dict.fromkeys((None, *pod.labels.items(), *replacement.labels.items()))
+    for owner, constraint, selector in (one for label in labels for one in index.get((pod.namespace, label), ())):
+        counts_replacement = selector.matches(replacement.labels)
+        if counts_replacement or selector.matches(pod.labels):
+            rows = _Skew(owner, constraint, occupancy).raising_nodes(pod, counts_replacement=counts_replacement)
+            own = owner.constraints == pod.constraints
+            yield RejectedNodes("topology spread" if own else f"topology spread of {owner}", rows)
 
 
 def spread_counts(pod: Pod, occupancy: Occupancy) -> Counts:
@@ -213,12 +217,12 @@ def spread_counts(pod: Pod, occupancy: Occupancy) -> Counts:
     return total
 
 
-def _groups_by_namespace(occupancy: Occupancy) -> Mapping[str, Sequence[Sequence[Pod]]]:
-    def group() -> dict[str, list[Sequence[Pod]]]:
-        found: dict[str, list[Sequence[Pod]]] = {}
-        for pods in constrained_pods(occupancy):
-            if pods[0].constraints.spread:
-                found.setdefault(pods[0].namespace, []).append(pods)
-        return found
-
-    return occupancy.view.memo(_groups_by_namespace, group)
+def _index_constraints(occupancy: Occupancy) -> _ConstraintIndex:
+    """Return each distinct constraint with a pod that has it, by namespace and a label that its selector needs."""
+    index: _ConstraintIndex = {}
+    for owner, *_ in constrained_pods(occupancy):
+        for constraint in owner.constraints.spread:
+            if (selector := constraint.counting) is not None:
+                for label in selector.needed() or (None,):
+                    index.setdefault((owner.namespace, label), []).append((owner, constraint, selector))
+    return index
