@@ -89,6 +89,7 @@ def _plain_endings() -> Iterator[None]:
 
 
 COMMANDS: Final = {
+    "assess": LazyCommand("bayplan.assess.command", "assess", "Show what Bayplan would do for a cluster (read-only)."),
     "demo": LazyCommand("bayplan.demo", "demo", "Run a demo on a simulated cluster."),
     "extender": LazyCommand(
         "bayplan.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."

@@ -115,13 +115,17 @@ class _Kubeconfig(click.Path):
         """Validate the path and return it unchanged."""
         if self._only_with is not None and ctx is not None and not ctx.params.get(self._only_with):
             return Path(value)
-        if self._unless is not None and ctx is not None and isinstance(ctx.params.get(self._unless), Path):
+        if self._unless is not None and ctx is not None and isinstance(_first(ctx.params.get(self._unless)), Path):
             return Path(value)
         from sources.kube.credentials import kubeconfig_files  # noqa: PLC0415  # imports the Kubernetes client, which is slow
 
         for file in kubeconfig_files(Path(value)):
             super().convert(file, param, ctx)
         return Path(value)
+
+
+def _first(value: object) -> object:
+    return value[0] if isinstance(value, tuple) and value else value
 
 
 def _kubeconfig_or_default(_ctx: click.Context, _param: click.Parameter, given: Path | None) -> Path | None:
@@ -174,6 +178,9 @@ live_kubeconfig_option = _kubeconfig_option(
 # The same for a command that needs a cluster unless it has an eager `--snapshot`.
 offline_kubeconfig_option = _kubeconfig_option(
     "~/.kube/config, or the ServiceAccount in a pod", unless="snapshot", callback=_kubeconfig_or_default
+)
+kubeconfig_unless_files_option = _kubeconfig_option(
+    "~/.kube/config, or the ServiceAccount in a pod", unless="files", callback=_kubeconfig_or_default
 )
 namespace_option = click.option(
     "--namespace",

@@ -10,17 +10,12 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
+from policies.eviction.lasting import lasting_refusals
 from policies.eviction.rails import order
-from policies.eviction.rails.cluster import PAUSED, READABLE, UNUSABLE_NODES
-from policies.eviction.rails.history import IN_FLIGHT, STARTING
+from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
-from policies.eviction.rails.surge import DETACHED
-from policies.eviction.rails.window import WINDOW
-from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, ROLLOUT, SOURCE_NODE
-from policies.eviction.rules.registry import typical_candidate
-from policies.eviction.surge import why_no_surge
-from policies.node_scope import EXCLUDED
+from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, SOURCE_NODE
 from policies.scope import PodScope, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal
@@ -29,12 +24,9 @@ from sources.kube.workloads import ScaleReader
 from sources.signals.reader import first_and_count
 
 _TRIED_WITHIN: Final = 60.0
-_USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter minPodAge
 _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
-_TRANSIENT: Final = frozenset({PAUSED, UNUSABLE_NODES, IN_FLIGHT, STARTING, DETACHED, WINDOW})
-_LASTING_RAILS: Final = tuple(rail for rail in order.RAILS if rail.name not in _TRANSIENT)
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
 _FIXES: Final = {
     LIMITS: "set each `max` in `{section}.limits` to 1 or more",
@@ -163,21 +155,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _lasting_refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
-    return next(_lasting_refusals(pod, context), None)
-
-
-def _lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
-    candidate = typical_candidate(pod, context)
-    candidate = replace(candidate, surge=why_no_surge(candidate, context) is None)
-    lasting = {
-        SOURCE_NODE: context.view.left_out.get(candidate.node) == EXCLUDED,  # a drain ends, and series may appear
-        ROLLOUT: context.workload(candidate) is None,  # a rollout ends, but an owner of an unknown kind stays unknown
-        MIN_AGE: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,
-    }
-    rails = (rail for rail in _LASTING_RAILS if lasting.get(rail.name, True))
-    yield from filter(None, (rail.check(candidate, context) for rail in rails))
-    if context.section != "eviction":
-        yield from filter(None, [order.check_max_grace(candidate, context)])
+    return next(lasting_refusals(pod, context), None)
 
 
 def _fix(installation: InstallationReader, pods: Sequence[Pod], context: EvictionContext) -> str:
@@ -192,7 +170,7 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     if not tried:
         names = " or ".join(installation.policy.scope.scheduler_names)
         return f"run a workload with `schedulerName: {names}` in a namespace that `scope.namespaces` covers"
-    refusals = [(pod, list(dict.fromkeys(one.rail for one in _lasting_refusals(pod, context)))) for pod in tried]
+    refusals = [(pod, list(dict.fromkeys(one.rail for one in lasting_refusals(pod, context)))) for pod in tried]
     pod, rails = min(refusals, key=lambda one: (len(set(one[1]) - {SCOPE, *_FIXES}), SCOPE in one[1], len(one[1])))
     steps = list(scope_steps(installation, pod, pods)) if SCOPE in rails else []
     fixes = dict(_FIXES)

@@ -72,7 +72,8 @@ def _pod_pattern(pods: Collection[str]) -> str:
     return _any_of(names) if len(names) <= _MOST_NAMES else f"({_any_of(name.rsplit('-', 1)[0] for name in names)}).*"
 
 
-def _node_pattern(nodes: Iterable[Node]) -> str:
+def node_pattern(nodes: Iterable[Node]) -> str:
+    """Return a regular expression for the names and addresses of some nodes, with or without a port."""
     return rf"\[?({_any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:[-a-z0-9]+)?"
 
 
@@ -196,7 +197,7 @@ class _Selection:
 
     def _pattern(self, names: Collection[str]) -> str:
         if self._kind == "node":
-            return _node_pattern(self._nodes[one] for one in names if one in self._nodes)
+            return node_pattern(self._nodes[one] for one in names if one in self._nodes)
         return _pod_pattern(names)
 
 

@@ -7,3 +7,18 @@
   old: candidate, _situation
   new: candidate, situation
   why: The rail looks at claims now. All rails are called by position.
+
+- item: commands > bayplan plan solve > SNAPSHOT > type
+  old: file
+  new: path
+  why: A folder of kubectl's output is accepted too.
+
+- item: commands > bayplan explain > --snapshot > type
+  old: file
+  new: path
+  why: A folder of kubectl's output is accepted too.
+
+- item: commands > bayplan replay > FILE > type
+  old: file
+  new: path
+  why: A folder of kubectl's output is accepted too.

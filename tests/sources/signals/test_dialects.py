@@ -11,7 +11,7 @@ from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import AnswerPartial, QueryRefused, Series, Span
 from sources.signals import queries
 from sources.signals.grids import NodeNameResolver
-from sources.signals.narrowing import NarrowedQueryRunner, _node_pattern, narrow
+from sources.signals.narrowing import NarrowedQueryRunner, narrow, node_pattern
 from sources.signals.reader import Inventory
 from tests.sources.http_fake import Reply
 from tests.sources.prometheus.answers import AT, INSTANT, RANGE, one, success
@@ -31,7 +31,7 @@ def test_a_port_may_be_a_name(instance):
     node = Node(name="n1", addresses=("10.0.0.1", "fd00::1"))
 
     assert NodeNameResolver({"n1": node}, ["instance"]).known({"instance": instance}) == "n1"
-    assert re.fullmatch(_node_pattern([node]), instance)
+    assert re.fullmatch(node_pattern([node]), instance)
 
 
 def test_a_null_result_has_no_series(server, source):

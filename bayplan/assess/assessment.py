@@ -1,0 +1,121 @@
+"""Puts an assessment together, and writes it as JSON."""
+
+from dataclasses import asdict, dataclass, replace
+from typing import Any, Final
+
+import numpy as np
+from pydantic.alias_generators import to_camel
+
+from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
+from bayplan.assess.inputs import AssessInputs, Basis
+from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
+from bayplan.assess.pods import Mobility, PodTrouble, find_misplaced, find_mobility, find_stuck, find_waiting
+from bayplan.terminal import progress
+from policies.feasibility.occupancy import Occupancy
+from policies.model.loading import load_preset
+from policies.values.formatting import format_count
+from policies.values.index import ClusterIndex
+from policies.values.pods import live_pods
+from policies.values.resources import CPU
+from sources.kube.decode_fields import rfc3339
+from sources.prometheus.responses import QueryError
+from sources.signals.past_use import NodeUse
+
+PRESET: Final = "recommended"
+_EXPLAINED: Final = 20  # overloads whose causes are looked up
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Assessment:
+    """What was found. `seconds` is how far back there are samples, and `gain` is None if nothing was estimated."""
+
+    at: float
+    pods: int
+    basis: Basis
+    prometheus_url: str | None
+    use: NodeUse
+    seconds: float
+    overloads: list[Overload]
+    misplaced: list[PodTrouble]
+    stuck: list[PodTrouble]
+    waiting: list[PodTrouble]
+    gain: Gain | None
+    mobility: Mobility
+    unknown: list[str]
+
+    @property
+    def knows_nodes(self) -> bool:
+        """Whether any node's share of use is known."""
+        return bool(np.isfinite(self.use.shares[CPU]).any())
+
+
+def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
+    """Assess a cluster over the last `past` seconds. What cannot be read on the way is noted, and left out."""
+    cluster, policy = inputs.cluster, load_preset(PRESET).policy
+    with progress("reading the nodes' use") as task:
+        use = inputs.source.of_nodes(past, lambda share: setattr(task, "share", lambda: share))
+    unknown, measured = [*inputs.unknown, *use.problems], np.isfinite(use.shares[CPU])
+    if inputs.basis != "requests" and measured.any() and (blind := int((~measured.any(axis=0)).sum())):
+        unknown.append(f"the use of {format_count(blind, 'node')} is not measured")
+    with progress("checking the pods"):
+        mobility, movable = find_mobility(cluster, policy)
+        occupancy = Occupancy(ClusterIndex(cluster, ()))
+        # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
+        real_nodes = any(node.allocatable[CPU] for node in cluster.nodes.values())
+        misplaced, waiting = (
+            ([*find_misplaced(cluster)], [*find_waiting(cluster, occupancy)]) if real_nodes else ([], [])
+        )
+    present = PresentCluster(cluster=cluster, occupancy=occupancy, workloads=Workloads(cluster), movable=movable)
+    overloads, gain = find_overloads(use), None
+    try:
+        with progress("reading the pods' use"):
+            for at, one in enumerate(overloads[:_EXPLAINED]):
+                overloads[at] = replace(one, causes=find_causes(one, use, inputs.source, present.workloads))
+            if inputs.basis != "requests" and any(one.resource == CPU for one in overloads):
+                gain = estimate_gain(present, use, inputs.source, policy)
+    except QueryError as error:
+        unknown.append(f"the pods' use cannot be read: {error}")
+    return Assessment(
+        at=cluster.now,
+        pods=len(live_pods(cluster.pods.values())),
+        basis=inputs.basis,
+        prometheus_url=inputs.prometheus_url,
+        use=use,
+        seconds=float(measured.any(axis=1).sum() * use.step),
+        overloads=overloads,
+        misplaced=misplaced,
+        stuck=find_stuck(cluster),
+        waiting=waiting,
+        gain=gain,
+        mobility=mobility,
+        unknown=unknown,
+    )
+
+
+def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict[str, Any]:
+    """Return an assessment as a JSON object. Use and requests are in cores or bytes, and overload in node-seconds."""
+    gain = assessment.gain
+    return {
+        "at": rfc3339(assessment.at),
+        "nodes": len(assessment.use.nodes),
+        "pods": assessment.pods,
+        "source": {
+            "kind": assessment.basis,
+            "url": assessment.prometheus_url,
+            "seconds": assessment.seconds,
+            "stepSeconds": assessment.use.step,
+        },
+        "overloaded": [*map(_members, assessment.overloads)],
+        "misplaced": [*map(_members, assessment.misplaced)],
+        "stuck": [*map(_members, assessment.stuck)],
+        "waiting": [*map(_members, assessment.waiting)],
+        "estimate": gain and _members(gain) | {"start": rfc3339(gain.start), "end": rfc3339(gain.end)},
+        "mobility": _members(assessment.mobility),
+        "unknown": assessment.unknown,
+        "policy": policy,
+        "next": commands,
+    }
+
+
+def _members(value: Overload | PodTrouble | Gain | Mobility) -> dict[str, Any]:
+    return asdict(value, dict_factory=lambda pairs: {to_camel(name): member for name, member in pairs})

@@ -1,0 +1,133 @@
+"""`bayplan assess`: the options, and the answer on one screen."""
+
+import json
+import logging
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Final, Literal
+
+import click
+
+from bayplan.assess.advice import next_commands, write_policy_text
+from bayplan.assess.assessment import Assessment, as_json, assess_cluster
+from bayplan.assess.inputs import read_live, read_saved
+from bayplan.assess.report import render_report
+from bayplan.assess.wording import describe_source, sections
+from bayplan.common import (
+    Exit,
+    duration,
+    html_option,
+    in_writable_folder,
+    kubeconfig_unless_files_option,
+    output_option,
+    refuse_overwriting,
+)
+from bayplan.live import cluster_connection
+from bayplan.policy import checked_prometheus_url
+from bayplan.terminal import echo, echo_document, progress
+from policies.model.fields import duration_text
+from policies.model.signals import Prometheus
+from sources.output_files import write_whole
+from sources.prometheus.responses import QueryError
+
+_LONGEST_PAST: Final = 90 * 86400.0
+_MOST_DETAILS: Final = 3  # under each headline
+
+
+class _NoPrometheus(click.ClickException):
+    exit_code = Exit.NO_SIGNALS
+
+
+@click.command()
+@click.argument("files", nargs=-1, type=click.Path(exists=True, path_type=Path), is_eager=True)
+@click.option(
+    "--past", callback=duration, metavar="DURATION", default="7d", show_default=True, help="How far to look back."
+)
+@click.option("--prometheus-url", metavar="URL", help="Prometheus to query. Default: one that is found by its Service.")
+@click.option(
+    "--cloud-auth",
+    type=click.Choice(["aws", "google", "azure"]),
+    help="Sign queries to --prometheus-url with your login for this cloud.",
+)
+@click.option(
+    "--write-policy",
+    type=click.Path(dir_okay=False, path_type=Path),
+    callback=in_writable_folder,
+    help="Write a policy for this cluster to a new file.",
+)
+@html_option
+@kubeconfig_unless_files_option
+@output_option
+def assess(  # noqa: PLR0913  # one argument an option, as click has it
+    files: Sequence[Path],
+    *,
+    past: float,
+    prometheus_url: str | None,
+    cloud_auth: Literal["aws", "google", "azure"] | None,
+    write_policy: Path | None,
+    html: Path | None,
+    kubeconfig: Path | None,
+    output: str,
+) -> None:
+    """Show what Bayplan would do for a cluster, without installing or changing anything.
+
+    Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, and an estimate of the gain. Use comes
+    from Prometheus, else from metrics-server; without either, requests are shown.
+
+    With FILES, reads the output of `kubectl get -o json`, `-o yaml` or `cluster-info dump` instead of a cluster.
+    """
+    if past > _LONGEST_PAST:
+        raise click.UsageError(
+            f"expected a --past of at most {duration_text(_LONGEST_PAST)}, got {duration_text(past)}"
+        )
+    if cloud_auth is not None and prometheus_url is None:
+        raise click.UsageError("--cloud-auth needs --prometheus-url")
+    if write_policy is not None and write_policy.is_file():
+        raise click.UsageError(f"{write_policy} exists and may hold your changes; remove it or choose another file")
+    refuse_overwriting(html, inputs=(*files, kubeconfig))
+    prometheus = None
+    if prometheus_url is not None:
+        prometheus = Prometheus(url=checked_prometheus_url(prometheus_url)).model_copy(
+            update={"cloud_auth": cloud_auth}
+        )
+    logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
+    assessment = _assess(files, kubeconfig, prometheus, past=past)
+    policy, commands = write_policy_text(assessment, prometheus), next_commands(assessment, write_policy)
+    try:  # files first, so that a closed pipe does not lose them
+        if write_policy is not None:
+            write_whole(policy.encode(), write_policy)
+        if html is not None:
+            write_whole(render_report(assessment, policy=policy, commands=commands).encode(), html)
+    finally:
+        if output == "json":
+            echo_document(json.dumps(as_json(assessment, policy=policy, commands=commands), indent=2))
+        else:
+            echo(*_lines(assessment, commands))
+
+
+def _assess(
+    files: Sequence[Path], kubeconfig: Path | None, prometheus: Prometheus | None, *, past: float
+) -> Assessment:
+    with ExitStack() as stack:
+        try:
+            if files:
+                with progress("reading the files"):
+                    inputs = read_saved(files, stack, prometheus=prometheus)
+            else:
+                inputs = read_live(stack.enter_context(cluster_connection(kubeconfig)), stack, prometheus=prometheus)
+        except QueryError as error:
+            raise _NoPrometheus(f"--prometheus-url cannot be used: {error}") from error
+        return assess_cluster(inputs, past=past)
+
+
+def _lines(assessment: Assessment, commands: Sequence[str]) -> Iterator[str]:
+    yield from (describe_source(assessment), "")
+    cut = False
+    for section in sections(assessment):
+        yield section.headline
+        yield from (f"  {one}" for one in section.details[:_MOST_DETAILS])
+        cut |= len(section.details) > _MOST_DETAILS
+    if cut:
+        yield "Lists are cut short; --html FILE and -o json have all of them"
+    yield from ("", "To observe with Bayplan:", *(f"  {one}" for one in commands))

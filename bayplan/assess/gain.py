@@ -1,0 +1,144 @@
+"""Estimates what Bayplan would have gained in the worst hours, by playing their recorded use in the fast model."""
+
+import math
+from dataclasses import dataclass
+from typing import Final
+
+import numpy as np
+
+from bayplan.assess.overload import Workloads
+from bayplan.assess.pods import admitting_nodes
+from policies.feasibility.occupancy import Occupancy
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster
+from policies.values.resources import CPU, MEMORY, PODS
+from policies.values.signals import Floats
+from simulator.estimate.cluster import Strategy
+from simulator.estimate.history import ClusterHistory, Indices, fill_gaps
+from simulator.estimate.outcome import HOT, estimate
+from simulator.estimate.overload import OverloadStrategy
+from sources.signals.past_use import FINEST_STEP, NodeUse, PodUse, UseSource, capacity, in_base_units
+
+_WORST: Final = 6 * 3600.0  # seconds that are played
+_LEAD_IN: Final = 3600.0  # before them, for the rule to look back on
+_PRESENT_FOR: Final = 3600.0  # how long a single measurement is assumed to hold
+_MOST_SAMPLES: Final = 1_000_000  # pods times steps
+_FEWEST_STEPS: Final = 8
+_MOST_NODES: Final = 500
+_FITTED: Final = (CPU, MEMORY, PODS)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Gain:
+    """The estimate for CPU from `start` to `end`, in Unix seconds. Overload is in node-seconds above 90%.
+
+    `cluster_full` says that most of the excess would remain even if load could be spread evenly.
+    """
+
+    start: float
+    end: float
+    nodes: int
+    overload_without: float
+    overload_with: float
+    moves: int
+    cluster_full: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PresentCluster:
+    """The cluster as it is now, with the UIDs of the pods that may move."""
+
+    cluster: Cluster
+    occupancy: Occupancy
+    workloads: Workloads
+    movable: frozenset[str]
+
+
+def estimate_gain(present: PresentCluster, use: NodeUse, source: UseSource, policy: Policy) -> Gain | None:
+    """Return the estimate, or None if the pods' use in the worst hours is not known.
+
+    Raises:
+        QueryError: the pods' use cannot be read.
+    """
+    rows, times, start = _worst_hours(use, pods=len(present.cluster.pods))
+    shares = use.shares[CPU][rows]
+    measured = np.isfinite(shares).any(axis=0) & [capacity(present.cluster.nodes[one], CPU) > 0 for one in use.nodes]
+    columns = _hot_and_some(np.flatnonzero(measured), shares)
+    nodes = [use.nodes[at] for at in columns]
+    known = set(nodes)
+    # A pod that ran for only a small part of the time counts as its node's background.
+    pods = [
+        one
+        for one in source.of_pods(CPU, times)
+        if one.node in known and 4 * np.isfinite(one.values).sum() >= len(times)
+    ]
+    if not pods:
+        return None
+    step = float(times[1] - times[0])
+    history = _history(present, nodes, pods, fill_gaps(shares[:, columns], 0.0), start=start, step=step)
+    stock, ours = estimate(history, Strategy()), estimate(history, OverloadStrategy(policy))
+    return Gain(
+        start=float(times[start]) - step,
+        end=float(times[-1]),
+        nodes=len(nodes),
+        overload_without=float((stock.node_demand > HOT).sum() * step),
+        overload_with=float((ours.node_demand > HOT).sum() * step),
+        moves=len(ours.moves),
+        cluster_full=2 * stock.unavoidable_excess > stock.excess,
+    )
+
+
+def _worst_hours(use: NodeUse, *, pods: int) -> tuple[list[int], Floats, int]:
+    """Return the rows of `use` to play with their times, and how many of them only lead in."""
+    if len(use.times) == 1:
+        count = int(_PRESENT_FOR / FINEST_STEP) + 1
+        return [0] * count, use.times[0] + FINEST_STEP * np.arange(count, dtype=np.float64), 1
+    length = min(len(use.times) - 1, max(1, int(_WORST / use.step)))
+    overloaded = np.convolve((use.shares[CPU][1:] > HOT).sum(axis=1), np.ones(length), "valid")
+    first = len(overloaded) - int(overloaded[::-1].argmax())  # the latest of equals, as its pods may still exist
+    lead = min(first, max(1, int(_LEAD_IN / use.step)))
+    stride = math.ceil((length + lead) / max(_FEWEST_STEPS, _MOST_SAMPLES // max(1, pods)))
+    rows = [*range(first - lead, first + length, stride)]
+    return rows, use.times[rows], math.ceil(lead / stride)
+
+
+def _hot_and_some(columns: Indices, shares: Floats) -> list[int]:
+    """Return all columns, or in a large cluster the hottest nodes and an even sample of the others."""
+    if len(columns) <= _MOST_NODES:
+        return [*map(int, columns)]
+    ranked = columns[np.argsort(-(shares[:, columns] > HOT).sum(axis=0), kind="stable")]
+    hot, others = ranked[: _MOST_NODES // 4], ranked[_MOST_NODES // 4 :]
+    return sorted(map(int, (*hot, *others[:: math.ceil(len(others) / (_MOST_NODES - len(hot)))])))
+
+
+def _history(
+    present: PresentCluster, nodes: list[str], pods: list[PodUse], shares: Floats, *, start: int, step: float
+) -> ClusterHistory:
+    """Return the fast model's input. A pod that is gone has the requests and the rails of a living sibling."""
+    column = {name: at for at, name in enumerate(nodes)}
+    examples = [present.workloads.example_of(one.pod) for one in pods]
+    names, workload = np.unique([present.workloads.name_of(one.pod) for one in pods], return_inverse=True)
+    allowed = np.zeros((len(names), len(nodes)), np.bool_)
+    for at, example in dict(zip(workload.tolist(), examples, strict=True)).items():
+        if example is not None and example.uid in present.movable:
+            allowed[at] = admitting_nodes(example, present.occupancy, nodes)
+    allocatable = np.array(
+        [[in_base_units(r, present.cluster.nodes[n].allocatable[r]) for r in _FITTED] for n in nodes]
+    )
+    node, demand = np.array([column[one.node] for one in pods]), np.nan_to_num([one.values for one in pods]).T
+    allowed[workload, node] = True
+    background = shares * allocatable[:, 0]
+    np.subtract.at(background.T, node, demand.T)
+    return ClusterHistory(
+        allocatable=allocatable,
+        requests=np.array([[in_base_units(r, one.requests[r]) if one else 0.0 for r in _FITTED] for one in examples]),
+        demand=demand,
+        node=node,
+        workload=workload,
+        movable=np.array([one is not None and one.uid in present.movable for one in examples]),
+        start=start,
+        step=step,
+        namespace=np.unique([name.partition("/")[0] for name in names], return_inverse=True)[1],
+        allowed=allowed,
+        background=np.maximum(background, 0.0),
+    )

@@ -1,0 +1,115 @@
+"""Gathers what an assessment needs, from a cluster or from kubectl's output, with the best source of use there is."""
+
+from collections.abc import Sequence
+from contextlib import ExitStack, closing
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final, Literal
+
+from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, BadSnapshot, ClusterUnreachable, in_pod
+from bayplan.policy_live import open_prometheus
+from policies.model.signals import Prometheus
+from policies.values.cluster import Cluster
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.listing import list_cluster, list_raw
+from sources.prometheus.client import PrometheusSource
+from sources.prometheus.discovery import find_prometheus_urls
+from sources.prometheus.proxied import ProxiedPrometheus
+from sources.prometheus.responses import QueryError
+from sources.signals.metrics_server import NODES_PATH, PODS_PATH
+from sources.signals.past_use import PresentUse, PrometheusUse, UseSource
+from sources.snapshots.reading import SnapshotErrors, read_kubectl_files
+
+Basis = Literal["prometheus", "metrics-server", "requests"]
+_QUERY_TIMEOUT: Final = 60.0
+_MOST_TRIED: Final = 6  # Services that look like a Prometheus
+_MALFORMED: Final = (KeyError, TypeError, ValueError)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AssessInputs:
+    """A cluster and its use. `unknown` says what could not be read, and what follows from that."""
+
+    cluster: Cluster
+    source: UseSource
+    basis: Basis
+    prometheus_url: str | None = None
+    unknown: list[str] = field(default_factory=list)
+
+
+def read_live(api: KubeApi, stack: ExitStack, *, prometheus: Prometheus | None) -> AssessInputs:
+    """List the cluster, and use the given Prometheus, or else one that is found, metrics-server or the requests.
+
+    Raises:
+        QueryError: the given Prometheus cannot be used.
+    """
+    cluster = list_cluster(api)
+    for kind in MANDATORY_KINDS:
+        if kind in cluster.unreadable:
+            raise ClusterUnreachable(f"the {kind} cannot be listed: {cluster.unreadable[kind]}")
+    unknown = [f"{kind} cannot be listed: {why}" for kind, why in cluster.unreadable.items()]
+    if prometheus is not None:
+        settings = prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})
+        source = stack.enter_context(closing(open_prometheus(settings, api, at=cluster.now)[0]))
+        return _with_prometheus(cluster, PrometheusUse(source, cluster), settings.url, unknown)
+    passed_over = []
+    try:
+        urls = find_prometheus_urls(api)[:_MOST_TRIED]
+    except ApiError as error:
+        urls, passed_over = [], [f"no Prometheus was looked for, because Services cannot be listed: {error}"]
+    for url in urls:
+        try:
+            return _with_prometheus(cluster, PrometheusUse(_open_service(api, url, stack), cluster), url, unknown)
+        except (QueryError, ApiError) as error:
+            passed_over.append(f"{url} was passed over: {error}")
+    unknown += passed_over
+    try:
+        use = PresentUse.from_metrics(
+            cluster, nodes=list_raw(api, NODES_PATH).items, pods=list_raw(api, PODS_PATH).items
+        )
+    except (ApiError, *_MALFORMED):
+        return AssessInputs(
+            cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown
+        )
+    return AssessInputs(cluster=cluster, source=use, basis="metrics-server", unknown=unknown)
+
+
+def _open_service(api: KubeApi, url: str, stack: ExitStack) -> PrometheusSource | ProxiedPrometheus:
+    """Reach a Service. From outside a pod its name is never resolved, because it would mean another host there."""
+    settings = Prometheus(url=url, timeout=_QUERY_TIMEOUT)
+    if in_pod():
+        return stack.enter_context(closing(PrometheusSource(settings)))
+    proxied = ProxiedPrometheus.find(api, settings, own_namespace=DEFAULT_NAMESPACE)
+    if proxied is None:
+        raise QueryError("the Service is gone")
+    return proxied
+
+
+def _with_prometheus(cluster: Cluster, use: UseSource, url: str, unknown: list[str]) -> AssessInputs:
+    return AssessInputs(cluster=cluster, source=use, basis="prometheus", prometheus_url=url, unknown=unknown)
+
+
+def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheus | None) -> AssessInputs:
+    """Read kubectl's output, and use the given Prometheus, or else saved metrics or the requests.
+
+    Raises:
+        QueryError: the given Prometheus cannot be used.
+    """
+    try:
+        snapshot, objects = read_kubectl_files(paths)
+    except SnapshotErrors as errors:
+        raise BadSnapshot(str(errors)) from errors
+    cluster, unknown = snapshot.cluster, [f"{kind}: {why}" for kind, why in snapshot.lacks.items()]
+    if prometheus is not None:
+        source = stack.enter_context(
+            closing(PrometheusSource(prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})))
+        )
+        return _with_prometheus(cluster, PrometheusUse(source, cluster), prometheus.url, unknown)
+    nodes, pods = (objects.get(f"{kind}Metrics.metrics.k8s.io", []) for kind in ("Node", "Pod"))
+    try:
+        if nodes or pods:
+            use = PresentUse.from_metrics(cluster, nodes=nodes, pods=pods)
+            return AssessInputs(cluster=cluster, source=use, basis="metrics-server", unknown=unknown)
+    except _MALFORMED as error:
+        unknown.append(f"the saved metrics are malformed: {type(error).__name__}: {error}")
+    return AssessInputs(cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown)

@@ -1,0 +1,109 @@
+"""Which nodes were overloaded, for how long, and which workloads caused it."""
+
+import re
+from collections import defaultdict
+from dataclasses import dataclass
+from statistics import fmean
+from typing import Final
+
+import numpy as np
+
+from policies.values.cluster import Cluster
+from policies.values.pods import Pod
+from policies.values.signals import Floats
+from simulator.estimate.outcome import HOT
+from sources.signals.past_use import NodeUse, UseSource, in_base_units
+
+_MOMENTS: Final = 3  # of a node's overload, at which its causes are looked up
+_CAUSES: Final = 3
+_SHORTEST: Final = 600.0  # seconds of overload in all; less is a spike, which no descheduler could act on
+_GENERATED: Final = "[bcdfghjklmnpqrstvwxz2456789]"
+_POD_SUFFIX: Final = re.compile(rf"(-{_GENERATED}{{6,10}})?-({_GENERATED}{{5}}|\d+)$")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Cause:
+    """What a workload's pods on one node used and requested together, in cores or bytes.
+
+    `requests` is None if the workload no longer exists.
+    """
+
+    workload: str
+    use: float
+    requests: float | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Overload:
+    """A node whose use of one resource was above 90%. `seconds` is None if only the present is known."""
+
+    node: str
+    resource: str
+    seconds: float | None
+    peak: float
+    causes: tuple[Cause, ...] = ()
+
+
+class Workloads:
+    """Finds the workload of a pod that may be gone by now, and a living pod that stands for it."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self._pods = {str(pod): pod for pod in cluster.pods.values()}
+        self._names = {
+            name: f"{ref.namespace}/{ref.name}"
+            for name, pod in self._pods.items()
+            if (ref := cluster.workload_of.get(pod.uid)) is not None
+        }
+        self._examples = {workload: self._pods[name] for name, workload in self._names.items()}
+
+    def name_of(self, pod: str) -> str:
+        """Return `namespace/name` of a pod's workload. For a pod that is gone, it is read from the pod's name."""
+        return self._names.get(pod) or (pod if pod in self._pods else _POD_SUFFIX.sub("", pod))
+
+    def example_of(self, pod: str) -> Pod | None:
+        """Return the pod itself, or else another pod of its workload."""
+        return self._pods.get(pod) or self._examples.get(self.name_of(pod))
+
+
+def find_overloads(use: NodeUse) -> list[Overload]:
+    """Return the overloaded nodes, the longest overload first, without their causes."""
+    found = []
+    for resource, shares in use.shares.items():
+        counts = (shares > HOT).sum(axis=0)
+        for column in np.flatnonzero(counts).tolist():
+            seconds = float(counts[column] * use.step) if use.step else None
+            if seconds is None or seconds >= _SHORTEST:
+                peak = float(np.nanmax(shares[:, column]))
+                found.append(Overload(node=use.nodes[column], resource=resource, seconds=seconds, peak=peak))
+    return sorted(found, key=lambda one: (-(one.seconds or 0), -one.peak, one.node))
+
+
+def find_causes(overload: Overload, use: NodeUse, source: UseSource, workloads: Workloads) -> tuple[Cause, ...]:
+    """Return the workloads that used most of a node while it was overloaded.
+
+    Raises:
+        QueryError: the pods' use cannot be read.
+    """
+    resource = overload.resource
+    used: dict[str, dict[float, float]] = defaultdict(lambda: defaultdict(float))  # by workload and moment
+    requested: dict[str, dict[float, float]] = defaultdict(lambda: defaultdict(float))
+    for moment in _moments(use.times[use.shares[resource][:, use.nodes.index(overload.node)] > HOT]):
+        for one in source.of_pods(resource, np.array([moment]), node=overload.node):
+            if one.values[0] > 0:
+                name, example = workloads.name_of(one.pod), workloads.example_of(one.pod)
+                used[name][moment] += one.values[0]
+                if example is not None:
+                    requested[name][moment] += in_base_units(resource, example.requests[resource])
+    return tuple(
+        Cause(
+            workload=name,
+            use=fmean(used[name].values()),
+            requests=fmean(requested[name].values()) if requested[name] else None,
+        )
+        for name in sorted(used, key=lambda name: (-sum(used[name].values()), name))[:_CAUSES]
+    )
+
+
+def _moments(times: Floats) -> list[float]:
+    """Return a few of some times, spread evenly among them."""
+    return sorted({float(times[(2 * part + 1) * len(times) // (2 * _MOMENTS)]) for part in range(_MOMENTS)})

@@ -1,0 +1,157 @@
+"""Which pods stand wrong, are stuck or wait although there is room, and how many pods may move at all."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.lasting import lasting_refusals
+from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails import storage
+from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
+from policies.eviction.surge import why_no_surge
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import run_predicates
+from policies.feasibility.violations.listing import list_violations
+from policies.model.loading import load
+from policies.model.policy import Policy
+from policies.scoring.resource_scores import Flags
+from policies.values.cluster import Cluster
+from policies.values.formatting import format_duration
+from policies.values.pods import Pod, live_pods
+from policies.values.resources import NOTHING, Resources, total
+
+_WAITED: Final = 60.0  # seconds; until then, a pod may simply be starting
+# Lower thresholds than a policy's, because these pods are only named.
+_STUCK_RULES: Final = """\
+apiVersion: bayplan.dev/v1alpha1
+kind: Policy
+signals: {source: none}
+rules:
+  tooManyRestarts: {threshold: 5, states: [CrashLoopBackOff], includeInitContainers: true}
+  failedPods: {olderThan: 1h, scope: {ownerKinds: {exclude: [Job]}}}
+  podLifetime:
+    olderThan: 10m
+    includeInitContainers: true
+    states: [ContainerCreating, ImagePullBackOff, ErrImagePull, InvalidImageName, CreateContainerConfigError,
+             CreateContainerError]
+"""
+# What would let the pods that a rail holds move.
+_REMEDIES: Final = {
+    storage.LOCAL_STORAGE: "if it is scratch space, list its path in eviction.discardEmptyDirs.matching",
+    storage.CLAIMS: "set eviction.evictPodsWithClaims: true",
+    storage.STATEFUL_SET: 'annotate the StatefulSet with bayplan.dev/move-for-load: "true"',
+    PDB: "let the PodDisruptionBudget allow one disruption",
+    pod_rails.VETOES: "remove the annotation that forbids it",
+    pod_rails.SCOPE: "widen scope.namespaces",
+}
+_NEVER_MOVED: Final = frozenset({pod_rails.STATIC, pod_rails.DAEMON_SET})  # they belong to their node
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PodTrouble:
+    """A pod, the kind of its trouble, and a sentence about it."""
+
+    pod: str
+    kind: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Hold:
+    """The pods that one rail protects, with one of them as an example. `remedy` is None if no setting lifts it."""
+
+    rail: str
+    pods: int
+    example: str
+    remedy: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Mobility:
+    """How many of the running pods may move. DaemonSets' and static pods are not counted."""
+
+    pods: int
+    movable: int
+    holds: tuple[Hold, ...]
+
+
+def find_misplaced(cluster: Cluster) -> Iterator[PodTrouble]:
+    """Yield the pods that break a hard constraint. Of pods that break one together, as few as must move are named."""
+    seen = set()
+    for violation in list_violations(cluster):
+        for pod in violation.pods[: violation.moves]:
+            if pod.uid not in seen:
+                seen.add(pod.uid)
+                reason = violation.reasons[pod.uid].removeprefix(f"{pod} ")
+                yield PodTrouble(pod=str(pod), kind=violation.constraint, reason=reason)
+
+
+def find_stuck(cluster: Cluster) -> list[PodTrouble]:
+    """Return the pods that keep crashing, cannot start or have failed."""
+    policy = load(_STUCK_RULES, file="stuck pods").policy
+    context = EvictionContext(cluster=cluster, policy=policy, observing=True)
+    given = RuleInput(cluster, policy, None, context)
+    candidates = (one for rule in rules_for(policy) for each in rule.proposals(given) for one in each.candidates)
+    return [
+        *{one.pod.uid: PodTrouble(pod=str(one.pod), kind=one.rule, reason=one.reason) for one in candidates}.values()
+    ]
+
+
+def admitting_nodes(pod: Pod, occupancy: Occupancy, nodes: list[str]) -> Flags:
+    """Return which of some nodes would take a pod if they had room."""
+    rows = occupancy.rows
+    admits: Flags = run_predicates(replace(pod, requests=NOTHING), occupancy, among=rows.named(nodes)).open
+    return admits[[rows.row[name] for name in nodes]]
+
+
+def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]:
+    """Yield the unschedulable pods that would fit if the free room of the nodes that admit them were in one place."""
+    pods, nodes = live_pods(cluster.pods.values()), sorted(cluster.nodes)
+    requested: dict[str | None, list[Resources]] = defaultdict(list)
+    for pod in pods:
+        requested[pod.node].append(pod.requests)
+    free = {name: cluster.nodes[name].allocatable - total(requested[name]) for name in nodes}
+    answers: dict[object, bool] = {}
+
+    def has_room(pod: Pod) -> bool:
+        admitting = [name for name, admits in zip(nodes, admitting_nodes(pod, occupancy, nodes), strict=True) if admits]
+        large = any(not pod.requests.lacking(cluster.nodes[name].allocatable) for name in admitting)
+        return large and not pod.requests.lacking(total(free[name] for name in admitting))
+
+    for pod in pods:
+        since = pod.unschedulable_since
+        if pod.node is None and since is not None and not pod.gated and cluster.now - since >= _WAITED:
+            key = pod.owner or pod.uid, pod.requests, pod.claims
+            if answers[key] if key in answers else answers.setdefault(key, has_room(pod)):
+                reason = f"Pending for {format_duration(cluster.now - since)}, although the nodes have room in total"
+                yield PodTrouble(pod=str(pod), kind="waiting", reason=reason)
+
+
+def find_mobility(cluster: Cluster, policy: Policy) -> tuple[Mobility, frozenset[str]]:
+    """Count the pods that a policy would let move for load if their namespaces were enrolled, and return their UIDs."""
+    context = EvictionContext(cluster=cluster, policy=policy, observing=True, hypothetical=True)
+    held: dict[str, list[Pod]] = defaultdict(list)
+    movable = set()
+    for pod in live_pods(cluster.pods.values()):
+        if pod.node is not None and not pod.terminating:
+            refusals = (one.rail for one in lasting_refusals(pod, context))
+            if (rail := next(refusals, None)) is None:
+                movable.add(pod.uid)
+            elif rail not in _NEVER_MOVED:
+                held[rail].append(pod)
+    holds = sorted((_hold(rail, pods, context) for rail, pods in held.items()), key=lambda one: (-one.pods, one.rail))
+    count = len(movable) + sum(one.pods for one in holds)
+    return Mobility(pods=count, movable=len(movable), holds=tuple(holds)), frozenset(movable)
+
+
+def _hold(rail: str, pods: list[Pod], context: EvictionContext) -> Hold:
+    example, remedy = min(pods, key=str), _REMEDIES.get(rail)
+    if rail == READY_FLOOR:
+        remedy = (
+            f"it needs more replicas, as it cannot surge ({why_no_surge(typical_candidate(example, context), context)})"
+        )
+    return Hold(rail=rail, pods=len(pods), example=str(example), remedy=remedy)

@@ -1,0 +1,277 @@
+"""Read what nodes and pods have used over days, with no policy: from a Prometheus, or else only for the present."""
+
+import math
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from typing import Any, Final, NamedTuple, Protocol
+
+import numpy as np
+
+from policies.values.cluster import Cluster, Node
+from policies.values.pods import live_pods
+from policies.values.resources import CPU, MEMORY, parse_quantity
+from policies.values.signals import Floats
+from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span
+from sources.signals.grids import NodeNameResolver, align_to_step
+from sources.signals.narrowing import narrow, node_pattern
+from sources.signals.queries import SampleSource
+
+RESOURCES: Final = (CPU, MEMORY)
+FINEST_STEP: Final = 300.0
+_MOST_CELLS: Final = 1_000_000  # nodes times steps; 200 nodes over 7 days have 400,000
+_STEPS_PER_QUERY: Final = 144  # keeps 200 nodes of 64 cores far below Prometheus' default of 50 million samples
+_FEWEST_STEPS: Final = 4
+_PARALLEL: Final = 4
+_NODE_LABELS: Final = ("node", "instance", "kubernetes_node")
+_NODE: Final = ", ".join(_NODE_LABELS)
+_POD: Final = f"namespace, pod, {_NODE}"
+
+
+def _pod_query(samples: str) -> str:
+    """Build a query for each pod's use. Duplicate series count once, and the pod's own row serves if it is alone."""
+    containers = samples.format('container!="",container!="POD",pod!=""')
+    whole = samples.format('container="",pod!=""')
+    return f"sum by ({_POD}) (max by ({_POD}, container) ({containers})) or max by ({_POD}) ({whole})"
+
+
+_POD_QUERIES: Final = {
+    CPU: _pod_query("rate(container_cpu_usage_seconds_total{{{}}}[5m])"),
+    MEMORY: _pod_query("container_memory_working_set_bytes{{{}}}"),
+}
+
+
+class _NodeQuery(NamedTuple):
+    text: str
+    is_share: bool = False  # otherwise cores or bytes, which are divided by the node's allocatable
+
+
+# For each resource, the cheapest query comes first.
+_NODE_QUERIES: Final = {
+    CPU: (
+        _NodeQuery(
+            f'1 - avg by ({_NODE}) (sum without (mode) (rate(node_cpu_seconds_total{{mode=~"idle|iowait"}}[5m])))',
+            is_share=True,
+        ),
+        _NodeQuery(f'max by ({_NODE}) (rate(container_cpu_usage_seconds_total{{id="/"}}[5m]))'),
+        _NodeQuery(f"sum by ({_NODE}) ({_POD_QUERIES[CPU]})"),
+    ),
+    MEMORY: (
+        _NodeQuery(f'max by ({_NODE}) (container_memory_working_set_bytes{{id=~".*/kubepods(.slice)?"}})'),
+        _NodeQuery(
+            f"1 - min by ({_NODE}) (node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes)", is_share=True
+        ),
+        _NodeQuery(f"sum by ({_NODE}) ({_POD_QUERIES[MEMORY]})"),
+    ),
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class NodeUse:
+    """The used share of each node: by resource, a row for each of `times` and a column for each of `nodes`.
+
+    NaN is a missing sample. `step` is 0 if only the present is known. `problems` says what could not be read.
+    """
+
+    nodes: tuple[str, ...]
+    times: Floats
+    step: float
+    shares: Mapping[str, Floats]
+    problems: tuple[str, ...] = ()
+
+
+class PodUse(NamedTuple):
+    """The cores or bytes that a pod used on one node at some times, with NaN where it had no sample."""
+
+    pod: str
+    node: str
+    values: Floats
+
+
+class UseSource(Protocol):
+    """Where use comes from."""
+
+    def of_nodes(self, past: float, report: Callable[[float], None]) -> NodeUse:
+        """Return the nodes' use over the last `past` seconds, and call `report` with the share that has been read."""
+        ...
+
+    def of_pods(self, resource: str, times: Floats, *, node: str | None = None) -> list[PodUse]:
+        """Return the use of the pods that existed at evenly spaced times, on one node or on all.
+
+        Raises:
+            QueryError: it cannot be read.
+        """
+        ...
+
+
+def capacity(node: Node, resource: str) -> float:
+    """Return a node's allocatable cores or bytes, or NaN if it has none."""
+    return in_base_units(resource, node.allocatable[resource]) or math.nan
+
+
+def in_base_units(resource: str, amount: int) -> float:
+    """Convert a request or an allocatable amount to cores or bytes."""
+    return amount / 1000 if resource == CPU else float(amount)
+
+
+class PrometheusUse:
+    """Use from the series of node_exporter and cAdvisor.
+
+    Raises:
+        QueryError: Prometheus does not answer, or has no CPU use of this cluster's nodes.
+    """
+
+    def __init__(self, source: SampleSource, cluster: Cluster) -> None:
+        self._source, self._cluster = source, cluster
+        self._resolver = NodeNameResolver(cluster.nodes, _NODE_LABELS)
+        self._queries = {name: query for name in RESOURCES if (query := self._best_query(name)) is not None}
+        if CPU not in self._queries:
+            raise QueryError("it has no CPU use of this cluster's nodes, from node_exporter or cAdvisor")
+
+    def _best_query(self, resource: str) -> _NodeQuery | None:
+        """Return the first query that measures most nodes, or else the one that measures the most."""
+        best, most = None, 0
+        for query in _NODE_QUERIES[resource]:
+            series = self._source.instant(query.text, self._cluster.now)
+            count = len({self._resolver.known(one.labels) for one in series} & self._cluster.nodes.keys())
+            best, most = (query, count) if count > most else (best, most)
+            if 2 * most > len(self._cluster.nodes):
+                break
+        return best
+
+    def of_nodes(self, past: float, report: Callable[[float], None]) -> NodeUse:
+        """Return the nodes' use, as described in `UseSource`. A large cluster or a long past gets a coarser step."""
+        nodes = tuple(sorted(self._cluster.nodes))
+        step = FINEST_STEP * math.ceil(max(len(nodes), 100) * past / FINEST_STEP / _MOST_CELLS)
+        times = align_to_step(self._cluster.now, 1.0) - step * np.arange(max(1, int(past / step)) - 1, -1, -1.0)
+        shares = {name: np.full((len(times), len(nodes)), np.nan) for name in self._queries}
+        jobs = [
+            (name, slice(at, at + _STEPS_PER_QUERY)) for name in shares for at in range(0, len(times), _STEPS_PER_QUERY)
+        ]
+
+        def read(job: tuple[str, slice]) -> str | None:
+            resource, rows = job
+            try:
+                shares[resource][rows] = self._node_shares(resource, nodes, times[rows])
+            except QueryError as error:
+                return f"part of the nodes' {resource} use could not be read: {error}"
+            return None
+
+        problems = []
+        with ThreadPoolExecutor(_PARALLEL) as pool:
+            for done, problem in enumerate(pool.map(read, jobs), start=1):
+                problems.append(problem)
+                report(done / len(jobs))
+        if MEMORY not in shares:
+            problems.append("Prometheus has no memory use of the nodes")
+        return NodeUse(nodes=nodes, times=times, step=step, shares=shares, problems=tuple(filter(None, problems))[:1])
+
+    def _node_shares(self, resource: str, nodes: Sequence[str], times: Floats) -> Floats:
+        query, column = self._queries[resource], {name: at for at, name in enumerate(nodes)}
+        shares = np.full((len(times), len(nodes)), np.nan)
+        for labels, values in self._sample(query.text, times):
+            if (node := self._resolver.known(labels)) in column:
+                full = 1.0 if query.is_share else capacity(self._cluster.nodes[str(node)], resource)
+                shares[:, column[str(node)]] = np.fmax(shares[:, column[str(node)]], values / full)
+        return shares
+
+    def of_pods(self, resource: str, times: Floats, *, node: str | None = None) -> list[PodUse]:
+        """Return the pods' use, as described in `UseSource`."""
+        query = _POD_QUERIES[resource]
+        if node is not None:
+            query = narrow(query, _NODE_LABELS, node_pattern([self._cluster.nodes[node]]))
+        found: dict[tuple[str, str], Floats] = {}
+        for labels, values in self._sample(query, times):
+            where = self._resolver.known(labels)
+            if where is not None and where in self._cluster.nodes and node in {None, where}:
+                key = f"{labels.get('namespace')}/{labels.get('pod')}", where
+                found[key] = np.fmax(found[key], values) if key in found else values  # scraped twice
+        return [PodUse(pod, where, values) for (pod, where), values in found.items()]
+
+    def _sample(self, query: str, times: Floats) -> list[tuple[Mapping[str, str], Floats]]:
+        """Evaluate a query at evenly spaced times. If that is too much for the server, each half is asked alone."""
+        step = float(times[1] - times[0]) if len(times) > 1 else FINEST_STEP
+        try:
+            series = self._source.range(query, Span(start=float(times[0]), end=float(times[-1]), step=step))
+        except (QueryRefused, SourceTimedOut) as error:
+            too_much = isinstance(error, SourceTimedOut) or error.status in {422, 503}
+            if not too_much or len(times) <= _FEWEST_STEPS:
+                raise
+            half = len(times) // 2
+            early, late = self._sample(query, times[:half]), self._sample(query, times[half:])
+            gap = np.full(len(times), np.nan)
+            return [(labels, np.r_[values, gap[half:]]) for labels, values in early] + [
+                (labels, np.r_[gap[:half], values]) for labels, values in late
+            ]
+        return [(one.labels, _on_grid(one, times, step)) for one in series]
+
+
+def _on_grid(series: Series, times: Floats, step: float) -> Floats:
+    values = np.full(len(times), np.nan)
+    rows = np.round((np.asarray(series.times) - times[0]) / step).astype(np.intp)
+    known = (rows >= 0) & (rows < len(times)) & np.isfinite(series.values)
+    values[rows[known]] = np.asarray(series.values)[known]
+    return values
+
+
+class PresentUse:
+    """Use at one moment, in cores and bytes by resource and name. A node without a value uses what its pods use."""
+
+    def __init__(
+        self, cluster: Cluster, pods: Mapping[str, Mapping[str, float]], nodes: Mapping[str, Mapping[str, float]]
+    ) -> None:
+        self._cluster, self._pods, self._nodes = cluster, pods, nodes
+        self._node_of = {str(pod): pod.node for pod in live_pods(cluster.pods.values()) if pod.node is not None}
+
+    @staticmethod
+    def from_requests(cluster: Cluster) -> "PresentUse":
+        """Take each pod's requests for its use."""
+        pods = live_pods(cluster.pods.values())
+        requests = {name: {str(pod): in_base_units(name, pod.requests[name]) for pod in pods} for name in RESOURCES}
+        return PresentUse(cluster, requests, {})
+
+    @staticmethod
+    def from_metrics(
+        cluster: Cluster, *, nodes: Iterable[Mapping[str, Any]], pods: Iterable[Mapping[str, Any]]
+    ) -> "PresentUse":
+        """Read metrics-server's NodeMetrics and PodMetrics.
+
+        Raises:
+            KeyError, TypeError, ValueError: an object is malformed.
+        """
+        by_node = {raw["metadata"]["name"]: [raw] for raw in nodes}
+        by_pod = {"{namespace}/{name}".format_map(raw["metadata"]): raw.get("containers") or [] for raw in pods}
+        return PresentUse(cluster, _sum_usage(by_pod), _sum_usage(by_node))
+
+    def of_nodes(self, past: float, report: Callable[[float], None]) -> NodeUse:  # noqa: ARG002  # part of the interface
+        """Return the nodes' present use."""
+        nodes, now = tuple(sorted(self._cluster.nodes)), np.array([self._cluster.now])
+        shares = {}
+        for resource in RESOURCES:
+            summed: dict[str, float] = defaultdict(float)
+            for one in self.of_pods(resource, now):
+                summed[one.node] += float(one.values[0])
+            used = {**summed, **self._nodes.get(resource, {})}
+            row = [used.get(name, math.nan) / capacity(self._cluster.nodes[name], resource) for name in nodes]
+            shares[resource] = np.array([row])
+        return NodeUse(nodes=nodes, times=now, step=0.0, shares=shares)
+
+    def of_pods(self, resource: str, times: Floats, *, node: str | None = None) -> list[PodUse]:
+        """Return the pods' present use, repeated for each of `times`."""
+        return [
+            PodUse(pod, where, np.full(len(times), used))
+            for pod, used in self._pods.get(resource, {}).items()
+            if (where := self._node_of.get(pod)) is not None and node in {None, where}
+        ]
+
+
+def _sum_usage(parts: Mapping[str, Sequence[Mapping[str, Any]]]) -> dict[str, dict[str, float]]:
+    return {
+        resource: {
+            name: float(sum(parse_quantity(one["usage"][resource]) for one in listed))
+            for name, listed in parts.items()
+            if listed and all(resource in one["usage"] for one in listed)
+        }
+        for resource in RESOURCES
+    }

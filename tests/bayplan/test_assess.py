@@ -1,0 +1,265 @@
+"""`bayplan assess` finds each planted trouble, from Prometheus, metrics-server, requests or pods alone."""
+
+import json
+import re
+from dataclasses import replace
+from html.parser import HTMLParser
+from pathlib import Path
+
+import numpy as np
+import pytest
+from click.testing import CliRunner
+
+from bayplan.assess.advice import write_policy_text
+from bayplan.assess.assessment import assess_cluster
+from bayplan.assess.inputs import AssessInputs
+from bayplan.assess.wording import sections
+from bayplan.cli import main
+from policies.model.loading import load
+from simulator.kube.objects import merged, timestamp
+from sources.kube.client import connect
+from sources.prometheus.discovery import find_prometheus_urls
+from sources.prometheus.responses import QueryError, QueryRefused, Series
+from sources.signals.past_use import PrometheusUse
+from sources.snapshots.from_objects import snapshot_from_objects
+from sources.snapshots.kubectl import parse_objects
+from tests.builders import HOUR, NOW
+from tests.raw import raw_node, raw_object, raw_pdb, raw_workload
+from tests.sources.http_fake import HttpFake, Reply, serve
+from tests.sources.kube.connections import kubeconfig
+
+MARKUP = "<img src=x onerror=alert(1)>\x1b[2J"
+NODES = [raw_node(f"n{at}") for at in (1, 2, 3)]
+HEALTHY = [*NODES, *raw_workload("web", nodes=("n1", "n2", "n3")), *raw_workload("batch", nodes=("n1", "n1", "n2"))]
+CRASHING = {
+    "conditions": [{"type": "Ready", "status": "False"}],
+    "containerStatuses": [{"name": "main", "restartCount": 9, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}],
+}
+TROUBLED = [
+    *NODES[:2],
+    raw_node("n3", patch={"spec": {"taints": [{"key": "gpu", "value": MARKUP, "effect": "NoSchedule"}]}}),
+    *raw_workload("web", nodes=("n1", "n2", "n3"), cpu=2000),
+    *raw_workload("crash", nodes=("n2",), patch={"status": CRASHING}),
+    *raw_workload("big", nodes=(None,), cpu=3000, unschedulable_since=NOW - HOUR, unscheduled="Unschedulable: no room"),
+    *raw_workload(
+        "huge", nodes=(None,), cpu=9000, unschedulable_since=NOW - HOUR, unscheduled="Unschedulable: no room"
+    ),
+    *raw_workload("db", nodes=("n1",), local_storage=("data",)),
+]
+
+
+def listed(objects):
+    return json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
+
+
+def pod_metrics(**cores):
+    return [
+        raw_object("metrics.k8s.io/v1beta1", "PodMetrics", name.replace("_", "-"))
+        | {"containers": [{"usage": {"cpu": str(used), "memory": "1Mi"}}]}
+        for name, used in cores.items()
+    ]
+
+
+@pytest.fixture
+def assess(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("KUBECONFIG", "stale")  # files need no cluster
+    monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
+
+    def run(objects, *options, code=0):
+        Path("saved.json").write_text(listed(objects))
+        result = CliRunner().invoke(main, ["assess", "saved.json", *options], catch_exceptions=False)
+        assert result.exit_code == code, result.output
+        return json.loads(result.stdout) if "-ojson" in options else result.output
+
+    return run
+
+
+def test_each_planted_trouble_is_named(assess):
+    found = assess(TROUBLED, "-ojson")
+
+    assert [[one["pod"] for one in found[kind]] for kind in ("misplaced", "stuck", "waiting")] == [
+        ["default/web-2"],
+        ["default/crash-0"],
+        ["default/big-0"],
+    ]
+    assert (found["source"]["kind"], found["estimate"]) == ("requests", None)
+    assert ("local-storage", 1) in [(one["rail"], one["pods"]) for one in found["mobility"]["holds"]]
+
+
+def test_a_healthy_cluster_has_nothing_to_gain(assess):
+    text = assess([*HEALTHY, raw_pdb(), *pod_metrics(web_0=0.5, web_1=0.5, web_2=0.5)])
+
+    assert "No node is overloaded now" in text
+    assert "No pod is misplaced, stuck or waiting for room\nThere is nothing to gain" in text
+    assert "6 of 6 pods may move" in text
+    assert "Not known" not in text
+
+
+def test_saved_metrics_show_the_hot_node_its_cause_and_an_estimate(assess):
+    text = assess([*HEALTHY, *pod_metrics(web_0=0.2, web_1=0.2, web_2=0.2, batch_0=1.9, batch_1=1.9)])
+
+    assert "n1: CPU at 100%. default/batch uses 3.8 cores (requests 0.2 cores); default/web" in text
+    assert "Estimate for 1 h of the present use: 1 move would cut CPU overload from 1 to 0 node-hours" in text
+    assert text.count("\n") <= 24
+
+
+def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):
+    text = assess([one for one in TROUBLED if one["kind"] == "Pod"])
+
+    assert "Whether nodes are overloaded is not known" in text
+    assert "held by local-storage, such as default/db-0: if it is scratch space" in text
+    assert "held by ready-floor, such as default/crash-0: it needs more replicas, as it cannot surge (" in text
+    assert "nodes: not in the files" in text
+    assert "placement constraint" not in text
+
+
+def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(assess):
+    text = assess(TROUBLED, "--write-policy", "mine.yaml")
+
+    assert load(Path("mine.yaml").read_text(), file="mine.yaml").policy.eviction.mode == "observe"
+    assert "--set-file policyText=mine.yaml" in text
+    assert "mine.yaml exists" in assess(TROUBLED, "--write-policy", "mine.yaml", code=2)
+
+
+def test_markup_stays_text_on_the_screen_and_in_the_report(assess):
+    text = assess([*TROUBLED, raw_node(MARKUP)], "--html", "report.html")
+
+    tags, parser = set(), HTMLParser()
+    parser.handle_starttag = lambda tag, _: tags.add(tag)
+    parser.feed(report := Path("report.html").read_text())
+    assert "svg" in tags
+    assert not tags & {"img", "script", "link"}
+    assert report.count("&lt;img") >= 2
+    assert "\x1b" not in text + report
+
+
+class Recorded:
+    """A Prometheus with two days in which `batch` and a pod that is gone overloaded n1 for three hours."""
+
+    dated = None
+    burst = (NOW - 20 * HOUR, NOW - 17 * HOUR)
+
+    def __init__(self, *, most_points=10_000):
+        self.most_points, self.refused = most_points, 0
+
+    def instant(self, query, at):
+        """Answer for one time."""
+        return self._answer(query, np.array([at]))
+
+    def range(self, query, span):
+        """Answer for a span, unless it is too long."""
+        times = np.arange(span.start, span.end + 1, span.step)
+        if len(times) > self.most_points:
+            self.refused += 1
+            raise QueryRefused(422, "query processing would load too many samples into memory")
+        return self._answer(query, times[times > NOW - 48 * HOUR])
+
+    def _answer(self, query, times):
+        burst = (self.burst[0] < times) & (times <= self.burst[1])
+        pods = {f"web-{at}": (f"n{at + 1}", 0.2 + 0 * times) for at in range(3)}
+        pods |= {f"batch-{at}": ("n1", 0.1 + 1.5 * burst) for at in range(2)}
+        pods["old-7d9f8b6c5d-x2k4p"] = ("n1", 0.6 * burst)
+        if "node_cpu" in query:
+            used = {node: sum(cores for at, cores in pods.values() if at == node) / 4 for node in ("n1", "n2", "n3")}
+            return [Series({"instance": f"{node}:9100"}, times, share) for node, share in used.items()]
+        if "container_cpu" in query:
+            labels = {name: {"namespace": "default", "pod": name, "node": node} for name, (node, _) in pods.items()}
+            return [Series(labels[name], times, cores) for name, (_, cores) in pods.items()]
+        return []
+
+
+def assessed(source, objects=HEALTHY):
+    cluster = replace(snapshot_from_objects(parse_objects(listed(objects).encode()), saved_at=NOW).cluster, now=NOW)
+    url = "http://prometheus.monitoring.svc:9090"
+    inputs = AssessInputs(
+        cluster=cluster, source=PrometheusUse(source, cluster), basis="prometheus", prometheus_url=url
+    )
+    return assess_cluster(inputs, past=7 * 86400)
+
+
+@pytest.mark.parametrize("most_points", [10_000, 50])
+def test_past_overload_is_found_with_its_causes_and_an_estimate(most_points):
+    assessment = assessed(source := Recorded(most_points=most_points))
+
+    (overload,) = assessment.overloads
+    assert (overload.node, overload.seconds, assessment.seconds) == ("n1", 3 * HOUR, 48 * HOUR)
+    assert [(one.workload, round(one.use, 1), one.requests and round(one.requests, 1)) for one in overload.causes] == [
+        ("default/batch", 3.2, 0.2),
+        ("default/old", 0.6, None),
+        ("default/web", 0.2, 0.1),
+    ]
+    assert (assessment.gain.overload_without, assessment.gain.moves) == (3 * HOUR, 1)
+    assert assessment.gain.overload_with <= 600
+    assert bool(source.refused) == (most_points == 50)
+    assert load(write_policy_text(assessment, None), file="p").preset == "recommended"
+
+
+def test_there_is_nothing_to_gain_if_the_cause_may_not_move():
+    veto = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
+    pinned = [merged(one, veto) if one["kind"] == "Pod" else one for one in HEALTHY]
+
+    headlines = [one.headline for one in sections(assessed(Recorded(), pinned))]
+
+    assert [one for one in headlines if re.match("Estimate .*nothing to gain; no allowed move helps", one)]
+
+
+def test_a_prometheus_of_another_cluster_is_refused():
+    with pytest.raises(QueryError, match="no CPU use of this cluster's nodes"):
+        assessed(Recorded(), [raw_node("elsewhere")])
+
+
+def service(name, ports, labels, **spec):
+    labels = {
+        key if key in {"app", "operated-prometheus"} else f"app.kubernetes.io/{key}": labels[key] for key in labels
+    }
+    spec["ports"] = [{"name": port, "port": number} for port, number in ports.items()]
+    return raw_object("v1", "Service", name, namespace="m", labels=labels, spec=spec)
+
+
+SERVICES = [
+    service("mimir-gateway", {"http-metrics": 80}, {"name": "mimir", "component": "gateway"}),
+    service("mimir-ingester", {"http-metrics": 8080}, {"name": "mimir", "component": "ingester"}),
+    service("thanos-query", {"grpc": 10901, "http": 9090}, {"name": "thanos", "component": "query"}),
+    service("vmselect-vm", {"http": 8481}, {"name": "vmselect", "component": "monitoring"}),
+    service("vm-server", {"http": 8428}, {"name": "victoria-metrics-single", "app": "server"}),
+    service("prometheus-operated", {"web": 9090}, {"operated-prometheus": "true"}, clusterIP="None"),
+    service("kps-prometheus", {"reloader-web": 8080, "http-web": 9090}, {"app": "kube-prometheus-stack-prometheus"}),
+    service("prom-server", {"http": 80}, {"name": "prometheus", "component": "server"}),
+    service("prom-node-exporter", {"metrics": 9100}, {"name": "prometheus-node-exporter", "component": "metrics"}),
+    service("kps-alertmanager", {"http-web": 9093}, {"app": "kube-prometheus-stack-alertmanager"}),
+]
+
+
+def test_servers_are_found_by_their_services_the_clusters_own_first(tmp_path):
+    with serve(HttpFake()) as server:
+        server.script("/api/v1/services", Reply(body={"metadata": {}, "items": SERVICES}))
+        urls = find_prometheus_urls(connect(kubeconfig(tmp_path, server.url)))
+
+    assert [url.removeprefix("http://") for url in urls] == [
+        "kps-prometheus.m.svc:9090",
+        "prom-server.m.svc:80",
+        "prometheus-operated.m.svc:9090",
+        "vm-server.m.svc:8428",
+        "vmselect-vm.m.svc:8481/select/0/prometheus",
+        "thanos-query.m.svc:9090",
+        "mimir-gateway.m.svc:80/prometheus",
+    ]
+
+
+@pytest.mark.parametrize("kind", ["metrics-server", "requests"])
+def test_a_live_cluster_without_a_usable_prometheus_falls_back_and_only_reads(kind, tmp_path):
+    lists = {"/api/v1/nodes": NODES, "/api/v1/pods": [], "/api/v1/services": SERVICES[-3:]}
+    if kind == "metrics-server":
+        usage = {"metadata": {"name": "n2"}, "timestamp": timestamp(NOW), "usage": {"cpu": "3900m", "memory": "1Gi"}}
+        lists |= {"/apis/metrics.k8s.io/v1beta1/nodes": [usage], "/apis/metrics.k8s.io/v1beta1/pods": []}
+    with serve(HttpFake()) as server:
+        for path, items in lists.items():
+            server.script(path, Reply(body={"metadata": {}, "items": items}))
+        result = CliRunner().invoke(main, ["assess", "-ojson", "--kubeconfig", str(kubeconfig(tmp_path, server.url))])
+
+    found = json.loads(result.stdout)
+    assert found["source"]["kind"] == kind
+    assert [one["node"] for one in found["overloaded"]] == (["n2"] if kind == "metrics-server" else [])
+    assert "http://prom-server.m.svc:80 was passed over: the Service is gone" in found["unknown"]
+    assert {one.method for one in server.asked} == {"GET"}
