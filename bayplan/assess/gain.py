@@ -62,8 +62,8 @@ def estimate_gain(present: PresentCluster, use: NodeUse, source: UseSource, poli
     """
     rows, times, start = _worst_hours(use, pods=len(present.cluster.pods))
     shares = use.shares[CPU][rows]
-    measured = np.isfinite(shares).any(axis=0) & [capacity(present.cluster.nodes[one], CPU) > 0 for one in use.nodes]
-    columns = _hot_and_some(np.flatnonzero(measured), shares)
+    cores = np.array([capacity(present.cluster.nodes[one], CPU) for one in use.nodes])
+    columns = _hot_and_some(np.flatnonzero(np.isfinite(shares * cores).any(axis=0)), shares)
     nodes = [use.nodes[at] for at in columns]
     known = set(nodes)
     # A pod that ran for only a small part of the time counts as its node's background.

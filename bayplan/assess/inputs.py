@@ -50,7 +50,8 @@ def read_live(api: KubeApi, stack: ExitStack, *, prometheus: Prometheus | None) 
     unknown = [f"{kind} cannot be listed: {why}" for kind, why in cluster.unreadable.items()]
     if prometheus is not None:
         settings = prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})
-        source = stack.enter_context(closing(open_prometheus(settings, api, at=cluster.now)[0]))
+        source, _ = open_prometheus(settings, api, at=cluster.now, namespace=DEFAULT_NAMESPACE, direct=False)
+        stack.callback(source.close)
         return _with_prometheus(cluster, PrometheusUse(source, cluster), settings.url, unknown)
     passed_over = []
     try:
