@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from controlplane import configs
 from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import NodeShape, PodShape
@@ -28,7 +29,8 @@ USER = f"system:serviceaccount:{OWN}:assessor"
 
 @pytest.fixture
 def plane(binaries):
-    with own_network(), ControlPlane(binaries, ControlPlaneOptions()) as started:
+    options = ControlPlaneOptions(scheduler=configs.without_extender())
+    with own_network(), ControlPlane(binaries, options) as started:
         yield started
 
 
