@@ -67,7 +67,7 @@ class DecodeCache(Generic[T]):
     def __init__(self, decode: Callable[..., T], *, limit: int = _DECODE_CACHE_SIZE) -> None:
         self._decode = decode
         self._limit = limit
-        self._known: dict[bytes, T] = {}
+        self._known: dict[str, T] = {}
 
     def of(self, *raw: object) -> T:
         """Decode part of an object, returning the same instance for equal inputs.
@@ -75,7 +75,7 @@ class DecodeCache(Generic[T]):
         Raises:
             Whatever the decoder raises; orjson's TypeError if the raw part is not JSON.
         """
-        key = orjson.dumps(raw)
+        key = orjson.dumps(raw).decode()  # a copy, because orjson's bytes keep their whole buffer of 4 KiB or more
         found = self._known.get(key)
         if found is None:
             found = self._decode(*raw)

@@ -1,0 +1,17 @@
+import tracemalloc
+
+from sources.kube.decode_fields import DecodeCache
+
+
+def test_a_cache_entry_takes_little_more_memory_than_its_key():
+    cache = DecodeCache(len)
+    tracemalloc.start()
+    try:
+        for number in range(1000):
+            cache.of({"app": f"web-{number}"})
+        held = tracemalloc.take_snapshot().filter_traces(
+            [tracemalloc.Filter(inclusive=True, filename_pattern="*/decode_fields.py")]
+        )
+    finally:
+        tracemalloc.stop()
+    assert sum(one.size for one in held.traces) < 1000 * 300
