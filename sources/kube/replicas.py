@@ -37,6 +37,14 @@ def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]
     return _selected_by(controller)
 
 
+def speaks_for_siblings(replica: Pod) -> bool:
+    """Return whether it follows from one replica that all pods with the same owner and labels are replicas.
+
+    It does not if the test could have depended on the pod's name, or on its not being Ready.
+    """
+    return replica.ready and replica.owner is not None and replica.owner.kind != "StatefulSet"
+
+
 def _is_live(controller: "PodController", reference: Owner | None) -> bool:
     """Return whether a controller is the object that a reference points to, and still creates pods."""
     uids = {controller.workload.uid, reference.uid if reference else ""} - {""}

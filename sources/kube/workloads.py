@@ -24,7 +24,7 @@ from sources.kube.api import KubeApi
 from sources.kube.decode_fields import MalformedObject, decode_checked, intern_text, label_selector
 from sources.kube.decode_pods import controller_of
 from sources.kube.decode_templates import decode_template
-from sources.kube.replicas import replica_test
+from sources.kube.replicas import replica_test, speaks_for_siblings
 from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
@@ -284,8 +284,14 @@ def _replicas(pods: Iterable[Pod], stores: Stores, workloads: Mapping[WorkloadRe
         return stores.get(kind, {}).get(key)
 
     known: dict[int, tuple[WorkloadRef, Callable[[Pod], bool]]] = {}  # by owner, which its pods share as one object
+    # By owner too: the labels and namespace of a pod that speaks for all pods like it. This spares most pods the test.
+    proven: dict[int, tuple[object, str, WorkloadRef]] = {}
     found: dict[str, WorkloadRef] = {}
     for pod in pods:
+        like = proven.get(id(pod.owner))
+        if like is not None and like[0] is pod.labels and like[1] == pod.namespace:
+            found[pod.uid] = like[2]
+            continue
         entry = known.get(id(pod.owner))
         if entry is None or entry[0].namespace != pod.namespace:
             if pod.owner is None or (ref := workload_of(pod, find)) is None:
@@ -295,6 +301,8 @@ def _replicas(pods: Iterable[Pod], stores: Stores, workloads: Mapping[WorkloadRe
             entry = known[id(pod.owner)] = ref, replica_test(pod.owner, ref, find)
         if entry[1](pod):
             found[pod.uid] = entry[0]
+            if speaks_for_siblings(pod):
+                proven[id(pod.owner)] = pod.labels, pod.namespace, entry[0]
     return found
 
 

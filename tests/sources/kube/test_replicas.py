@@ -80,3 +80,20 @@ def test_workers_that_name_their_managers_deployment_neither_go_nor_let_the_mana
     site.server.put(*(pod_of(manager, f"worker-{node}", app="worker", node=node) for node in ("n1", "n2", "n3")))
 
     assert refusals(site.process()) == {"manager-0": "ready-floor", "worker-n1": "bare"}
+
+
+@pytest.mark.parametrize(
+    ("replica", "other", "controllers"),
+    [
+        (pod_of(WEB_RS), pod_of(WEB_RS, "web-1", app="worker"), [WEB, WEB_RS]),
+        (pod_of(DB, "db-0", app="db"), pod_of(DB, "db-backup", app="db"), [DB]),
+    ],
+)
+def test_a_replica_does_not_vouch_for_a_pod_that_differs_from_it(replica, other, controllers):
+    stores = {"pods": {one["metadata"]["uid"]: decode_pod(one) for one in (replica, other)}}
+    for raw in controllers:
+        kind = KINDS[raw["kind"]]
+        stores.setdefault(kind.name, {})[f"default/{raw['metadata']['name']}"] = kind.decode(raw)
+    cluster = assemble_cluster(stores, now=NOW, unreadable={}, skipped={})
+    assert len(cluster.pods) == 2
+    assert [*cluster.workload_of] == [replica["metadata"]["uid"]]
