@@ -23,7 +23,6 @@ from urllib.parse import urlencode
 
 import orjson
 import urllib3
-from kubernetes.client import Configuration
 from urllib3.exceptions import (
     ConnectTimeoutError,
     DecodeError,
@@ -50,6 +49,7 @@ from sources.kube.api import (
     Unreachable,
     status_error,
 )
+from sources.kube.library import Configuration
 from sources.kube.trimming import trimmed_list
 from sources.runtime import COLLECTOR
 

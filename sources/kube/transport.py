@@ -9,12 +9,12 @@ from typing import Any, Final
 from urllib.parse import unquote, urlsplit
 
 import urllib3
-from kubernetes.client import Configuration
 from requests.utils import get_environ_proxies
 
 from policies.model.fields import without_login
 from sources.connections import accept_like_go
 from sources.kube.api import Misconfigured
+from sources.kube.library import Configuration
 
 _CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again
 # TCP keep-alive finds a dead watch before its idle timeout does. Go's values; macOS lacks the first option.
