@@ -1,3 +1,5 @@
+"""The caches of decoded parts stay small."""
+
 import tracemalloc
 
 from sources.kube.decode_fields import DecodeCache

@@ -1,3 +1,5 @@
+"""The kubernetes client is imported without its login libraries, which still work."""
+
 import subprocess
 import sys
 
