@@ -9,6 +9,7 @@ from typing import Final
 from policies.eviction.choosing import MAX_ALTERNATIVES
 from policies.eviction.context import EvictionContext
 from policies.model.rules.catalog import RULE_TYPES
+from policies.model.rules.violations import PodAffinityRule, PodAntiAffinityRule, TopologySpreadRule
 from policies.values.evictions import Candidate, EvictionRecord
 from policies.values.plans import KEEP_ROOM, RELIEF
 
@@ -33,7 +34,7 @@ def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iter
     earlier = [*_moves_that_led_to(candidate, context)]
     if any(_made_room(record, context) for record in earlier):
         yield "that would undo the move that brought the pod here", context.cluster.nodes
-    yield "that the pod was moved off before", {record.node for record in earlier if OPTIONAL in record.evidence}
+    yield "that the pod was moved off before", {record.node for record in earlier if _bars_return(record, context)}
     for record in view.workload_records(context.ref(candidate)):
         if landed_badly(record, record.verification.node) and _has_same_controller(candidate, record):
             yield f"that the replacement of {record.pod} did not reach", _considered(record, context)
@@ -43,6 +44,12 @@ def _made_room(record: EvictionRecord, context: EvictionContext) -> bool:
     """Return whether a move took a pod off its node because of measured load, or to keep room there."""
     settings = context.policy.rules.get(record.rule) or RULE_TYPES.get(record.rule)
     return context.counts(record) and (record.rule in {RELIEF, KEEP_ROOM} or bool(settings and settings.needs_steering))
+
+
+def _bars_return(record: EvictionRecord, context: EvictionContext) -> bool:
+    """Return whether a pod may not go back. It may if its node was at fault, as with a taint, and has since changed."""
+    between_pods = PodAntiAffinityRule | PodAffinityRule | TopologySpreadRule
+    return OPTIONAL in record.evidence or isinstance(context.policy.rules.get(record.rule), between_pods)
 
 
 def _moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:

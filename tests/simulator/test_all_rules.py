@@ -1,0 +1,192 @@
+"""With every rule on, in random clusters: the moves come to an end, and no rule undoes another's.
+
+The rules that need no signals run through many clusters by themselves. All rules run together in the simulator.
+"""
+
+import random
+from dataclasses import replace
+from importlib.resources import files
+
+import pytest
+import yaml
+
+from policies.eviction.optional_history import OPTIONAL, landed_badly
+from policies.feasibility.violations.listing import list_violations
+from policies.model.rules.catalog import RULE_TYPES
+from policies.values.cluster import Taint
+from policies.values.pods import Toleration
+from simulator.cluster import SimulatedCluster, deployment
+from simulator.kube.encoding import encode_node, encode_pod
+from simulator.kube.objects import merged
+from simulator.loads import DemandModel, Machine, Profile
+from simulator.services import SimulatedDescheduler, policy_file
+from sources.kube.custom_resources import decode_record
+from tests.builders import GIB, NOW, make_node, make_pod, make_resources
+from tests.depth import depth
+from tests.policies.eviction.rules.settling import Settling
+from tests.policies.preferring import APPS, HOST, SPOT, ZONE, near, random_preferences, spread
+
+pytestmark = [
+    pytest.mark.hypothesis,  # selects them for `make test-deep`
+    pytest.mark.parametrize("extender", [True, False], ids=["extender", "no extender"]),
+]
+
+RESERVED = Taint("reserved", "", "NoSchedule")
+NEEDED_SETTINGS = {
+    "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
+    "tooManyRestarts": {"threshold": 5},
+    "podLifetime": {"olderThan": "720h"},
+}
+QUIET_FOR = depth(180, 300)  # seconds; longer than every wait in the policy below
+IMPATIENT = {
+    "mode": "enforce",
+    "limits": [],
+    "minReadyReplicas": 0,
+    "minPodAge": "30s",
+    "coolDown": {"initial": "1m", "factor": 1},
+}
+
+
+def all_rules(rng):
+    """Return the settings of every type of rule, so that a new type is tested without being named here."""
+    low, high = rng.choice([("20%", "50%"), ("30%", "35%"), ("5%", "5%")])
+    evening = {"thresholds": {"cpu": low}, "targetThresholds": {"cpu": high}, "useDeviationThresholds": low == high}
+    return (
+        {name: {} for name in RULE_TYPES}
+        | {name: NEEDED_SETTINGS[name] for name in NEEDED_SETTINGS.keys() & RULE_TYPES}
+        | {"lowNodeUtilization": evening}
+    )
+
+
+def random_cluster(rng):
+    """Return nodes, and pods that were put on them with no regard to their constraints."""
+    nodes = [
+        make_node(
+            f"n{at}",
+            cpu=8000,
+            memory=rng.choice((16, 32)) * GIB,
+            labels={ZONE: rng.choice("abc"), "disk": rng.choice(("ssd", "hdd"))},
+            taints=rng.choice([(), (), (), (), (SPOT,), (RESERVED,)]),
+        )
+        for at in range(rng.randint(3, 7))
+    ]
+    pods, free = [], {node.name: 8000 for node in nodes}
+    for app in (*APPS, "plain", "other"):
+        fields, cpu = random_constraints(rng, app) if app in APPS else {}, rng.choice((100, 500, 1200))
+        requests = make_resources(cpu=cpu, memory=rng.choice((1, 2)) * GIB // 2, pods=1)
+        for at in range(rng.randint(1, 4)):
+            node = min(rng.choices([name for name in free if free[name] >= cpu], k=2))
+            free[node] -= cpu
+            pods.append(make_pod(f"{app}-{at}", node=node, workload=app, requests=requests, **fields))
+    return nodes, pods
+
+
+def random_constraints(rng, app):
+    fields, key = random_preferences(rng, app), rng.choice((HOST, ZONE))
+    own = fields["constraints"]
+    free_key = key not in {one.topology_key for one in (own.preferences.spread if own.preferences else ())}
+    hard = {
+        "node_selector": (("disk", "ssd"),),
+        "tolerations": (*own.tolerations, Toleration("reserved", "Exists")),
+        "anti_affinity": (near(rng.choice((app, rng.choice(APPS))), key)[1],),
+        "affinity": (near(rng.choice(APPS), ZONE)[1],),
+        "spread": (spread(app, key),) if free_key else (),
+    }
+    return fields | {"constraints": replace(own, **{name: one for name, one in hard.items() if rng.random() < 0.2})}
+
+
+def undone(records):
+    """Yield each pair of moves in which the later takes a pod back, or refills a node that was relieved of load.
+
+    A rule for load may take back a pod that it moved itself, as part of a swap that lowers the overload further.
+    """
+    origin = {record.verification.replacement_uid: record for record in records}
+    for record in records:
+        earlier = record
+        while earlier := origin.get(earlier.pod_uid):
+            again_for_load = earlier.rule == record.rule and RULE_TYPES[record.rule].needs_steering
+            if earlier.node == record.verification.node != record.node and not again_for_load:
+                yield describe(earlier), describe(record)
+        for relief in records if OPTIONAL in record.evidence else ():
+            for_load = RULE_TYPES[relief.rule].needs_steering and relief.at < record.at
+            if for_load and relief.node == record.verification.node:
+                yield describe(relief), describe(record)
+
+
+def describe(record):
+    return f"{record.rule}: {record.pod} {record.node} -> {record.verification.node}"
+
+
+def test_rules_without_signals_settle(extender):
+    for seed in range(depth(6, 1000)):
+        rng = random.Random(seed)
+        cluster = Settling(*random_cluster(rng), all_rules(rng), steered=extender)
+
+        moves = cluster.settle()
+
+        assert not [*undone(moves)], seed
+        assert not [describe(move) for move in moves if landed_badly(move, move.verification.node)], seed
+
+
+def test_optional_moves_break_no_hard_constraint(extender):
+    for seed in range(depth(2, 300)):
+        rng = random.Random(seed)
+        cluster = Settling(*random_cluster(rng), all_rules(rng), steered=extender)
+        for _ in range(20):
+            before = sum(one.moves for one in list_violations(cluster.cluster))
+            if not (victims := cluster.cycle()):
+                break
+            if all(OPTIONAL in victim.candidate.evidence for victim in victims):
+                assert sum(one.moves for one in list_violations(cluster.cluster)) <= before, seed
+
+
+def simulate(rng, *, extender):
+    """Return a simulated random cluster under `recommended`, with every rule on and hardly any waiting."""
+    nodes, pods = random_cluster(rng)
+    apps = {pod.labels["app"]: pod for pod in pods}
+    weights = {app: rng.choice((1, 2, 5)) for app in apps}
+    unit = 0.55 * 8 * len(nodes) / sum(weights[pod.labels["app"]] for pod in pods)  # the cluster is 55% busy
+    use = {app: Profile(cores=min(4.0, unit * weights[app]), cache=0, bandwidth=0, sways=0) for app in apps}
+    cluster = SimulatedCluster(seed=1, machine=Machine(cores=8), loads=DemandModel(profiles=use))
+    server = cluster.server
+    server.put(*(encode_node(replace(node, created_at=server.now()), now=NOW) for node in nodes))
+    for app, pod in apps.items():
+        spec = encode_pod(replace(pod, node=None, scheduler_name="default-scheduler"), now=NOW)["spec"]
+        places = [one.node for one in pods if one.labels["app"] == app]
+        server.put(deployment(app, namespace="default", replicas=len(places), cores=0, spec=spec))
+        created = (one for one in server.all("pods", "default") if one["metadata"]["labels"]["app"] == app)
+        for one, node in zip([*created], places, strict=True):
+            server.bind(one["metadata"]["name"], node, "default")
+    policy = yaml.safe_load(files("policies").joinpath("presets/recommended.yaml").read_text())
+    policy["signals"]["resources"] = {"cpu": policy["signals"]["resources"]["cpu"]}
+    changes = {
+        "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
+        "rules": all_rules(rng),
+        "eviction": IMPATIENT | {"surge": {"enabled": rng.random() < 0.5, "withoutProbe": True}},
+        "buoyancy": {"descheduleAfter": "1m"},
+        "steering": {"avoidSource": "1m"},
+        "plan": {"trigger": "off"},
+    }
+    text = yaml.safe_dump(merged(policy, changes))
+    cluster.run(90)
+    if extender:
+        cluster.install(text)
+    else:
+        cluster.descheduler = SimulatedDescheduler(server, cluster.scraper, policy_file(text))
+    return cluster
+
+
+@pytest.mark.parametrize("seed", range(depth(1, 40)))
+def test_all_rules_settle(extender, seed):
+    cluster = simulate(random.Random(seed), extender=extender)
+    try:
+        counts = [-1]
+        while len(counts) < 8 and counts[-1] != len(stored := cluster.server.all("evictionrecords")):
+            counts.append(len(stored))
+            cluster.run(QUIET_FOR)
+    finally:
+        cluster.close()
+
+    records = sorted(map(decode_record, stored), key=lambda record: record.at)
+    assert len(counts) < 8, [*map(describe, records)]
+    assert not [*undone([record for record in records if record.counts])]
