@@ -180,7 +180,9 @@ def _unsteered(why: str) -> Refusal:
 
 
 def _may_land_anywhere(victim: Victim) -> bool:
-    return victim.candidate.action is not Action.CLEAN_UP and OPTIONAL not in victim.candidate.evidence
+    """Return whether a victim's replacement may land elsewhere than the forecast expects, if only by a tie."""
+    certain = OPTIONAL in victim.candidate.evidence and len(victim.alternatives) == 1
+    return victim.candidate.action is not Action.CLEAN_UP and not certain
 
 
 def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Floats:

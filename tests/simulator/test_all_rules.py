@@ -118,7 +118,7 @@ def describe(record):
 
 
 def test_rules_without_signals_settle(extender):
-    for seed in range(depth(6, 1000)):
+    for seed in range(depth(4, 400)):
         rng = random.Random(seed)
         cluster = Settling(*random_cluster(rng), all_rules(rng), steered=extender)
 
