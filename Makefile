@@ -95,7 +95,7 @@ demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo o
 	$(BIN)/python -m demo
 
 .PHONY: bench
-bench: $(INSTALLED) chromium build-control-plane ## benchmark speed and memory, and update docs/; select with ROW=filter, ROW=placements (solver) or ROW=simulated
+bench: $(INSTALLED) chromium build-control-plane ## benchmark speed and memory, and update docs/; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
 	$(BIN)/python -m bench $(ROW)
 
 .PHONY: evaluate

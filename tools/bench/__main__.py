@@ -1,6 +1,6 @@
 """Run the named benchmarks, or all of them, and print the results. A full run also writes them to docs/.
 
-`placements` and `simulated` are separate suites with their own options; add --help after either name.
+`placements`, `simulated` and `repair` are separate suites with their own options; add --help after the name.
 """
 
 import argparse
@@ -10,19 +10,23 @@ from datetime import UTC, datetime
 from typing import Final
 
 from bench import publishing, results, setup
+from bench.repair import report as repair
 from bench.results import BenchResult, machine_facts
-from bench.rows import bind, cycle, explain, extender, page
+from bench.rows import bind, cycle, explain, extender, page, rules
 from bench.setup import BenchEnvironment
 from controlplane.processes import RunSandbox
 
 _PLACEMENTS: Final = "placements"
 _SIMULATED: Final = "simulated"
+_REPAIR: Final = "repair"
 Measure = Callable[[BenchEnvironment, frozenset[str]], Iterator[BenchResult]]
 # Rows that share a set-up are measured in one go.
 GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("filter", "preempt", "memory", "planned"), extender.measure),
     (("bind", "tuning"), bind.measure),
     (("cycle",), cycle.measure),
+    (("rules",), rules.measure),
+    (("growth",), rules.measure_growth),
     (("explain",), explain.measure),
     (("page",), page.measure),
 )
@@ -40,11 +44,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
         from bench.simulated import report as comparison  # noqa: PLC0415  # nor is the simulator
 
         return comparison.main(words[1:])
+    if words[:1] == [_REPAIR]:
+        return repair.main(words[1:])
     parser = argparse.ArgumentParser(prog="python -m bench", description=__doc__)
     parser.add_argument(
         "rows",
         nargs="*",
-        help=f"benchmarks to run: {', '.join(ROWS)} (default: all); or the suite {_PLACEMENTS} or {_SIMULATED}",
+        help=f"benchmarks to run: {', '.join(ROWS)} (default: all); or a suite: {_PLACEMENTS}, {_SIMULATED}, {_REPAIR}",
     )
     parser.add_argument("--seed", type=int, default=1, help="random seed")
     parser.add_argument("--keep", action="store_true", help="keep the log folders")

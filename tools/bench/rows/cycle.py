@@ -9,7 +9,7 @@ import random
 import sys
 import time
 import warnings
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
@@ -17,6 +17,7 @@ from statistics import fmean, median
 from typing import Final
 
 import requests
+import yaml
 from prometheus_client.parser import text_string_to_metric_families
 from urllib3.exceptions import InsecureRequestWarning
 
@@ -70,7 +71,7 @@ profiles:
 
 
 @dataclass(frozen=True, slots=True)
-class _Costs:
+class Costs:
     """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds."""
 
     steps: list[dict[str, float]] = field(default_factory=list)
@@ -81,58 +82,98 @@ class _Costs:
 
     @property
     def cycles(self) -> list[float]:
+        """The seconds of each cycle."""
         return [sum(steps.values()) for steps in self.steps]
+
+    @property
+    def by_step(self) -> str:
+        """The mean time of each step, in words."""
+        means = {step: round(fmean(one[step] for one in self.steps) * 1e3) for step in self.steps[0]}
+        return "mean ms by step: " + ", ".join(f"{step} {mean}" for step, mean in means.items() if mean)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Contest:
+    """A cluster, and what each program is asked to do on it. `rules` is that section of Bayplan's policy."""
+
+    sizes: ClusterSize
+    shape: Callable[[int], NodeShape]
+    pod: Callable[[int, ClusterSize, str, float], Object]
+    peer_policy: str
+    rules: Mapping[str, object] = field(default_factory=dict)
+    eviction: Mapping[str, object] = field(default_factory=dict)
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
-    """Fill a control plane, let the two deschedulers take turns on it, and yield the lines of the row."""
+    """Yield the lines of the row."""
+    contest = Contest(sizes=SIZES, shape=node_shape, pod=loaded_pod, peer_policy=_PEER_POLICY)
+    ours, theirs = yield from run_contest(stage, contest, row="cycle")
+    yield from _results(ours, theirs)
+
+
+def run_contest(
+    stage: BenchEnvironment, contest: Contest, *, row: str
+) -> Generator[BenchResult, None, tuple[Costs, Costs]]:
+    """Fill a control plane, let the two deschedulers take turns on it, and return Bayplan's and the peer's costs.
+
+    If the peer cannot be had, a line that says so is yielded first.
+    """
     binary = None
     try:
         binary = peer.ensure_peer()
     except peer.PeerUnavailableError as error:
         why = " ".join(str(error).replace("|", " ").split())[-200:]
-        yield BenchResult(row="cycle", what="beside the peer", target="", seen="**skipped**", met=None, remarks=why)
+        yield BenchResult(row=row, what="beside the peer", target="", seen="**skipped**", met=None, remarks=why)
     options = ControlPlaneOptions(controllers=False)
     with ControlPlane(build.ensure(), options) as plane, population.bulk_creator(plane) as crowd:
-        _fill(plane, crowd)
+        _fill(plane, crowd, contest)
         time.sleep(_SETTLED)
-        yield from _results(*_take_turns(stage, plane, binary))
+        return _take_turns(stage, plane, contest, binary)
 
 
-def _take_turns(stage: BenchEnvironment, plane: ControlPlane, binary: Path | None) -> tuple[_Costs, _Costs]:
-    ours, theirs, policy, kubeconfig = _Costs(), _Costs(), _policy(stage), plane.admin_kubeconfig
+def _take_turns(
+    stage: BenchEnvironment, plane: ControlPlane, contest: Contest, binary: Path | None
+) -> tuple[Costs, Costs]:
+    ours, theirs, policy, kubeconfig = Costs(), Costs(), _policy(stage, contest), plane.admin_kubeconfig
     once = [str(Path(sys.executable).with_name("bayplan")), "descheduler", "run", "--once", "--log-level=error"]
     once += [f"--policy={stage.run.write('once.yaml', policy)}", f"--kubeconfig={kubeconfig}"]
-    with stage.prometheus(policies.stub_answers(policy, _measured(), _draw, seed=stage.seed)):
+    dry_run = binary and [
+        *peer.command(binary, stage.run, policy=contest.peer_policy, kubeconfig=kubeconfig),
+        "--dry-run",
+    ]
+    with stage.prometheus(policies.stub_answers(policy, _measured(contest.sizes), _draw, seed=stage.seed)):
         for _ in range(_RUNS):
             plane.admin.delete(records_path(cluster_objects.OWN))  # so that every run chooses victims
             ours.runs.append(processor_seconds(once))
-            if binary is not None:
-                theirs.runs.append(processor_seconds(_peer_command(stage, binary, kubeconfig), quiet=True))
+            if dry_run:
+                theirs.runs.append(processor_seconds(dry_run, quiet=True))
         for _ in range(_TURNS):
-            _our_loop(stage, kubeconfig, ours)
-            if binary is not None:
-                _peer_loop(stage, _peer_command(stage, binary, kubeconfig), theirs)
+            _our_loop(stage, policy, kubeconfig, ours)
+            if dry_run:
+                _peer_loop(stage, dry_run, theirs)
     return ours, theirs
 
 
-def _fill(plane: ControlPlane, crowd: BulkCreator) -> None:
+def _fill(plane: ControlPlane, crowd: BulkCreator, contest: Contest) -> None:
+    sizes = contest.sizes
     cluster_objects.install(plane)
-    crowd.nodes(range(SIZES.nodes), _shape)
-    uids = crowd.workloads(range(SIZES.workloads), replicas=SIZES.pods // SIZES.workloads)
+    crowd.nodes(range(sizes.nodes), contest.shape)
+    uids = crowd.workloads(range(sizes.workloads), replicas=sizes.pods // sizes.workloads)
     now = time.time()
-    crowd.pods(_pod(number, uids, now) for number in range(SIZES.pods))
+    crowd.pods(contest.pod(number, sizes, uids[number % sizes.workloads], now) for number in range(sizes.pods))
     population.wait_running(plane.admin, timeout=600)
     plane.programs["kwok"].stop()  # pods stay Running, and this frees CPU for the descheduler
 
 
-def _shape(number: int) -> NodeShape:
+def node_shape(number: int) -> NodeShape:
+    """Return a node of 32 cores."""
     labels = _APART if number == 0 else {}
     return NodeShape(cpu="32", memory="128Gi", address=population.address(number), labels=labels)
 
 
-def _pod(number: int, uids: Mapping[int, str], now: float) -> Object:
-    pod = population.prebound_pod(number, SIZES, owner_uid=uids[number % SIZES.workloads], now=now)
+def loaded_pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> Object:
+    """Return a bound pod. Those of the first nodes request much, and those of the very first fit nowhere else."""
+    pod = population.prebound_pod(number, sizes, owner_uid=owner_uid, now=now)
     node = number // _PER_NODE  # no node has two pods of a Deployment, which the peer would evict by the thousand
     pod["spec"]["nodeName"] = population.node_name(node)
     if node < _HOT:
@@ -142,7 +183,7 @@ def _pod(number: int, uids: Mapping[int, str], now: float) -> Object:
     return pod
 
 
-def _policy(stage: BenchEnvironment) -> str:
+def _policy(stage: BenchEnvironment, contest: Contest) -> str:
     objective = {
         "name": "latency",
         "selector": {"matchExpressions": [{"key": "team", "operator": "In", "values": _TEAMS}]},
@@ -151,13 +192,15 @@ def _policy(stage: BenchEnvironment) -> str:
         "atMost": "250ms",
         "window": "60s",
     }
-    return policies.policy(stage.url("prometheus"), slos=[objective], eviction={"minPodAge": "0s"})
+    eviction = {"minPodAge": "0s", **contest.eviction}
+    rules = yaml.safe_dump({"rules": dict(contest.rules)}) if contest.rules else ""
+    return policies.policy(stage.url("prometheus"), slos=[objective], eviction=eviction) + rules
 
 
-def _measured() -> StubSeries:
-    made = [population.pending_pod(number, SIZES, now=0.0)["metadata"] for number in range(SIZES.pods)]
+def _measured(sizes: ClusterSize) -> StubSeries:
+    made = [population.pending_pod(number, sizes, now=0.0)["metadata"] for number in range(sizes.pods)]
     return replace(
-        policies.stub_series(SIZES),
+        policies.stub_series(sizes),
         pods=[_labels(one) for one in made],
         served=[_labels(one) for one in made if one["labels"]["team"] in _TEAMS],
         placed=[_labels(one) | {"node": population.node_name(at // _PER_NODE)} for at, one in enumerate(made)],
@@ -181,8 +224,8 @@ def _draw(name: str, number: int, chance: random.Random) -> float:
     return policies.draw_busy_value(name, number, chance)
 
 
-def _our_loop(stage: BenchEnvironment, kubeconfig: Path, costs: _Costs) -> None:
-    with stage.descheduler(_policy(stage), kubeconfig, interval=f"{_INTERVAL:g}s") as service:
+def _our_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs) -> None:
+    with stage.descheduler(policy, kubeconfig, interval=f"{_INTERVAL:g}s") as service:
 
         def read() -> tuple[float, dict[str, float]]:
             seen = setup.scrape(service)
@@ -193,11 +236,7 @@ def _our_loop(stage: BenchEnvironment, kubeconfig: Path, costs: _Costs) -> None:
         _sample(read, service.program.pid, costs)
 
 
-def _peer_command(stage: BenchEnvironment, binary: Path, kubeconfig: Path) -> list[str]:
-    return [*peer.command(binary, stage.run, policy=_PEER_POLICY, kubeconfig=kubeconfig), "--dry-run"]
-
-
-def _peer_loop(stage: BenchEnvironment, command: list[str], costs: _Costs) -> None:
+def _peer_loop(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
     arguments = [*command, f"--descheduling-interval={_INTERVAL:g}s"]
     with (
         stage.run.program(Command(name="peer", arguments=arguments, environment=DIRECT)) as program,
@@ -220,13 +259,13 @@ def _peer_loop(stage: BenchEnvironment, command: list[str], costs: _Costs) -> No
         _sample(read, program.pid, costs)
 
 
-def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs: _Costs) -> None:
+def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs: Costs) -> None:
     """Add the costs of a loop's next cycles. `read` returns its count of cycles and its seconds by step so far."""
-    wait_until(lambda: read()[0] >= _WARM, "the first cycles", timeout=180, interval=0.25)
+    wait_until(lambda: read()[0] >= _WARM, "the first cycles", timeout=900, interval=0.25)
     began = time.monotonic() + _INTERVAL / 3  # between cycles, so that each is seen whole and none is disturbed
-    readings = []
-    for number in range(_CYCLES + 1):
-        time.sleep(max(0.0, began + number * _INTERVAL - time.monotonic()))
+    readings: list[tuple[float, dict[str, float], float]] = []
+    while len(readings) <= _CYCLES or readings[-1][0] < readings[0][0] + _WARM:  # a cycle may outlast the interval
+        time.sleep(max(0.0, began + len(readings) * _INTERVAL - time.monotonic()))
         readings.append((*read(), setup.processor_time(pid)))
     for (before, earlier, used_before), (count, steps, used) in pairwise(readings):
         if cycles := count - before:
@@ -236,16 +275,14 @@ def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs:
     costs.peak.append(setup.tree_peak_bytes(pid) / _MIB)
 
 
-def _results(ours: _Costs, theirs: _Costs) -> Iterator[BenchResult]:
-    means = {step: round(fmean(one[step] for one in ours.steps) * 1e3) for step in ours.steps[0]}
-    by_step = ", ".join(f"{step} {mean}" for step, mean in means.items() if mean)
+def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
     yield BenchResult(
         row="cycle",
         what="descheduler cycle, 1,000 nodes and 10,000 pods, without the wait for Prometheus",
         target="≤ 0.35 s",
         seen=f"{median(ours.cycles):.2f} s",
         met=median(ours.cycles) <= 0.35,  # noqa: PLR2004  # the target
-        remarks=f"median of {len(ours.cycles)} cycles; mean ms by step: {by_step}",
+        remarks=f"median of {len(ours.cycles)} cycles; {ours.by_step}",
         cells=("descheduler cycle", f"{median(ours.cycles):.2f} s"),
     )
     yield BenchResult(
@@ -258,17 +295,18 @@ def _results(ours: _Costs, theirs: _Costs) -> Iterator[BenchResult]:
         cells=("descheduler memory", f"{median(ours.resident):.0f} MiB"),
     )
     if theirs.runs:
-        cycle = _ratio("cycle, s", ours.cycles, theirs.cycles, target=0.5)
+        cycle = compare("cycle, s", ours.cycles, theirs.cycles, target=0.5)
         used = f"processor time per interval {fmean(ours.processor):.2f} and {fmean(theirs.processor):.2f} s"
         yield replace(cycle, remarks=f"{cycle.remarks}; {used}")
-        yield _ratio("resident memory, MiB", ours.resident, theirs.resident, target=0.5)
-        yield _ratio("single run, processor time, s", ours.runs, theirs.runs, target=1)
+        yield compare("resident memory, MiB", ours.resident, theirs.resident, target=0.5)
+        yield compare("single run, processor time, s", ours.runs, theirs.runs, target=1)
 
 
-def _ratio(what: str, ours: list[float], theirs: list[float], *, target: float) -> BenchResult:
+def compare(what: str, ours: list[float], theirs: list[float], *, target: float, row: str = "cycle") -> BenchResult:
+    """Return the line that compares the medians of Bayplan's and the peer's figures."""
     ratio = median(ours) / median(theirs)
     return BenchResult(
-        row="cycle",
+        row=row,
         what=f"{what}: Bayplan ÷ kubernetes-sigs/descheduler {peer.VERSION}",
         target=f"≤ {target:g}",
         seen=f"{median(ours):.3g} ÷ {median(theirs):.3g}",

@@ -1,0 +1,181 @@
+"""Lets each descheduler repair its own copy of one cluster, and prints a table. A full run also writes it to docs/."""
+
+import argparse
+import re
+import time
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final
+
+import yaml
+
+from bench import peer, results, setup
+from bench.repair import cluster
+from bench.repair.layout import Workload, draw_layout
+from controlplane import build
+from controlplane.cluster import ControlPlane
+from controlplane.observer import Observer
+from controlplane.processes import Command, Program
+from launching.services import DIRECT, Launch
+
+PAGE: Final = Path(__file__).parents[3] / "docs" / "comparison.md"
+TABLE: Final = re.compile(r"(?<=<!-- make bench ROW=repair -->\n).*?(?=\n<!-- end -->)", re.DOTALL)
+_NODES: Final = 200
+_CHURN_MINUTES: Final = 10.0
+_INTERVAL: Final = 10  # seconds between cycles, for both
+_QUIET: Final = 3 * _INTERVAL  # seconds with nothing misplaced that end the repair
+_PATIENCE: Final = 600.0  # seconds
+_MIB: Final = 2**20
+
+# The peer has no limits and no waiting times by default, so Bayplan's are lifted or cut to one interval.
+_OUR_POLICY: Final = {
+    "apiVersion": "bayplan.dev/v1alpha1",
+    "kind": "Policy",
+    "signals": {"source": "none"},
+    "rules": {name: {} for name in ("nodeTaints", "nodeAffinity", "podAntiAffinity", "topologySpread")},
+    "eviction": {
+        "mode": "enforce",
+        "surge": {"enabled": True},
+        "limits": [],
+        "victimsPerNode": 110,
+        "minReadyReplicas": 1,
+        "minPodAge": "0s",
+        "readyFor": f"{_INTERVAL}s",
+        "coolDown": {"initial": f"{_INTERVAL}s"},
+    },
+}
+_PEER_POLICY: Final = """\
+apiVersion: descheduler/v1alpha2
+kind: DeschedulerPolicy
+profiles:
+- name: repair
+  pluginConfig:
+  - {name: DefaultEvictor, args: {nodeFit: true}}
+  - {name: RemovePodsViolatingNodeTaints}
+  - {name: RemovePodsViolatingNodeAffinity, args: {nodeAffinityType: [requiredDuringSchedulingIgnoredDuringExecution]}}
+  - {name: RemovePodsViolatingInterPodAntiAffinity}
+  - {name: RemovePodsViolatingTopologySpreadConstraint}
+  plugins:
+    deschedule:
+      enabled: [RemovePodsViolatingNodeTaints, RemovePodsViolatingNodeAffinity, RemovePodsViolatingInterPodAntiAffinity]
+    balance:
+      enabled: [RemovePodsViolatingTopologySpreadConstraint]
+"""
+
+Contender = Callable[[ControlPlane], AbstractContextManager[Program]]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Repair:
+    """What one descheduler did. `seconds` is the time until the number of misplaced pods last fell."""
+
+    misplaced: int
+    mended: int
+    evictions: int
+    unserved_seconds: float
+    seconds: float
+    processor_seconds: float
+    peak_bytes: int
+    churn_evictions: int
+
+    def cells(self) -> dict[str, str]:
+        """Return the figures by their labels in the table."""
+        return {
+            "pods mended": f"{self.mended} of {self.misplaced}",
+            "evictions": str(self.evictions),
+            "evictions in vain": str(max(0, self.evictions - self.mended)),
+            "seconds in which a workload had no Ready pod": f"{self.unserved_seconds:.0f}",
+            "time to repair": f"{self.seconds:.0f} s",
+            "evictions during churn": str(self.churn_evictions),
+            "CPU time in all": f"{self.processor_seconds:.0f} s",
+            "peak memory": f"{self.peak_bytes / _MIB:.0f} MiB",
+        }
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Measure both deschedulers and print the table."""
+    parser = argparse.ArgumentParser(prog="python -m bench repair", description=__doc__)
+    parser.add_argument("--nodes", type=int, default=_NODES, help="number of nodes, from 20; each has 10 pods")
+    parser.add_argument("--churn", type=float, default=_CHURN_MINUTES, help="minutes of churn after the repair")
+    parser.add_argument("--seed", type=int, default=1, help="random seed")
+    parser.add_argument("--keep", action="store_true", help="keep the log folders")
+    given = parser.parse_args(arguments)
+    if given.nodes < _NODES // 10:
+        parser.error(f"expected at least {_NODES // 10} nodes, got {given.nodes}")
+    try:
+        peer.ensure_peer()
+    except peer.PeerUnavailableError as error:
+        parser.exit(1, f"{error}\n")
+    columns = {}
+    for name, contender in (("Bayplan", _bayplan), (f"descheduler {peer.VERSION.removeprefix('v')}", _peer)):
+        print(f"measuring {name} …", flush=True)
+        with ControlPlane(build.ensure(), replace(cluster.OPTIONS, keep=given.keep)) as plane:
+            if given.keep:
+                print(f"logs in {plane.run.folder}", flush=True)
+            columns[name] = _measure(plane, contender, nodes=given.nodes, minutes=given.churn, seed=given.seed).cells()
+    rows = ([label, *(cells[label] for cells in columns.values())] for label in columns["Bayplan"])
+    table = results.markdown(["", *columns], rows)
+    print(table + results.format_facts(results.machine_facts() | {"load average": results.load_average()}))
+    if (given.nodes, given.churn) == (_NODES, _CHURN_MINUTES):
+        PAGE.write_text(TABLE.sub(f"\n{table}", PAGE.read_text(encoding="utf-8")), encoding="utf-8")
+        print(f"written to {PAGE}")
+    return 0
+
+
+def _bayplan(plane: ControlPlane) -> Program:
+    launch = Launch(
+        run=plane.run,
+        kind="descheduler",
+        name="descheduler",
+        policy=yaml.safe_dump(_OUR_POLICY, sort_keys=False),
+        kubeconfig=plane.admin_kubeconfig,
+        options=(f"--interval={_INTERVAL}s",),
+        environment=setup.AS_IN_IMAGES,
+    )
+    return launch.program()
+
+
+def _peer(plane: ControlPlane) -> Program:
+    arguments = peer.command(peer.ensure_peer(), plane.run, policy=_PEER_POLICY, kubeconfig=plane.admin_kubeconfig)
+    arguments.append(f"--descheduling-interval={_INTERVAL}s")
+    return plane.run.program(Command(name="peer", arguments=arguments, environment=DIRECT))
+
+
+def _measure(plane: ControlPlane, contender: Contender, *, nodes: int, minutes: float, seed: int) -> Repair:
+    workloads = draw_layout(nodes, seed=seed)
+    cluster.build_cluster(plane, nodes, workloads)
+    with Observer(plane.admin, cluster.PODS) as observer:
+        misplaced = cluster.count_misplaced(workloads, plane.admin.items(cluster.PODS), nodes=nodes)
+        began = time.monotonic()
+        with contender(plane) as program:
+            left, since = _await_repair(observer, workloads, nodes=nodes)
+            unserved = cluster.seconds_without_ready_pod(observer.changes, until=time.time())
+            evictions = _count_evictions(plane)
+            cluster.churn(plane.admin, workloads, seconds=minutes * 60, seed=seed)
+            return Repair(
+                misplaced=misplaced,
+                mended=misplaced - left,
+                evictions=evictions,
+                unserved_seconds=unserved,
+                seconds=since - began,
+                processor_seconds=setup.processor_time(program.pid),
+                peak_bytes=setup.tree_peak_bytes(program.pid),
+                churn_evictions=_count_evictions(plane) - evictions,
+            )
+
+
+def _await_repair(observer: Observer, workloads: Sequence[Workload], *, nodes: int) -> tuple[int, float]:
+    """Return the fewest pods that were misplaced at once, and when that was first seen (monotonic seconds)."""
+    deadline, fewest, since = time.monotonic() + _PATIENCE, None, 0.0
+    while (now := time.monotonic()) < deadline and not (fewest == 0 and now - since > _QUIET):
+        left = cluster.count_misplaced(workloads, observer.newest().values(), nodes=nodes)
+        if fewest is None or left < fewest:
+            fewest, since = left, now
+        time.sleep(1.0)
+    return fewest or 0, since
+
+
+def _count_evictions(plane: ControlPlane) -> int:
+    return sum(request.granted for request in plane.audit.evictions())

@@ -1,0 +1,173 @@
+"""Rows `rules` and `growth`: a cycle with every rule on, beside the peer and with ten times the pods.
+
+The cluster is that of the row `cycle`, in three zones. Six workloads in ten have constraints or preferences, and about
+one pod in a hundred is misplaced.
+"""
+
+import gc
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from statistics import median
+from typing import Final
+
+import yaml
+
+from bench import population
+from bench.population import ClusterSize
+from bench.results import BenchResult
+from bench.rows import cycle
+from bench.setup import BenchEnvironment
+from controlplane import objects
+from controlplane.objects import NodeShape, Object
+from policies.eviction.choosing import choose
+from policies.eviction.context import EvictionContext
+from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.model.loading import load
+from policies.model.rules.catalog import RULE_TYPES
+from policies.values.cluster import Cluster, Workload, WorkloadRef
+from policies.values.pods import Phase
+from sources.kube.decode import decode_node
+from sources.kube.decode_pods import decode_pod
+
+_ZONE: Final = "topology.kubernetes.io/zone"
+_HOST: Final = "kubernetes.io/hostname"
+_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
+_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
+_ROUNDS: Final = 5
+_GROWTH: Final = 10
+_MOST_GROWTH: Final = 12
+# The settings that have no default.
+_NEEDED: Final[dict[str, Object]] = {
+    "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
+    "podLifetime": {"olderThan": "7d"},
+}
+RULES: Final = {name: _NEEDED.get(name, {}) for name in RULE_TYPES}
+# Otherwise the limits would spare Bayplan most searches for a destination.
+_UNLIMITED: Final = {"limits": [], "victimsPerNode": 110}
+_DESCHEDULE: Final[dict[str, Object]] = {
+    "RemovePodsViolatingNodeTaints": {"includePreferNoSchedule": True},
+    "RemovePodsViolatingNodeAffinity": {"nodeAffinityType": [_REQUIRED, _PREFERRED]},
+    "RemovePodsViolatingInterPodAntiAffinity": {},
+    "RemovePodsHavingTooManyRestarts": {"podRestartThreshold": 100},
+    "RemoveFailedPods": {},
+    "PodLifeTime": {"maxPodLifeTimeSeconds": 7 * 86_400},
+}
+_BALANCE: Final[dict[str, Object]] = {
+    "RemovePodsViolatingTopologySpreadConstraint": {"constraints": ["DoNotSchedule", "ScheduleAnyway"]},
+    "RemoveDuplicates": {},
+    "LowNodeUtilization": {
+        "thresholds": dict.fromkeys(("cpu", "memory", "pods"), 20),
+        "targetThresholds": dict.fromkeys(("cpu", "memory", "pods"), 50),
+    },
+}
+
+
+def measure(
+    stage: BenchEnvironment, _wanted: frozenset[str], sizes: ClusterSize = cycle.SIZES
+) -> Iterator[BenchResult]:
+    """Yield the lines of the row `rules`."""
+    contest = cycle.Contest(
+        sizes=sizes, shape=_shape, pod=_pod, peer_policy=_peer_policy(), rules=RULES, eviction=_UNLIMITED
+    )
+    ours, theirs = yield from cycle.run_contest(stage, contest, row="rules")
+    if theirs.runs:
+        loop = cycle.compare("all rules, cycle, s", ours.cycles, theirs.cycles, target=1, row="rules")
+        yield replace(loop, remarks=f"{loop.remarks}; {ours.by_step}")
+        yield cycle.compare("all rules, resident memory, MiB", ours.resident, theirs.resident, target=0.5, row="rules")
+        yield cycle.compare("all rules, single run, processor time, s", ours.runs, theirs.runs, target=1, row="rules")
+
+
+def measure_growth(_stage: BenchEnvironment | None, _wanted: frozenset[str]) -> Iterator[BenchResult]:
+    """Yield the row `growth`: the time to propose and choose in one process, on the same nodes with more pods."""
+    large = replace(cycle.SIZES, pods=cycle.SIZES.pods * _GROWTH, workloads=cycle.SIZES.workloads * _GROWTH)
+    clusters = [snapshot(sizes) for sizes in (cycle.SIZES, large)]
+    rounds = [[seconds_to_decide(one) for one in clusters] for _ in range(_ROUNDS)]
+    few, many = map(median, zip(*rounds, strict=True))
+    what, seen = "all rules, deciding, s: 100,000 ÷ 10,000 pods", f"{many:.3g} ÷ {few:.3g}"
+    yield BenchResult(
+        row="growth",
+        what=what,
+        target=f"≤ {_MOST_GROWTH}",
+        seen=seen,
+        ratio=f"{many / few:.1f}",
+        met=many <= _MOST_GROWTH * few,
+        cells=(what, f"{seen} = {many / few:.1f}"),
+    )
+
+
+def seconds_to_decide(cluster: Cluster) -> float:
+    """Return the processor time for all rules to propose, and for the victims to be chosen."""
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"source": "none"}}
+    policy = load(yaml.safe_dump(head | {"rules": RULES, "eviction": _UNLIMITED}), file="bench").policy
+    gc.collect()
+    gc.disable()  # as during a cycle
+    began = time.process_time()
+    context = EvictionContext(cluster=cluster, policy=policy, observing=True)
+    given = RuleInput(cluster, policy, None, context)
+    choose([one for rule in rules_for(policy) for one in rule.proposals(given)], context, {}, ())
+    gc.enable()
+    return time.process_time() - began
+
+
+def snapshot(sizes: ClusterSize) -> Cluster:
+    """Return the row's cluster, a day old, without a control plane. Nodes grow with the pods that they hold."""
+    scale, created = sizes.pods // (sizes.nodes * 10), {"creationTimestamp": population.stamp(0.0)}
+    nodes, pods, refs = {}, {}, {}
+    for number in range(sizes.nodes):
+        shape = replace(_shape(number), cpu=str(32 * scale), memory=f"{128 * scale}Gi", pods=110 * scale)
+        raw = objects.node(population.node_name(number), shape)
+        nodes[raw["metadata"]["name"]] = replace(decode_node(raw | {"metadata": raw["metadata"] | created}), ready=True)
+    owners = [
+        WorkloadRef("Deployment", population.namespace(one), population.workload_name(one))
+        for one in range(sizes.workloads)
+    ]
+    for number in range(sizes.pods):
+        raw, uid = _pod(number, sizes, f"owner-{number % sizes.workloads}", 0.0), population.uid(number)
+        pod = decode_pod(raw | {"metadata": raw["metadata"] | created | {"uid": uid}})
+        pods[uid] = replace(pod, phase=Phase.RUNNING, ready=True, started_at=0.0, ready_since=0.0)
+        refs[uid] = owners[number % sizes.workloads]
+    workloads = {ref: Workload(ref=ref, wanted=sizes.pods // sizes.workloads) for ref in owners}
+    return Cluster(now=86_400.0, nodes=nodes, pods=pods, workloads=workloads, workload_of=refs)
+
+
+def _shape(number: int) -> NodeShape:
+    shape = cycle.node_shape(number)
+    taints = ({"key": "example.com/repair", "effect": "NoSchedule"},) if number % 200 == 13 else ()  # noqa: PLR2004
+    disk = "hdd" if number % 50 == 7 else "ssd"  # noqa: PLR2004
+    return replace(shape, zone=f"zone-{number % 3}", labels={**shape.labels, "disk": disk}, taints=taints)
+
+
+def _pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> Object:
+    per_node, workload = sizes.pods // sizes.nodes, number % sizes.workloads
+    pod = cycle.loaded_pod(number, sizes, owner_uid, now)
+    # The last replica of every seventh workload is on the node of the one before it.
+    doubled = number >= sizes.pods - sizes.workloads and workload % 7 == 0
+    pod["spec"]["nodeName"] = population.node_name((number - doubled * sizes.workloads) // per_node)
+    pod["spec"] |= _constraints(workload)
+    return pod
+
+
+def _constraints(workload: int) -> Object:
+    own = {"labelSelector": {"matchLabels": {"app": population.workload_name(workload)}}}
+    hard, soft = (own | {"maxSkew": 1, "whenUnsatisfiable": when} for when in ("DoNotSchedule", "ScheduleAnyway"))
+    ssd = {"matchExpressions": [{"key": "disk", "operator": "In", "values": ["ssd"]}]}
+    kinds: list[Object] = [
+        {"affinity": {"podAntiAffinity": {_REQUIRED: [own | {"topologyKey": _HOST}]}}},
+        {"topologySpreadConstraints": [hard | {"topologyKey": _ZONE}]},
+        {"topologySpreadConstraints": [hard | {"topologyKey": key} for key in (_ZONE, _HOST)]},
+        {"affinity": {"nodeAffinity": {_REQUIRED: {"nodeSelectorTerms": [ssd]}}}},
+        {"topologySpreadConstraints": [soft | {"topologyKey": _ZONE}]},
+        {"affinity": {"nodeAffinity": {_PREFERRED: [{"weight": 50, "preference": ssd}]}}},
+    ]
+    return kinds[workload % 10] if workload % 10 < len(kinds) else {}
+
+
+def _peer_policy() -> str:
+    plugins = {"DefaultEvictor": {"nodeFit": True}, **_DESCHEDULE, **_BALANCE}
+    profile = {
+        "name": "all",
+        "pluginConfig": [{"name": name, "args": arguments} for name, arguments in plugins.items()],
+        "plugins": {"deschedule": {"enabled": [*_DESCHEDULE]}, "balance": {"enabled": [*_BALANCE]}},
+    }
+    return yaml.safe_dump({"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy", "profiles": [profile]})
