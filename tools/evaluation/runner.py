@@ -1,5 +1,6 @@
 """Executes the runs that have no result yet, for a limited time, and saves each as it ends."""
 
+import gc
 import os
 import subprocess
 import time
@@ -34,6 +35,7 @@ def run_piece(
             before = _processor_time()
             figures = experiment.measure(run)
             took = _processor_time() - before
+            gc.collect()  # a run's large arrays may hang on a few objects in a cycle
             save(experiment, RunResult(run=run, figures=figures, seconds=took, environment=environment), folder)
             say(f"{experiment.name}: {run}: {took:.1f} s")
             count, costs = count + 1, costs + run.cost

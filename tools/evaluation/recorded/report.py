@@ -21,9 +21,9 @@ _MOVES: Final = "moves per 100 pods and day"
 
 
 def draw(results: pages.ResultsByName, folder: Path) -> None:
-    """Write the plots, once every strategy has run on every trace."""
+    """Write the plots, once stock and `recommended` have run on every trace."""
     main = tables.results_of(results, "recorded-model").where(cluster=MAIN, hours=0)
-    if not all(main.where(trace=trace, strategy=name) for trace in TRACES for name in (STOCK, *PEERS, *CURVE)):
+    if not all(main.where(trace=trace, strategy=name) for trace in TRACES for name in (STOCK, RECOMMENDED)):
         return
     with mpl.rc_context({"svg.hashsalt": "bayplan", "svg.fonttype": "none", "font.size": 9}):
         for name, figure in {"recorded": headline(main), "recorded-curve": curve(main)}.items():

@@ -3,20 +3,37 @@
 Those whose names end in `-rule` depend on the preset `recommended`. The others stay valid when that changes.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import product
 from typing import Final
 
 from evaluation.experiments import Experiment, ExperimentRun, Figures
 from evaluation.recorded import services
 from evaluation.recorded.clusters import KINDS, build_cluster
-from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, CURVE, PEERS, RECOMMENDED, STOCK, STRATEGIES, preset
+from evaluation.recorded.strategies import (
+    BASELINE,
+    CLAIRVOYANT,
+    CURVE,
+    ONLY_ON,
+    PEERS,
+    RECOMMENDED,
+    STOCK,
+    STRATEGIES,
+    preset,
+)
 from evaluation.recorded.traces import SLOTS_PER_DAY, TRACES, load_trace
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.outcome import estimate
 
 MAIN: Final = "50 nodes"
-OTHER_KINDS: Final = ("20 nodes", "peak 88%", "mean 70%", "ordinary replicas", "right requests")
+# Other kinds of cluster, and what `recommended` is compared with there.
+OTHER_KINDS: Final = {
+    "20 nodes": BASELINE,
+    "peak 88%": BASELINE,
+    "mean 70%": BASELINE,
+    "ordinary replicas": STOCK,
+    "right requests": STOCK,
+}
 SEEDS: Final = range(10)
 # What the shipped services play: a kind of cluster, and how many of its busiest hours. Elsewhere 0 hours mean all.
 DAYS: Final = (("16 nodes", 24), ("16 nodes, ordinary replicas", 6), (MAIN, 2))
@@ -57,13 +74,14 @@ def _runs(
             cost=1.0 + hours * hour_cost,
         )
         for seed, (cluster, hours), trace, strategy in product(seeds, clusters, TRACES, strategies)
+        if ONLY_ON.get(strategy, trace) == trace
     ]
 
 
-def _model(name: str, *, main: Sequence[str], others: Sequence[str], days: Sequence[str]) -> Experiment:
+def _model(name: str, *, main: Sequence[str], others: Mapping[str, str], days: Sequence[str]) -> Experiment:
     runs = [
         *_runs([(MAIN, 0)], main, SEEDS),
-        *_runs([(kind, 0) for kind in OTHER_KINDS], others, SEEDS),
+        *(run for kind, strategy in others.items() for run in _runs([(kind, 0)], [strategy], SEEDS)),
         *_runs(DAYS, days, SEEDS[:1]),
     ]
     return Experiment(name=name, runs=sorted(runs, key=lambda run: run.seed), measure=_measure_model)
@@ -78,8 +96,13 @@ def _services(name: str, strategies: Sequence[str]) -> Experiment:
 
 _UNCHANGING: Final = (STOCK, BASELINE, *PEERS)
 EXPERIMENTS: Final = (
-    _model("recorded-model", main=_UNCHANGING, others=(STOCK, BASELINE), days=_UNCHANGING),
-    _model("recorded-model-rule", main=(*CURVE, CLAIRVOYANT), others=(RECOMMENDED,), days=(RECOMMENDED, CLAIRVOYANT)),
+    _model("recorded-model", main=_UNCHANGING, others=OTHER_KINDS, days=_UNCHANGING),
+    _model(
+        "recorded-model-rule",
+        main=(*CURVE, CLAIRVOYANT),
+        others=dict.fromkeys(OTHER_KINDS, RECOMMENDED),
+        days=(RECOMMENDED, CLAIRVOYANT),
+    ),
     _services("recorded-services", (STOCK, BASELINE)),
     _services("recorded-services-rule", (RECOMMENDED,)),
 )

@@ -36,6 +36,12 @@ PEERS: Final[Mapping[str, Callable[[], Strategy]]] = {
     "Trimaran packing to 60": partial(peers.TargetLoadPacking, target=0.6),
     "Trimaran risk balancing": peers.LoadVariationRiskBalancing,
 }
+# These move so many pods that they are slow to model, so each runs only on the trace where it did best.
+ONLY_ON: Final = {
+    "LowNodeUtilization 70/85": "google",
+    "LowNodeUtilization 70/90": "bitbrains",
+    "LowNodeUtilization mean+10": "planetlab",
+}
 # Multiples of the price of a move, which trace the curve of moves against relief.
 CURVE: Final = {
     RECOMMENDED if factor == 1 else f"{RECOMMENDED}, price x {factor}": factor for factor in (0.25, 1, 4, 8)

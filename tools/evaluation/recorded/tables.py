@@ -27,15 +27,15 @@ def mean(results: ResultSet, strategy: str, figure: str) -> float:
 
 def best_setting(results: ResultSet, name: str) -> str:
     """Return the setting of another tool that had the least hot pod time. Any other name is returned as it is."""
-    settings = [peer for peer in PEERS if peer.split()[0] == name] or [name]
+    settings = [peer for peer in PEERS if peer.split()[0] == name and results.where(strategy=peer)] or [name]
     return min(settings, key=lambda peer: mean(results, peer, "hot_pod_time"))
 
 
 def rounded(value: float) -> str:
-    """Format a figure with two significant digits, but no more than two decimals."""
-    if math.isnan(value):
-        return "n/a"
-    return f"{value:.{min(2, max(0, 1 - math.floor(math.log10(value)))) if value else 0}f}"
+    """Format a figure with two significant digits, but no more than three decimals."""
+    if not value > 0:
+        return "0" if value == 0 else "n/a"
+    return f"{value:.{min(3, max(0, 1 - math.floor(math.log10(value))))}f}"
 
 
 def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
@@ -43,13 +43,13 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     model, services = results_of(results, "recorded-model"), results_of(results, "recorded-services")
     main, titles = model.where(cluster=MAIN, hours=0), [*TRACES.values()]
     names = (STOCK, *TOOLS, BASELINE, RECOMMENDED, CLAIRVOYANT)
-    removed = (1 - paired_ratio(*_pair(main, trace, STOCK), "hot_pod_time").mean for trace in TRACES)
     return {
         "recorded-strategies": pages.table(["", *titles], ([_label(name), *_cells(main, name)] for name in names)),
         "recorded-ratios": pages.table(["cluster", "ratio of", "to", *titles], _ratios(model.where(hours=0))),
         "recorded-days": pages.table(["cluster", "", *titles], _days(model, services)),
-        "recorded-removed": _listed([f"{100 * share:.0f}" for share in removed]),
-        "recorded-moves": _listed([rounded(mean(main.where(trace=trace), RECOMMENDED, "moves")) for trace in TRACES]),
+        "recorded-stock": _means(main, STOCK, "hot_pod_time"),
+        "recorded-hot": _means(main, RECOMMENDED, "hot_pod_time"),
+        "recorded-moves": _means(main, RECOMMENDED, "moves"),
         "recorded-landed": f"{_landed(services, RECOMMENDED):.0f}",
         "recorded-landed-before": f"{_landed(services, BASELINE):.0f}",
     }
@@ -59,14 +59,16 @@ def _label(name: str) -> str:
     return f"`{name}`" if name in {BASELINE, RECOMMENDED} else name
 
 
-def _listed(texts: list[str]) -> str:
+def _means(results: ResultSet, strategy: str, figure: str) -> str:
+    texts = [rounded(mean(results.where(trace=trace), strategy, figure)) for trace in TRACES]
     return f"{', '.join(texts[:-1])} and {texts[-1]}"
 
 
 def _cells(results: ResultSet, name: str) -> Iterator[str]:
     for trace in TRACES:
         runs = results.where(trace=trace)
-        yield " / ".join(rounded(mean(runs, best_setting(runs, name), figure)) for figure in FIGURES)
+        figures = [mean(runs, best_setting(runs, name), figure) for figure in FIGURES]
+        yield "not run" if math.isnan(figures[0]) else " / ".join(map(rounded, figures))
 
 
 def _pair(results: ResultSet, trace: str, baseline: str) -> tuple[ResultSet, ResultSet]:
@@ -75,7 +77,7 @@ def _pair(results: ResultSet, trace: str, baseline: str) -> tuple[ResultSet, Res
 
 def _ratios(results: ResultSet) -> Iterator[list[str]]:
     rows = [(MAIN, figure, BASELINE) for figure in FIGURES]
-    rows += [(kind, "hot_pod_time", BASELINE if kind in OTHER_KINDS[:3] else STOCK) for kind in OTHER_KINDS]
+    rows += [(kind, "hot_pod_time", baseline) for kind, baseline in OTHER_KINDS.items()]
     for kind, figure, baseline in rows:
         ratios = (paired_ratio(*_pair(results.where(cluster=kind), trace, baseline), figure) for trace in TRACES)
         yield [kind, FIGURES[figure], _label(baseline), *(f"{ratio:.2f}" for ratio in ratios)]
