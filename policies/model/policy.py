@@ -227,7 +227,8 @@ class Policy(Section):
 
     def _plans_undone(self) -> Iterator[Remark]:
         """Warn about settings that undermine plans. For example, pods outside the scope ignore reservations."""
-        at = ("plan", "trigger" if self.plan.trigger != "off" else "relief" if self.plan.relief else "keepRoom")
+        asking = {"trigger": self.plan.trigger != "off", "relief": self.plan.relief, "violations": self.plan.violations}
+        at = ("plan", next((key for key, asks in asking.items() if asks), "keepRoom"))
         end = "may take reserved capacity, which aborts the plan"
         if DEFAULT_SCHEDULER not in self.scope.scheduler_names:
             named = ", ".join(self.scope.scheduler_names)
