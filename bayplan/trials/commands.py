@@ -129,11 +129,20 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 )
 @_compare_option
 @_enforce_option
+@click.option("--keep-schedulers", is_flag=True, help="Do not treat other schedulers' pods as if they were enrolled.")
 @_seed_option
 @html_option
 @output_option
 def replay(  # noqa: PLR0913  # one argument an option, as click has it
-    file: Path, *, policy: Path, compare: Path | None, enforce: bool, seed: int, html: Path | None, output: str
+    file: Path,
+    *,
+    policy: Path,
+    compare: Path | None,
+    enforce: bool,
+    keep_schedulers: bool,
+    seed: int,
+    html: Path | None,
+    output: str,
 ) -> None:
     """Replay a recording to see what a policy would have done.
 
@@ -155,7 +164,11 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
         duration=recording.end - recording.start,
         notes=[*recording_notes(recording)],
     )
-    _run_and_print(report, policies, lambda one: ReplayTrial(recording, one, seed=seed), html=html, output=output)
+
+    def open_trial(tried: Policy) -> Trial:
+        return ReplayTrial(recording, tried, seed=seed, enrol_all=not keep_schedulers)
+
+    _run_and_print(report, policies, open_trial, html=html, output=output)
     if not recording.from_snapshot and any(one.missing_queries for one in report.outcomes):
         raise click.exceptions.Exit(Exit.BAD_SIGNALS)
 
@@ -216,6 +229,8 @@ def _run_and_print(
                 pages.append(PageRecorder(trial.cluster, name=name, policy=None if policy else dump(trial.policy)))
             _run(trial, name, page=pages[-1] if pages else None, stop=stop)
             report.outcomes.append(collector.finish())
+            if isinstance(trial, ReplayTrial) and trial.overload.measured:
+                report.outcomes[-1].overload = trial.overload
     try:
         if html is not None:  # first, so that a closed pipe does not lose the page
             _write_page(html, pages, report)
@@ -228,7 +243,8 @@ def _run_and_print(
 
 def _write_page(html: Path, pages: Sequence[PageRecorder], report: TrialReport) -> None:
     totals = [*total_rows(report.outcomes)]
-    summary = RunSummary(description=report.description, totals=totals, warnings=[*report.warnings()])
+    description = report.description or " ".join(report.conclusions())
+    summary = RunSummary(description=description, totals=totals, warnings=[*report.warnings()])
     try:
         write_page(html, pages, title=Path(report.source).name, notes=report.notes, summary=summary)
     except OSError as error:

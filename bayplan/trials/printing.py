@@ -17,8 +17,10 @@ from policies.model.fields import duration_text
 from policies.model.loading import content_hash
 from policies.model.reference import default_text
 from policies.values.evictions import EvictionRecord
+from policies.values.formatting import format_count, format_number, format_share
 from policies.values.plans import Plan, PlanPhase
 from simulator.kube.objects import timestamp
+from simulator.replay.overload import OVERLOADED_ABOVE
 from simulator.trials.comparison import (
     eviction_text,
     format_elapsed,
@@ -30,7 +32,11 @@ from simulator.trials.outcome import TrialOutcome
 from sources.kube.decode_fields import rfc3339
 
 _MAX_ITEMS: Final = 20  # per section of the text output; the JSON output is complete
+_NOTABLE_CHANGE: Final = 0.05  # of the recorded overload
+_LIMIT: Final = format_share(OVERLOADED_ABOVE)
 _TOTALS: Final = {
+    "overloadedNodeSecondsBefore": f"node-minutes above {_LIMIT}, as recorded",
+    "overloadedNodeSecondsAfter": f"node-minutes above {_LIMIT}, with the policy",
     "evictions": "evictions",
     "observedEvictions": "evictions only observed",
     "plans": "plans",
@@ -78,6 +84,40 @@ class TrialReport:
         for outcome in self.outcomes:
             yield from (f"{outcome.name}: {warning}" for warning in _warnings(outcome))
 
+    def conclusions(self) -> Iterator[str]:
+        """Yield, for each replay of a recording, a sentence that says whether its policy helped."""
+        if self.start is not None:
+            yield from (f"{one.name} {_conclusion(one)}." for one in self.outcomes)
+
+
+def _verdict(outcome: TrialOutcome) -> str:
+    """Return in one word what a replay's moves did to the load above the limit."""
+    if outcome.overload is None:
+        return "unknown"
+    before, after = outcome.overload.before.excess, outcome.overload.after.excess
+    if abs(after - before) > _NOTABLE_CHANGE * before:
+        return "helped" if after < before else "harmed"
+    return "unchanged" if before else "no-overload"
+
+
+def _conclusion(outcome: TrialOutcome) -> str:
+    if outcome.overload is None:
+        return "has an unknown effect on overload: the recording has no node usage for its signals"
+    before, after, verdict = outcome.overload.before, outcome.overload.after, _verdict(outcome)
+    moves = format_count(sum(one.happened for one in outcome.evictions), "eviction")
+    was, now = (format_number(round(one.seconds / 60, 1)) for one in (before, after))
+    if verdict == "no-overload":
+        return f"had no overload to remove: no node was above {_LIMIT} ({moves})"
+    if verdict == "unchanged":
+        if outcome.policy is not None and outcome.policy.eviction.mode == "observe":
+            return f"only observes; use --enforce to see whether it helps with {was} node-minutes above {_LIMIT}"
+        return f"did not help: {was} node-minutes above {_LIMIT} became {now} ({moves})"
+    change = f"{was} node-minutes above {_LIMIT} became {now}"
+    if before.excess:
+        share = format_share(abs(after.excess / before.excess - 1))
+        change += f", and the excess load {'fell' if verdict == 'helped' else 'rose'} by {share}"
+    return f"{'helped' if verdict == 'helped' else 'made it worse'}: {change} ({moves})"
+
 
 def _warnings(outcome: TrialOutcome) -> Iterator[str]:
     yield from outcome.warnings
@@ -103,15 +143,28 @@ def _totals(outcome: TrialOutcome) -> dict[str, float]:
         "pendingAtEnd": sum(one.pending for one in waits),
         "waitingPodSeconds": sum(one.seconds for one in waits),
         **outcome.measures,
+        **_overload_totals(outcome),
     }
+
+
+def _overload_totals(outcome: TrialOutcome) -> dict[str, float]:
+    if outcome.overload is None:
+        return {}
+    before, after = outcome.overload.before, outcome.overload.after
+    return {"overloadedNodeSecondsBefore": before.seconds, "overloadedNodeSecondsAfter": after.seconds}
 
 
 def total_rows(outcomes: Sequence[TrialOutcome]) -> Iterator[tuple[str, ...]]:
     """Yield the label of each total, followed by its value in each run."""
     totals = [*map(_totals, outcomes)]
-    for key in totals[0]:
-        cells = (f"{one[key] / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(one[key])) for one in totals)
-        yield _TOTALS[key], *cells
+    for key in dict.fromkeys(key for one in totals for key in one):
+        yield _TOTALS[key], *(_total_text(key, one.get(key)) for one in totals)
+
+
+def _total_text(key: str, value: float | None) -> str:
+    if value is None:
+        return "unknown"
+    return f"{value / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(value))
 
 
 def _refusals_by_rail(outcome: TrialOutcome) -> Counter[str]:
@@ -137,6 +190,13 @@ def _outcome_as_dict(outcome: TrialOutcome) -> dict[str, Any]:
         "name": outcome.name,
         "policyHash": None if outcome.policy is None else content_hash(outcome.policy),
         "totals": _totals(outcome),
+        "overload": outcome.overload
+        and {
+            "verdict": _verdict(outcome),
+            "above": OVERLOADED_ABOVE,
+            "before": asdict(outcome.overload.before),
+            "after": asdict(outcome.overload.after),
+        },
         "evictions": [_eviction_as_dict(one, outcome) for one in outcome.evictions],
         "refusalsByRail": _refusals_by_rail(outcome),
         "refusals": [*map(asdict, outcome.refusals.values())],
@@ -166,7 +226,10 @@ def _eviction_as_dict(record: EvictionRecord, outcome: TrialOutcome) -> dict[str
 def print_report(report: TrialReport, out: Console) -> None:
     """Print the totals side by side, the differences, each policy's decisions, and notes on the simulation."""
     since = "" if report.start is None else f" from {timestamp(report.start)}"
-    out.print(Text(f"{report.source}: {duration_text(report.duration)}{since}, seed {report.seed}\n"))
+    out.print(Text(f"{report.source}: {duration_text(report.duration)}{since}, seed {report.seed}"))
+    for sentence in report.conclusions():
+        out.print(Text(sentence, style="bold"), soft_wrap=True)
+    out.print()
     out.print(_totals_table(report.outcomes))
     _section(out, "Warnings", [*report.warnings()])
     names = [one.name for one in report.outcomes]

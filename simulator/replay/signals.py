@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.model.policy import Policy
-from policies.scoring.resource_scores import per_unit
+from policies.scoring.resource_scores import capacity, per_unit
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -37,6 +37,10 @@ class _CorrectedSeries:
     def recorded(self, name: str, column: int) -> float:
         row = self._recorded.row.get(name)
         return math.nan if row is None else float(self._recorded.values[row, column])
+
+    def replayed(self, name: str, column: int) -> float:
+        row = self._corrected.get(name)
+        return self.recorded(name, column) if row is None else float(row[column])
 
     def median(self, names: Iterable[str], column: int) -> float:
         known = [value for name in names if math.isfinite(value := self.recorded(name, column))]
@@ -92,6 +96,23 @@ class ReplayedSignals:
                 self._move_pod_series(name, displaced)
         for resource in self._shifts:
             self._move_load(resource, displaced)
+
+    def node_loads(self) -> dict[str, tuple[float, float]]:
+        """Return each measured node's highest usage at the newest step, as recorded and as replayed; 1 is saturated.
+
+        Only resources whose usage follows a moved pod count. If the effect of a move is unknown, none is assumed.
+        """
+        loads: dict[str, tuple[float, float]] = {}
+        for resource in self._shifts:
+            signal, series = self._policy.signals.resources[resource], self._series[f"{resource}.node"]
+            for name, node in self._pods.state.nodes.items():
+                size = capacity(node.allocatable, resource) if signal.node_per == "allocatable" else 1.0
+                values = series.recorded(name, self._column), series.replayed(name, self._column)
+                before, after = ((value / size - signal.zero) / (signal.full - signal.zero) for value in values)
+                if math.isfinite(before):
+                    highest = loads.get(name, (0.0, 0.0))
+                    loads[name] = max(highest[0], before), max(highest[1], after if math.isfinite(after) else before)
+        return loads
 
     def _replicas(self, pod: Pod) -> list[str]:
         return self._unmoved[self._pods.state.workload_of.get(pod.uid)]

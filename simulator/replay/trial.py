@@ -1,6 +1,7 @@
 """Runs one policy against a recording on the simulated cluster, and reports the limitations of the result."""
 
 import math
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from http import HTTPStatus
@@ -11,7 +12,9 @@ import numpy as np
 from policies.enrolment import next_scheduler, with_enrolment
 from policies.model.loading import dump
 from policies.model.policy import Policy, adaptive_queries, with_rate_windows
+from policies.scope import PodScope
 from policies.values.enrolment import Enrolment
+from policies.values.formatting import format_count
 from policies.values.pods import Pod
 from simulator.cluster import SimulatedCluster
 from simulator.controllers.standard import DisruptionController, Kubelets
@@ -19,6 +22,7 @@ from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged, timestamp
 from simulator.replay.controller import ReplayController
 from simulator.replay.objects import SCALABLE_KIND, recorded_states
+from simulator.replay.overload import OverloadMeter
 from simulator.replay.signals import ReplayedSignals
 from simulator.services import OWN
 from simulator.trials.outcome import selection_warnings
@@ -31,14 +35,19 @@ _AFTER_SAMPLE = 0.125  # seconds between a sample and its cycle, so that roundin
 
 
 class ReplayTrial:
-    """A `Trial` of a policy on a recording."""
+    """A `Trial` of a policy on a recording.
 
-    def __init__(self, recording: Recording, policy: Policy, *, seed: int = 1) -> None:
+    With `enrol_all`, pods that are out of scope only because of their scheduler are treated as if they were enrolled.
+    """
+
+    def __init__(self, recording: Recording, policy: Policy, *, seed: int = 1, enrol_all: bool = False) -> None:
         self._recording = recording
         digests = query_digests(policy)
         self._series = {name: recording.series[one] for name, one in digests.items() if one in recording.series}
         self.missing_queries = [name for name in digests if name not in self._series]
-        self.policy = _adapted(policy, recording)
+        self._enrolled = _other_schedulers(policy, recording) if enrol_all else Counter()
+        self.policy = _adapted(policy, recording, schedulers=sorted(self._enrolled))
+        self.overload = OverloadMeter()
         self.duration = recording.end - recording.start
         self.measures: dict[str, float] = {}
         self.cluster = SimulatedCluster(seed=seed)
@@ -56,6 +65,8 @@ class ReplayTrial:
         self.cluster.clock.advance(_AFTER_SAMPLE)
         for column, state in enumerate(recorded_states(recording), first):
             self._signals.advance(column)
+            if column > first:  # a sample stands for the step that ends with it
+                self.overload.add(self._signals.node_loads(), recording.header.step)
             self._controller.follow(state)
             # Stop short of the next cycle, which must see the next samples.
             until = recording.times[column] + recording.header.step
@@ -76,11 +87,13 @@ class ReplayTrial:
             yield f"queries failed intermittently while recording, leaving gaps: {', '.join(failed)}"
         if self._series and self.policy.signals.step < recording.header.step:
             yield f"signals.step is shorter than the recording's {recording.header.step:g}s, so samples repeat"
-        pods = _all_pods(recording)
-        if self.policy.scope.enrolment:
-            cluster = with_enrolment(recording.snapshot.cluster, Enrolment(enabled=True, working=True))
-            pods = [replace(pod, scheduler_name=next_scheduler(pod, cluster)) for pod in pods]
-        yield from selection_warnings(self.policy, pods)
+        if self._enrolled:
+            yield (
+                f"judged as if enrolled: {format_count(self._enrolled.total(), 'pod')} of "
+                f"{', '.join(sorted(self._enrolled))}. In the cluster, pods move for load only if Bayplan places them; "
+                "--keep-schedulers replays that"
+            )
+        yield from selection_warnings(self.policy, _pods_after_enrolment(self.policy, recording))
 
     def _install(self) -> None:
         cluster, server, snapshot = self.cluster, self.cluster.server, self._recording.snapshot
@@ -106,8 +119,24 @@ def _all_pods(recording: Recording) -> list[Pod]:
     return [*{uid: pod for one in snapshots for uid, pod in one.cluster.pods.items()}.values()]
 
 
-def _adapted(policy: Policy, recording: Recording) -> Policy:
-    """Return the policy with the recorded rate windows, and with its sources pointed at the simulated cluster."""
+def _pods_after_enrolment(policy: Policy, recording: Recording) -> list[Pod]:
+    """Return every recorded pod, with the scheduler that its replacement would get."""
+    pods = _all_pods(recording)
+    if not policy.scope.enrolment:
+        return pods
+    cluster = with_enrolment(recording.snapshot.cluster, Enrolment(enabled=True, working=True))
+    return [replace(pod, scheduler_name=next_scheduler(pod, cluster)) for pod in pods]
+
+
+def _other_schedulers(policy: Policy, recording: Recording) -> Counter[str]:
+    """Count, by scheduler, the pods that only their scheduler keeps from being moved for load or by a plan."""
+    scope = PodScope.of(policy.scope, recording.header.namespace)
+    pods = _pods_after_enrolment(policy, recording) if policy.needs_extender else ()
+    return Counter(pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod))
+
+
+def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str]) -> Policy:
+    """Return the policy for the simulated cluster, with the recorded rate windows and further schedulers in scope."""
     digests, recorded = query_digests(policy), recording.header.rate_windows
     windows = {name: recorded[digests[name]] for name in adaptive_queries(policy) if digests[name] in recorded}
     policy = with_rate_windows(with_queries(policy), windows)
@@ -115,7 +144,8 @@ def _adapted(policy: Policy, recording: Recording) -> Policy:
     owners = {one.kind: one.model_copy(update=served) for one in policy.eviction.scalable_owners}
     protected = {*policy.eviction.protected_namespaces, recording.header.namespace}
     changes = {"scalable_owners": tuple(owners.values()), "protected_namespaces": tuple(sorted(protected))}
-    return policy.model_copy(update={"eviction": policy.eviction.model_copy(update=changes)})
+    scope = policy.scope.model_copy(update={"scheduler_names": (*policy.scope.scheduler_names, *schedulers)})
+    return policy.model_copy(update={"scope": scope, "eviction": policy.eviction.model_copy(update=changes)})
 
 
 def recording_notes(recording: Recording) -> Iterator[str]:
@@ -132,7 +162,7 @@ def recording_notes(recording: Recording) -> Iterator[str]:
         yield (
             "A moved pod keeps its recorded usage, and its SLO metric is set to the median of the replicas that did "
             "not move. Moves do not change the recorded pressure, the SLO metrics of other pods, or resources whose "
-            "usage is not a sum over pods."
+            "usage is not a sum over pods. Overload before and after is therefore an estimate from usage alone."
         )
     if recording.start + recording.header.step <= recording.snapshot.cluster.now:
         yield (

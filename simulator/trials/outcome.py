@@ -15,6 +15,7 @@ from simulator.cluster import SimulatedCluster
 from simulator.kube.objects import Raw
 from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, Writer
+from simulator.replay.overload import OverloadMeter
 from simulator.scheduling.preemption import PREEMPTED
 from simulator.services import OWN
 from sources.kube.custom_resources import decode_plan, decode_record
@@ -70,7 +71,7 @@ class TrialOutcome:
     """What happened in a trial. `policy` is None if Bayplan did not run; `start` is in Unix seconds.
 
     `troubles` counts the cycles in which an input was unusable. `no_plan` is the planner's last reason for not making a
-    plan.
+    plan. `overload` is known only for a recording with the nodes' usage.
     """
 
     name: str
@@ -87,6 +88,7 @@ class TrialOutcome:
     measures: dict[str, float] = field(default_factory=dict)
     missing_queries: Sequence[str] = ()
     warnings: Sequence[str] = ()
+    overload: OverloadMeter | None = None
 
     @property
     def evictions(self) -> list[EvictionRecord]:

@@ -4,6 +4,7 @@ import errno
 import json
 import signal
 import threading
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -13,7 +14,7 @@ from bayplan.cli import main
 from bayplan.common import Exit
 from sources.recordings import reading
 from tests.bayplan.test_live_snapshot import api_server, kubeconfig  # noqa: F401  # fixtures
-from tests.recordings import SLO, cluster, policy_text, record
+from tests.recordings import PODS, SLO, VALUES, cluster, policy_text, record
 from tests.sources.http_fake import HttpFake, Reply, serve
 
 RELEASED = Path(__file__).parents[1] / "released" / "inputs"
@@ -83,6 +84,39 @@ def test_an_observing_policy_moves_nothing_unless_enforced():
     assert enforced["runs"][0]["evictions"] == enforced["runs"][1]["evictions"] != []
 
 
+def test_a_replay_says_whether_each_policy_helped():
+    record(Path("r.jsonl"), cluster(), past=60)
+    Path("old.yaml").write_text(policy_text(eviction={"minReadyReplicas": 3}))
+
+    text = " ".join(bayplan("replay r.jsonl --policy new.yaml --compare old.yaml --html p.html").stdout.split())
+
+    assert "new.yaml helped: 1 node-minutes above 90% became 0.2, and the excess load fell by 96% (1 eviction)" in text
+    assert "old.yaml did not help" in text
+    assert "as recorded 1.0 1.0 node-minutes above 90%, with the policy 0.2 1.0" in text
+
+
+@pytest.mark.parametrize(
+    ("loads", "words"), [({"n1": 0.5}, "had no overload to remove"), ({}, "has an unknown effect on overload")]
+)
+def test_a_calm_cluster_is_told_from_one_that_was_not_measured(loads, words):
+    record(Path("r.jsonl"), cluster(), past=15, values=VALUES | {"node_cpu": loads})
+
+    assert words in bayplan("replay r.jsonl --policy new.yaml").stdout
+
+
+def test_other_schedulers_pods_are_enforced_as_if_enrolled():
+    record(Path("r.jsonl"), cluster([replace(pod, scheduler_name="default-scheduler") for pod in PODS]), past=15)
+    Path("new.yaml").write_text(policy_text(scope={"enrolment": True}, eviction={"mode": "observe"}))
+    line = "replay r.jsonl --policy new.yaml --enforce -o json"
+
+    (enrolled,), (kept,) = (json.loads(bayplan(one).stdout)["runs"] for one in (line, f"{line} --keep-schedulers"))
+
+    assert [(one["node"], one["destination"]) for one in enrolled["evictions"]] == [("n1", "n2")]
+    assert enrolled["warnings"][0].startswith("judged as if enrolled: 3 pods of default-scheduler.")
+    assert (enrolled["overload"]["verdict"], kept["overload"]["verdict"]) == ("helped", "unchanged")
+    assert (kept["refusalsByRail"], kept["totals"]["overloadedNodeSecondsAfter"]) == ({"scope": 1}, 15)
+
+
 def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
     signals = {"resources": {"cpu": {"node": "other"}}}
     report = json.loads(compare("-o json", code=Exit.BAD_SIGNALS, signals=signals, slos=[SLO]))
@@ -91,6 +125,7 @@ def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
         ([], 1),
         (["cpu.node", "slo/p99"], 0),
     ]
+    assert report["runs"][1]["overload"] is None
     assert "no data for cpu.node" in report["differences"][0]["sides"][1]
 
 
