@@ -97,6 +97,7 @@ COMMANDS: Final = {
     "descheduler": LazyCommand(
         "bayplan.descheduler", "descheduler", "Evict pods that would run better on another node."
     ),
+    "status": LazyCommand("bayplan.status.command", "status", "Show the state, hot nodes, moves and budgets."),
     "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
     "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
     "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."),

@@ -9,6 +9,7 @@ import click
 
 from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
+from bayplan.explain.load import in_shares, measured_scores, top_users
 from bayplan.explain.replacement import replacement_differences
 from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.reservations import landed_on
@@ -66,14 +67,29 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     pods = [pod for pod in cluster.pods.values() if pod.node == name and not pod.ended]
     scores = inputs.placement(None)
     case = inputs.case(pods, [name], scores)
+    standing = next((row for row in scores["nodes"] if row["node"] == name), None) if scores else None
+    load = measured_scores(standing or {}) or _latest_scores(case, name)
+    resource, policy = max(load, key=load.__getitem__, default=""), inputs.loaded.policy
+    users = []
+    if resource in policy.signals.resources:
+        users = top_users(pods, inputs.pod_use(case, pods, resource), resource, shares=in_shares(policy, resource))
     return _policy(inputs) | {
-        "standing": next((row for row in scores["nodes"] if row["node"] == name), None) if scores else None,
+        "load": load,
+        "topUsers": users,
+        "standing": standing,
         "leftOut": case.context.view.left_out.get(name),
         "pods": _evictions(case, pods),
         "series": list(_node_series(case, name, pod=None, traces={})),
         "lastRun": _last_run(inputs, "node", name),
         "records": _records(one for one in inputs.records if name in {one.node, one.verification.node}),
     }
+
+
+def _latest_scores(case: EvictionCase, node: str) -> dict[str, float]:
+    if case.analysis is None or (row := case.analysis.saturation.row.get(node)) is None:
+        return {}
+    found = zip(case.analysis.saturation.resources, case.analysis.saturation.scores[:, row, -1].tolist(), strict=True)
+    return {resource: score for resource, score in found if math.isfinite(score)}
 
 
 def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | None) -> Json:

@@ -62,7 +62,9 @@ class _SubjectChoice(click.Choice[str]):
     help="Policy file. Default: the ConfigMap bayplan-policy, or the built-in defaults with --snapshot.",
 )
 @click.option("--kind", help="Kind of the workload, if several workloads share the name.")
-@click.option("--all", "everything", is_flag=True, help="Show all nodes and eviction records, not just five per list.")
+@click.option(
+    "--all", "everything", is_flag=True, help="Show all nodes, pods and eviction records, not just the first."
+)
 @offline_kubeconfig_option
 @namespace_option
 @output_option
@@ -83,7 +85,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     \b
     pod NAMESPACE/NAME       why it is Pending, evicted or left in place, what
                              would change that, and which nodes would accept it
-    node NAME                its load, and which of its pods could be evicted
+    node NAME                its load, who causes it, and which pods could go
     workload NAMESPACE/NAME  its pods and evictions, and where a new pod may go
     eviction UID             why a pod was evicted, and whether that helped
     plan NAME                its steps, the reason for each, and the outcome

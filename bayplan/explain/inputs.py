@@ -14,6 +14,7 @@ from typing import Any, Final, TypeAlias
 import click
 
 from bayplan.common import MANDATORY_KINDS, ClusterUnreachable, NotInstalled, exit_on_bad_policy, in_pod
+from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.live import policy_or_default
 from descheduler import reporting
 from descheduler.events import COMPONENT
@@ -126,6 +127,24 @@ class LiveInputs:
             self.missing["pause and live extenders"] = controls.unreadable
         rejected = self.report.get("state") == State.POLICY_REJECTED
         return replace(controls, unreadable=None, rejection=self.report.get("cause") if rejected else None)
+
+    @cached_property
+    def load(self) -> LoadReader:
+        """A reader for the present load of nodes and pods."""
+        return LoadReader(self._api, self._pool, self.loaded.policy, self.prometheus)
+
+    def pod_use(self, case: EvictionCase, pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
+        """Return the usage of a resource by UID, for those of a case's pods that are measured."""
+        if (grid := case.pod_use.get(resource)) is not None:
+            return {pod.uid: use for pod in pods if (use := grid.newest(str(pod))) is not None}
+        if self.loaded.policy.signals.source == "prometheus":  # the case has all that it can answer
+            return {}
+        nodes = {name: case.context.cluster.nodes[name] for name in case.measured}
+        try:
+            return self.load.pod_use(pods, nodes, resource, at=case.context.now)
+        except (ApiError, MalformedObject, LoadUnreadableError) as error:
+            self.missing["usage of pods"] = str(error)
+            return {}
 
     def find(self, kind: str, namespace: str, name: str) -> Cluster:
         """Read the named pod, node or workload, and return a `Cluster` with that object and its pods.
@@ -375,6 +394,10 @@ class SavedInputs:
             return EvictionCase(context=self._context, standings={})
         self.missing["rules and history"] = "a snapshot has no signal history, events or descheduler report"
         return EvictionCase(context=self._context, standings=self._snapshot.standings or None, use=self._snapshot.use)
+
+    def pod_use(self, _case: EvictionCase, _pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
+        """Return the saved usage of a resource by pod UID."""
+        return self._snapshot.use.get(resource, {})
 
     def events(self, _pod: Pod) -> list[Json]:
         """Return nothing: a snapshot has no events."""

@@ -1,15 +1,19 @@
 """Renders an explanation as text: the answer first, then the reasons, then any missing information."""
 
 import math
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
+from bayplan.explain.load import describe_load, describe_user
 from policies.model.fields import duration_text
+from policies.values.formatting import format_count
 
 _Json = Mapping[str, Any]
 _BARS: Final = "▁▂▃▄▅▆▇█"
 _WIDTH: Final = 60
 _SHOWN: Final = 5  # nodes of a group, and records
+_PODS_OF_NODE: Final = 3
 _STEP: Final = ("action", "pod", "from", "to", "reason")
 _ACTIONS: Final = {None: "moved", "restart": "restarted", "clean-up": "removed"}
 _VERDICTS: Final = {
@@ -27,6 +31,8 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         observing = ": evictions are only recorded" if answer["mode"] == "observe" else ""
         yield f"policy {answer['policyHash']}, mode {answer['mode']}{observing}"
     eviction, placement = answer.get("eviction"), answer.get("placement")
+    if answer["kind"] == "node":
+        yield from _section("Summary", columns([*_node_summary(answer)]))
     if pending := answer.get("pending"):
         yield from _section(
             f"kube-scheduler's status for {pending['pod']}", [pending["scheduler"] or "has not tried it yet"]
@@ -42,9 +48,9 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         )
         yield from _section("Its replacement", answer.get("replacement", ()))
     if answer.get("standing"):
-        yield from _section("Scores", _columns([_node_cells(answer["standing"])]))
+        yield from _section("Scores", columns([_node_cells(answer["standing"])]))
     yield from _section("Signals (^ marks values beyond the threshold)", _sparklines(answer.get("series", ())))
-    yield from _section("Pods", _pods(answer.get("pods", ())))
+    yield from _section("Pods", _node_pods(answer, most) if answer["kind"] == "node" else _pods(answer.get("pods", ())))
     if placement:
         title = "Nodes according to Bayplan's filter (kube-scheduler's own filters run first)"
         yield from _section(title, _nodes(placement, answer.get("node"), most))
@@ -52,8 +58,9 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         yield from _section("What would open more nodes", opened)
     if answer.get("plan"):
         yield from _section("Plan", _plan(answer["plan"]))
-    yield from _section("Descheduler", _descheduler(answer))
-    yield from _section("Evictions", _records(answer.get("records", ()), most))
+    yield from _section("Descheduler", _descheduler(answer, most))
+    list_records = _record_titles if answer["kind"] == "node" and not everything else _records
+    yield from _section("Evictions", list_records(answer.get("records", ()), most))
     yield from _section("Not known", (f"{what}: {why}" for what, why in answer["missing"].items()))
 
 
@@ -64,6 +71,36 @@ def _node_state(answer: _Json) -> str | None:
         usual = "not measured" if row["confidence"] == "unknown" else "open to new pods"
         return str(row["unusable"] or ("below buoyancy.filterBelow" if row["congested"] else usual))
     return None
+
+
+def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
+    """Yield a node's load, who causes it, and what Bayplan can do about it."""
+    if answer["load"]:
+        yield "load", describe_load(answer["load"])
+    users = columns([(one["pod"], describe_user(one)) for one in answer["topUsers"]])
+    yield from (("" if at else "top users", line) for at, line in enumerate(users))
+    pods = answer["pods"]
+    wanted, evictable = sum(bool(one["rules"]) for one in pods), [one for one in pods if one["verdict"] == "evictable"]
+    rails = Counter(rail for one in pods for rail in dict.fromkeys(each["rail"] for each in one["rails"]))
+    proposed = f", {wanted} proposed by a rule" if any(one["proposed"] is not None for one in pods) else ""
+    yield "pods", f"{len(pods)} in all{proposed}, {sum(bool(one['rails']) for one in pods)} protected"
+    if rails:
+        yield "protected by", _some([f"{rail} ({count})" for rail, count in rails.most_common()])
+    if evictable:
+        yield "next", f"{evictable[0]['pod']}: {_verdict(evictable[0])}"
+    for one in (answer["lastRun"] or {}).get("decisions", ())[:1]:  # an eviction comes before refusals
+        yield "last cycle", _decision(one)
+
+
+def _node_pods(answer: _Json, most: int | None) -> Iterator[str]:
+    """Describe a node's pods; unless all are asked for, only the first candidates and the top users."""
+    pods, users = answer["pods"], {one["pod"] for one in answer["topUsers"]}
+    if most is None or len(pods) <= most:
+        yield from _pods(pods)
+        return
+    first = sorted(pods, key=lambda one: (one["verdict"] != "evictable", one["pod"] not in users))
+    yield from _pods(first[:_PODS_OF_NODE])
+    yield f"and {format_count(len(pods) - _PODS_OF_NODE, 'other pod')} (--all)"
 
 
 def _headline(answer: _Json) -> str:
@@ -97,7 +134,8 @@ def _section(title: str, lines: Iterable[str]) -> list[str]:
     return ["", title, *body] if body else []
 
 
-def _columns(rows: Sequence[Sequence[str]]) -> list[str]:
+def columns(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return each row as a line, with its cells padded to columns."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)) for row in rows]
 
@@ -127,7 +165,7 @@ def _other_rules(eviction: _Json) -> list[str]:
 
 
 def _rails(eviction: _Json) -> list[str]:
-    return _columns([(one["rail"], one["message"]) for one in eviction["rails"]])
+    return columns([(one["rail"], one["message"]) for one in eviction["rails"]])
 
 
 def _surge(surge: _Json | None) -> list[str]:
@@ -175,7 +213,7 @@ def _sparklines(series: Iterable[_Json]) -> list[str]:
         span = duration_text(one["step"] * (len(one["values"]) - 1))
         figures = f"{span}, now {_number(one['values'][-1])}{average}, threshold {one['threshold']:g}"
         rows += [(one["name"], bars, figures)] + ([("", marks, "")] if "^" in marks else [])
-    return _columns(rows)
+    return columns(rows)
 
 
 def _nodes(placement: _Json, own: str | None, most: int | None) -> Iterator[str]:
@@ -188,7 +226,7 @@ def _nodes(placement: _Json, own: str | None, most: int | None) -> Iterator[str]
     for (_, text), rows in sorted(groups.items()):
         yield f"{len(rows)} {text}"
         rows.sort(key=lambda row: (-row["score"], -(row.get("headroom") or 0)))
-        yield from _columns([("", *_node_cells(row), f"score {row['score']}") for row in rows[:most]])
+        yield from columns([("", *_node_cells(row), f"score {row['score']}") for row in rows[:most]])
         if most is not None and len(rows) > most:
             yield f"  and {len(rows) - most} more (--all)"
 
@@ -228,14 +266,19 @@ def _expected(row: _Json) -> str:
     )
 
 
-def _descheduler(answer: _Json) -> Iterator[str]:
+def _decision(one: _Json) -> str:
+    why = f"by {one['rail']}: {one['message']}" if "rail" in one else f"to {one.get('destination', 'any node')}"
+    return f"{one.get('pod', one.get('trouble'))} {one['decision']} {why}"
+
+
+def _descheduler(answer: _Json, most: int | None) -> Iterator[str]:
     if state := answer.get("descheduler"):
         yield f"state, {state['updatedAt']}: {state['state']} ({state['cause']})"
     if run := answer.get("lastRun"):
         yield f"last cycle, {run['at']}: {run['summary']}"
-        for one in run["decisions"]:
-            why = f"by {one['rail']}: {one['message']}" if "rail" in one else f"to {one.get('destination', 'any node')}"
-            yield f"  {one.get('pod', one.get('trouble'))} {one['decision']} {why}"
+        yield from (f"  {_decision(one)}" for one in run["decisions"][:most])
+        if most is not None and len(run["decisions"]) > most:
+            yield f"  and {len(run['decisions']) - most} more (--all)"
     yield from (f"{one['reason']}, {one['at']}: {one['message']}" for one in answer.get("events", ()))
 
 
@@ -249,12 +292,23 @@ def _plan(plan: _Json) -> Iterator[str]:
         f"{one['type']}: {one['status']} ({one['reason']}) {one['message']}" for one in plan["conditions"] or ()
     )
     steps = [[one[key] or "-" for key in _STEP] for one in plan["entries"]]
-    yield from ["", *_columns([_STEP, *steps])] if steps else ()
+    yield from ["", *columns([_STEP, *steps])] if steps else ()
+
+
+def _record_title(one: _Json) -> str:
+    return f"{one['at']} {one['pod']} from {one['node']}: {one['state']} (record {one['name']})"
+
+
+def _record_titles(records: Sequence[_Json], most: int | None) -> Iterator[str]:
+    for one in records[:most]:
+        yield _record_title(one) + {True: ", helped", False: ", in vain", None: ""}[one["helped"]]
+    if most is not None and len(records) > most:
+        yield f"and {len(records) - most} older (--all)"
 
 
 def _records(records: Sequence[_Json], most: int | None) -> Iterator[str]:
     for one in records[:most]:
-        yield f"{one['at']} {one['pod']} from {one['node']}: {one['state']} (record {one['name']})"
+        yield _record_title(one)
         changes = (f"{name} {_number(one['before'].get(name))} to {value:.2f}" for name, value in one["after"].items())
         lines = {
             f"rule {one['rule']}": one["reason"],
@@ -273,6 +327,6 @@ def _records(records: Sequence[_Json], most: int | None) -> Iterator[str]:
             "benefit": one["benefit"] and one["benefit"]["message"] + ("" if one["benefit"]["final"] else " so far"),
             "helped": {True: "yes", False: "no"}.get(one["helped"]),
         }
-        yield from _columns([("", name, text) for name, text in lines.items() if text])
+        yield from columns([("", name, text) for name, text in lines.items() if text])
     if most is not None and len(records) > most:
         yield f"and {len(records) - most} older (--all)"

@@ -171,7 +171,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
 
     Each entry is for the workload, namespace or node that has used most of the limit. Evictions that were recorded but
     not carried out count in observe mode but not in enforce mode, as in the `limits` rail. `pods` is the cluster's
-    size; the `orShare` of narrower limits is not shown.
+    size. A limit that cannot be sized counts as its `max`, and its entry has `orShare`.
     """
     sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
     if policy.plan.active:
@@ -179,7 +179,17 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     for section, limits, enforced in sections:
         counted = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
         for limit in limits:
-            yield {"section": section} | _budget(limit.for_size(pods if limit.scope == "cluster" else 0), counted, now)
+            sized = limit.for_size(pods) if pods and limit.scope == "cluster" else limit
+            yield {"section": section} | _budget(sized, counted, now)
+
+
+def describe_rule_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
+    """Yield the remaining evictions under the limits of each enabled rule, which count only that rule's evictions."""
+    observing = policy.eviction.mode == "observe"
+    made = [one for one in records if one.happened or one.uses_limits or (observing and _observed_in_scope(one))]
+    for name, rule in policy.rules.items():
+        for limit in rule.limits if rule.enabled else ():
+            yield {"section": f"rules.{name}"} | _budget(limit, [one for one in made if one.rule == name], now)
 
 
 def _observed_in_scope(record: EvictionRecord) -> bool:
@@ -197,4 +207,4 @@ def _budget(limit: Limit, records: Sequence[EvictionRecord], now: float) -> Json
         "member": member and str(member),
         "left": max(0, limit.max - len(used)),
         "freesAt": frees_at(limit, used),
-    }
+    } | ({} if limit.or_share is None else {"orShare": limit.or_share})

@@ -14,9 +14,10 @@ from typing import Any, Final
 import numpy as np
 
 from policies.model.policy import Policy
+from policies.values.pods import Pod
 from policies.values.resources import CPU, parse_quantity
 from policies.values.signals import Floats, Freshness, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
-from sources.kube.api import ApiError, KubeApi
+from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
 from sources.signals.reader import InventoryProvider, QueryErrorLog
@@ -159,6 +160,19 @@ class MetricsServerReader:
         uses, malformed = _decoded(items, decode)
         self._troubles.tell(name, f"{len(malformed)} malformed: {malformed[0]}" if malformed else None)
         return uses
+
+
+def read_pod_usage(api: KubeApi, pod: Pod) -> UsageSample | None:
+    """Return one pod's latest sample, or None if it has none yet.
+
+    Raises:
+        ApiError, MalformedObject: the sample cannot be read.
+    """
+    path = f"{PODS_PATH.removesuffix('/pods')}/namespaces/{pod.namespace}/pods/{pod.name}"
+    try:
+        return decode_checked(_pod_use, api.request("GET", path).body)
+    except NotFound:
+        return None
 
 
 def _decoded(

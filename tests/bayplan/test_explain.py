@@ -139,6 +139,19 @@ def test_a_node_and_an_eviction_are_explained_offline(saved):
     assert "effect headroom -0.10 to 0.30 helped yes" in " ".join(explain("eviction", "uid-gone", *saved()).split())
 
 
+def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(saved):
+    options = saved([make_pod(f"app{at}-0", workload=f"app{at}", cpu=250) for at in range(12)])
+
+    lines = [" ".join(line.split()) for line in explain("node", "n1", *options).splitlines()]
+
+    assert lines[3:6] == ["Summary", "load cpu 120%", "top users default/app0-0 uses 1 CPU, requests 0.25"]
+    assert lines[8] == "pods 12 in all, 12 protected"
+    assert "ready-floor (12)" in lines[9]
+    assert "and 9 other pods (--all)" in lines
+    assert explain("node", "n1", "--all", *options).count("it stays") == 12
+    assert len(json.loads(explain("node", "n1", "-ojson", *options))["pods"]) == 12
+
+
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [

@@ -1,4 +1,4 @@
-"""`kubectl bayplan explain` reaches a real extender and a real Prometheus through a real API server.
+"""`kubectl bayplan explain` and `status` reach a real extender and Prometheus through a real API server.
 
 The API server refuses to proxy to loopback, so all of it runs in a network namespace of its own.
 """
@@ -108,6 +108,11 @@ def set_up(placing):
     return policy, f"{scene.namespace}/{names[0]}", (hot, cool, host), ports
 
 
+def read_status(binaries, *options):
+    printed = subprocess.check_output([binaries.folder / "kubectl", "bayplan", "status", *options], text=True)
+    return " ".join(printed.split())
+
+
 def test_explain_answers_through_the_api_server(placing, binaries, stack, monkeypatch):
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     monkeypatch.setenv("KUBECONFIG", str(placing.scene.plane.admin_kubeconfig))
@@ -126,12 +131,18 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     status = {"addresses": [{"type": "InternalIP", "address": POD_IP}], "daemonEndpoints": kubelet}
     api.patch(f"/api/v1/nodes/{host}/status", {"status": status})
     with serving(Relay, ports["extender"]):
-        refused = explain("pod", pod, f"--kubeconfig={viewer(placing.scene.plane)}")["missing"]["node verdicts"]
+        as_viewer = f"--kubeconfig={viewer(placing.scene.plane)}"
+        seen = read_status(binaries, as_viewer)  # from Prometheus, since the extender refuses
+        assert f"{hot} cpu 120% {pod} uses 3 CPU" in seen
+        assert "state: you may not get deschedulerreports" in seen
+        refused = explain("pod", pod, as_viewer)["missing"]["node verdicts"]
         assert "the extender serves this only through a forwarded port" in refused
         assert refused.endswith(f"`get` and `create` on pods/portforward in namespace {OWN}")
         answer = explain("pod", pod)
         assert "Insufficient cpu" in text("pod", f"{namespace}/large")
-        assert text("node", hot).startswith(f"node {hot}: below buoyancy.filterBelow")
+        about_node = " ".join(text("node", hot).split())
+        assert about_node.startswith(f"node {hot}: below buoyancy.filterBelow")
+        assert f"Summary load cpu 120% top users {pod} uses 3 CPU" in about_node
         assert text("workload", f"{namespace}/web").count("buoyancy wants it moved") == 3
     eviction, series = answer["eviction"], {one["name"].split(" of ")[0]: one["values"][-1] for one in answer["series"]}
     assert {row["node"]: row["reason"] for row in answer["placement"]["nodes"]} == {
@@ -153,6 +164,10 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
     api.delete(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets/web")
     placing.services.once(policy | {"eviction": {"minPodAge": "0s", "minReadyReplicas": 2, "mode": "enforce"}})
     assert f"{pod} from {hot}: Accepted" in text("eviction", answer["placement"]["uid"])
+    seen = read_status(binaries)
+    assert f"{hot} cpu 120%" in seen
+    assert "Moves under way: 1" in seen
+    assert f"{pod} {hot} -> {cool} buoyancy" in seen
 
     for name in ("kubelet-psi", "cadvisor-resctrl-perf", "paper", "cautious"):
         for query in all_queries(load(preset(name), file=name).policy).values():

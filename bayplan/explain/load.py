@@ -1,0 +1,115 @@
+"""Reads the present load of nodes, and finds the pods that cause it, without reading all pods."""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from concurrent.futures import Executor
+from contextlib import closing
+from typing import Any, Final
+
+from policies.model.policy import Policy
+from policies.scoring.resource_scores import amount, compute_saturation, per_unit
+from policies.values.cluster import Node
+from policies.values.formatting import format_number, format_quantity, format_share
+from policies.values.pods import Pod
+from policies.values.resources import CPU
+from sources.kube.api import KubeApi
+from sources.signals.metrics_server import read_pod_usage
+from sources.signals.narrowing import NarrowedQueryRunner
+from sources.signals.opening import open_signals
+from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.reader import Inventory, OpenReader
+
+_TOP_USERS: Final = 3
+
+
+class LoadUnreadableError(Exception):
+    """The policy's source of signals gave no answer."""
+
+
+class LoadReader:
+    """Reads from the policy's source of signals, with the user's credentials."""
+
+    def __init__(self, api: KubeApi, pool: Executor, policy: Policy, prometheus: Callable[[], QuerySource]) -> None:
+        self._api, self._pool, self._policy, self._prometheus = api, pool, policy, prometheus
+
+    def node_scores(self, nodes: Mapping[str, Node], *, at: float) -> dict[str, dict[str, float]]:
+        """Return each node's fresh scores by resource.
+
+        Raises:
+            LoadUnreadableError: the source cannot be reached.
+        """
+        with closing(self._open(Inventory(nodes=nodes))) as reader:
+            history = reader.history(at, span=0.0)
+        if history.lost:
+            raise LoadUnreadableError(history.lost)
+        found = compute_saturation(history, self._policy.signals, nodes=list(nodes))
+        rows = (zip(found.resources, scores, strict=True) for scores in found.scores[:, :, -1].T.tolist())
+        # NaN, which stands for a missing score, fails the comparison.
+        return {node: {name: one for name, one in row if one >= 0} for node, row in zip(nodes, rows, strict=True)}
+
+    def pod_use(self, pods: Sequence[Pod], nodes: Mapping[str, Node], resource: str, *, at: float) -> dict[str, float]:
+        """Return the usage of a resource by pod UID, for the pods that have a fresh sample.
+
+        Without Prometheus it comes from metrics-server, since the kubelets cannot be reached from outside the cluster.
+
+        Raises:
+            LoadUnreadableError, ApiError, MalformedObject: the usage cannot be read.
+        """
+        if self._policy.signals.source != "prometheus":
+            samples = [*self._pool.map(lambda pod: read_pod_usage(self._api, pod), pods)]  # a list would have all pods
+            if pods and not any(samples):
+                raise LoadUnreadableError("metrics-server is not installed, or has no samples of these pods")
+            pairs = zip(pods, samples, strict=True)
+            return {pod.uid: one.amounts[resource] for pod, one in pairs if one and resource in one.amounts}
+        names = [*map(str, pods)]
+        inventory = Inventory(nodes=nodes, pods=frozenset(names))
+        runner = NarrowedQueryRunner(self._policy, inventory, residents=names, replicas=names)
+        with closing(PrometheusReader(self._policy, self._prometheus(), lambda: inventory, asker=runner)) as reader:
+            grid = reader.pods(resource, at)
+            if not grid.objects and (failure := next(iter(reader.failures().values()), None)):
+                raise LoadUnreadableError(failure)
+        return {pod.uid: use for pod in pods if (use := grid.newest(str(pod))) is not None}
+
+    def _open(self, inventory: Inventory) -> OpenReader:
+        if self._policy.signals.source != "prometheus":
+            return open_signals(self._policy, lambda: inventory, api=self._api)
+        return PrometheusReader(self._policy, self._prometheus(), lambda: inventory)
+
+
+def measured_scores(row: Mapping[str, Any]) -> dict[str, float]:
+    """Return the scores in the extender's description of a node, without the load that it assumes for new pods."""
+    resources = row.get("resources", {}).items()
+    return {name: one["score"] - one["assumed"] for name, one in resources if one["score"] is not None}
+
+
+def describe_load(scores: Mapping[str, float]) -> str:
+    """Describe a node's scores, the highest first: `cpu 112%, memory 40%`."""
+    return ", ".join(f"{name} {format_share(scores[name])}" for name in sorted(scores, key=lambda one: -scores[one]))
+
+
+def top_users(pods: Iterable[Pod], use: Mapping[str, float], resource: str, *, shares: bool) -> list[dict[str, Any]]:
+    """Return the pods that use most of a resource, with their usage and requests in cores or base units.
+
+    `use` is keyed by pod UID. With `shares`, it holds shares of the node, which cannot be compared with requests.
+    """
+    measured = sorted((pod for pod in pods if pod.uid in use), key=lambda pod: (-use[pod.uid], str(pod)))
+    return [
+        {"pod": str(pod), "resource": resource}
+        | ({"share": use[pod.uid]} if shares else {"use": use[pod.uid], "requests": amount(pod.requests, resource)})
+        for pod in measured[:_TOP_USERS]
+    ]
+
+
+def in_shares(policy: Policy, resource: str) -> bool:
+    """Return whether pods' usage of a resource is measured as a share of the node instead of in cores or bytes."""
+    return policy.signals.source == "prometheus" and policy.signals.resources[resource].pod_per != "allocatable"
+
+
+def describe_user(user: Mapping[str, Any]) -> str:
+    """Describe one of the `top_users`: `uses 3.2 CPU, requests 0.5`."""
+    resource = user["resource"]
+    if "share" in user:
+        return f"uses {format_share(user['share'])} of {resource}"
+    use, requests = (format_quantity(resource, round(user[key] * per_unit(resource))) for key in ("use", "requests"))
+    if resource == CPU:
+        use, requests = f"{format_number(round(user['use'], 2))} CPU", format_number(user["requests"])
+    return f"uses {use}, requests {requests if user['requests'] else 'none'}"

@@ -1,0 +1,1 @@
+"""`bayplan status`: what the installed system is doing, on one screen."""

@@ -1,0 +1,43 @@
+"""The `bayplan status` command."""
+
+import logging
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Final
+
+import click
+import orjson
+
+from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option, output_option
+from bayplan.live import cluster_connection
+from bayplan.status.printing import render
+from bayplan.status.reading import StatusReader
+from bayplan.terminal import echo, echo_document
+from sources.runtime import COLLECTOR
+
+_PARALLEL_REQUESTS: Final = 16
+
+
+@click.command()
+@kubeconfig_option
+@namespace_option
+@output_option
+def status(*, kubeconfig: Path | None, namespace: str, output: str) -> None:
+    """Show Bayplan's state, hot nodes, moves, budgets and refusals.
+
+    Read-only; lists what your credentials cannot read. Exits with status 0 in every state, and with 5 if the cluster
+    is unreachable or Bayplan is not installed.
+    """
+    # Failed queries are part of the answer; without a handler they would also go to standard error.
+    logging.getLogger("sources.signals").addHandler(logging.NullHandler())
+    with cluster_connection(kubeconfig) as api, ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool, COLLECTOR.paused():
+        found = StatusReader(api, pool, namespace=namespace).read()
+    if found is None:
+        raise ClusterUnreachable(
+            f"Bayplan is not installed in namespace {namespace}. If it runs in another, pass --namespace. "
+            "To see what it would do for this cluster, run `bayplan assess`"
+        )
+    if output == "json":
+        echo_document(orjson.dumps(found, option=orjson.OPT_INDENT_2))
+    else:
+        echo(*render(found))

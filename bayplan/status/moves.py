@@ -1,0 +1,83 @@
+"""Describes the moves under way and the finished ones, each with a sentence on its progress or effect."""
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import Any, Final
+
+from policies.eviction.benefit import describe_benefit, is_for_load, verdict_of
+from policies.values.evictions import Action, EvictionRecord, Landing, RecordState, Verdict
+from policies.values.plans import Plan
+from sources.kube.decode_fields import rfc3339
+
+_MOST_FINISHED: Final = 20
+_OUTCOMES: Final = {Verdict.HELPED: "helped", Verdict.IN_VAIN: "in vain", Verdict.UNKNOWN: "not judged"}
+_LANDINGS: Final = {
+    Landing.RETURNED: "the replacement came back to the same node",
+    Landing.TIMED_OUT: "the replacement was not Ready in time",
+    Landing.SCALED_DOWN: "the workload was scaled down",
+}
+
+
+def describe_moves(records: Sequence[EvictionRecord]) -> dict[str, Any]:
+    """Return the moves under way, the last finished ones, and the outcomes of all that still have a record."""
+    newest = sorted(records, key=lambda one: one.at, reverse=True)
+    finished = [one for one in newest if not _is_under_way(one)]
+    return {
+        "underWay": [_move(one, "under way", _progress(one)) for one in newest if _is_under_way(one)],
+        "last": [_move(one, *_outcome(one)) for one in finished[:_MOST_FINISHED]],
+        "outcomes": dict(Counter(_outcome(one)[0] for one in finished).most_common()),
+        "since": rfc3339(finished[-1].at) if finished else None,
+    }
+
+
+def describe_plan(plan: Plan) -> dict[str, Any]:
+    """Return the progress of an active plan."""
+    done = plan.progress.placed + plan.progress.moved + plan.progress.evicted
+    return {"name": plan.name, "trigger": plan.trigger, "phase": plan.phase, "steps": len(plan.entries), "done": done}
+
+
+def _is_under_way(record: EvictionRecord) -> bool:
+    return record.surging or (record.counts and record.verification.landing is Landing.PENDING)
+
+
+def _move(record: EvictionRecord, outcome: str, message: str) -> dict[str, Any]:
+    benefit = record.verification.benefit
+    expected = record.destination if _is_under_way(record) or record.state is RecordState.OBSERVED else None
+    return {
+        "record": record.name,
+        "at": rfc3339(record.at),
+        "pod": f"{record.namespace}/{record.pod}",
+        "rule": record.rule,
+        "from": record.node,
+        "to": record.verification.node or expected,
+        "outcome": outcome,
+        "message": message,
+        "overloadRemoved": dict(benefit.removed) if benefit and benefit.seconds else None,
+    }
+
+
+def _progress(record: EvictionRecord) -> str:
+    if record.surging and record.surge is not None:
+        return record.surge.message or "the replacement starts first"
+    if record.state is not RecordState.ACCEPTED:
+        return f"the eviction is not confirmed: {record.answer or 'no answer yet'}"
+    return "evicted; waiting for a Ready replacement"
+
+
+def _outcome(record: EvictionRecord) -> tuple[str, str]:
+    """Return in a word or two how a move ended, and the details."""
+    seen = record.verification
+    if record.state is RecordState.OBSERVED:
+        return "only observed", record.reason
+    if not record.happened:
+        return ("undone", record.surge.message) if record.surge else ("refused", record.answer)
+    if record.action is Action.CLEAN_UP:
+        return "removed", record.reason
+    if record.action is Action.RESTART and seen.landing is not Landing.TIMED_OUT:
+        return "restarted", record.reason
+    verdict, details = verdict_of(record), _LANDINGS.get(seen.landing, "")
+    if verdict is Verdict.UNKNOWN and not is_for_load(record):
+        return "moved", details or record.reason
+    if not details and seen.benefit is not None:
+        details = describe_benefit(seen.benefit) + ("" if seen.benefit.final else " so far")
+    return _OUTCOMES[verdict], details

@@ -1,0 +1,170 @@
+"""Renders a status as at most 25 lines: the state first, then what a person on call asks next."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final, TypeAlias
+
+from bayplan.explain.load import describe_load, describe_user
+from bayplan.explain.printing import columns
+from policies.values.formatting import format_count, format_duration, format_share
+from policies.values.status import STALE, State
+from sources.kube.decode_fields import unix_seconds
+
+_Json: TypeAlias = Mapping[str, Any]
+MOST_LINES: Final = 25
+_MOST_ROWS: Final = 3
+_HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
+
+
+def render(status: _Json) -> list[str]:
+    """Return the lines of a status. Lists are shortened until it fits, and blank lines go last."""
+    for most in range(_MOST_ROWS, 0, -1):
+        for users in range(most, 0, -1):
+            if len(lines := _lines(status, most, users)) <= MOST_LINES:
+                return lines
+    return [*filter(None, _lines(status, 1, 1))][:MOST_LINES]
+
+
+def _lines(status: _Json, most: int, users: int) -> list[str]:
+    """Return the lines with at most `most` entries in each list, and `users` pods for each hot node."""
+    sections = filter(None, _sections(status, most, users))
+    return [line.rstrip() for section in sections for line in ("", *section)][1:]
+
+
+def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
+    now = unix_seconds(status["at"])
+    yield [*_head(status, now)]
+    yield _hot_nodes(status["load"], most, users)
+    yield [*_under_way(status, now, most), *_last_moves(status["moves"], now, most)]
+    yield [*_budgets(status["budgets"], now, most), *_refusals(status["refusals"], most)]
+    causes: dict[str, list[str]] = {}
+    for part, cause in status["missing"].items():
+        causes.setdefault(cause, []).append(part)
+    yield _section("Could not read", [(f"{', '.join(parts)}: {cause}",) for cause, parts in causes.items()], None)
+
+
+def _section(title: str, rows: Sequence[Sequence[str]], most: int | None) -> list[str]:
+    if not rows:
+        return []
+    more = f" ({len(rows) - most} more in -o json)" if most is not None and len(rows) > most else ""
+    return [title + more, *(f"  {line}" for line in columns(rows[:most]))]
+
+
+def _age(at: str, now: float) -> str:
+    return format_duration(max(0, round(now - unix_seconds(at))))
+
+
+def _head(status: _Json, now: float) -> Iterator[str]:
+    state, cause, run = status["state"], status["cause"], status["lastRun"]
+    if state == State.PAUSED and status["pause"]:
+        yield f"State: {status['pause']}; end it with `bayplan resume`"
+    else:
+        advice = "; run `bayplan doctor`" if state not in _HEALTHY and cause else ""
+        paused = f"; evictions are {status['pause']}" if status["pause"] else ""
+        yield f"State: {state or 'unknown'}{f' ({cause})' if cause else ''}{paused}{advice}"
+    if status["services"] is not None:
+        nothing = f"no Deployment, DaemonSet or CronJob in {status['namespace']}"
+        yield f"Runs as: {'; '.join(map(_service, status['services'])) or nothing}"
+    if run:
+        # The example of a refusal has a section of its own.
+        summary = run["summary"].partition("; mainly")[0].replace("0 of 0 evictable", "no rule proposed a pod")
+        failed = [*(run["troubles"] or {}).items()]
+        errors = f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}" if failed else ""
+        yield f"Last cycle: {_age(run['at'], now)} ago, {summary}{'' if state == STALE else errors}"
+
+
+def _service(one: _Json) -> str:
+    if "schedule" in one:
+        return f"{one['workload']} ({'suspended' if one['suspended'] else one['schedule']})"
+    return f"{one['workload']} ({one['ready']}/{one['wanted']} Ready)"
+
+
+def _hot_nodes(load: _Json | None, most: int, users: int) -> list[str]:
+    if load is None:
+        return ["Hot nodes: unknown"]
+    if load["source"] is None:
+        return ["Hot nodes: this policy measures no load; `bayplan assess` does"]
+    if not load["measured"]:
+        return ["Hot nodes: unknown, because no node has fresh samples; run `bayplan doctor`"]
+    hot, limit = load["hot"], format_share(load["hotAbove"])
+    title = f"Hot nodes: {len(hot) or 'none'} of {load['measured']} above {limit}"
+    title += f", {load['unmeasured']} more not measured" if load["unmeasured"] else ""
+    if not hot:
+        return [
+            f"{title}; the busiest is {load['busiestOther']['node']} ({describe_load(load['busiestOther']['scores'])})"
+        ]
+    rows = []
+    for node in hot[:most]:
+        head = node["node"], describe_load({node["resource"]: node["scores"][node["resource"]]})
+        tails = [(one["pod"], describe_user(one)) for one in (node["topUsers"] or ())[:users]] or [("", "")]
+        rows += [(*(("", "") if at else head), *tail) for at, tail in enumerate(tails)]
+    return _section(title + (f" ({len(hot) - most} more in -o json)" if len(hot) > most else ""), rows, None)
+
+
+def _move_cells(move: _Json, now: float) -> tuple[str, ...]:
+    path = move["from"] + (f" -> {move['to']}" if move["to"] else "")
+    return f"{_age(move['at'], now)} ago", move["pod"], path, move["rule"]
+
+
+def _under_way(status: _Json, now: float, most: int) -> Iterator[str]:
+    if plan := status["plan"]:
+        yield f"Plan {plan['name']} ({plan['trigger']}): {plan['phase']}, {plan['done']} of {plan['steps']} steps done"
+    elif why := status["noPlan"]:
+        yield f"No plan for the pending pods: {why['reason']}"
+    if status["moves"] is None:
+        yield "Moves: unknown"
+        return
+    rows = [(*_move_cells(one, now), one["message"]) for one in status["moves"]["underWay"]]
+    yield from _section(f"Moves under way: {len(rows)}", rows, most) or ["Moves under way: none"]
+
+
+def _last_moves(moves: _Json | None, now: float, most: int) -> list[str]:
+    if moves is None:
+        return []
+    if not moves["last"]:
+        return ["Last moves: none on record"]
+    outcomes = ", ".join(f"{count} {outcome}" for outcome, count in moves["outcomes"].items())
+    rows = [
+        (*_move_cells(one, now), ": ".join(filter(None, (one["outcome"], one["message"])))) for one in moves["last"]
+    ]
+    return _section(f"Last moves: {outcomes} in the past {_age(moves['since'], now)}", rows[:most], None)
+
+
+def _budgets(budgets: Sequence[_Json] | None, now: float, most: int) -> list[str]:
+    if not budgets:
+        return [f"Budgets: {'unknown' if budgets is None else 'no limits'}"]
+    used = [one for one in budgets if one["left"] < one["max"] or not one["max"]]
+    rows = [(_limit(one), one["member"] or "", _left(one, now)) for one in used]
+    return _section("Budgets in use", rows, most) or [
+        f"Budgets: none of {format_count(len(budgets), 'limit')} is in use"
+    ]
+
+
+def _limit(budget: _Json) -> str:
+    scope = "" if budget["scope"] == "cluster" else f" per {budget['scope']}"
+    owner = "" if budget["section"] == "eviction" else f" ({budget['section']})"
+    share = f" or {format_share(budget['orShare'])} of pods" if "orShare" in budget else ""
+    return f"{budget['max']}{share}{scope} in {format_duration(budget['window'])}{owner}"
+
+
+def _left(budget: _Json, now: float) -> str:
+    if "orShare" in budget:  # the share of an unknown number of pods may allow more
+        return f"at least {budget['left']} left"
+    if budget["freesAt"]:
+        return f"used up; next in {format_duration(max(1, round(unix_seconds(budget['freesAt']) - now)))}"
+    return f"{budget['left']} left"
+
+
+def _refusals(refusals: Sequence[_Json] | None, most: int) -> list[str]:
+    if not refusals:
+        return [f"Refusals: {'unknown' if refusals is None else 'none'}"]
+    rows = [(one["rail"], str(one["lastCycle"]), _example(one["example"])) for one in refusals if one["lastCycle"]]
+    earlier = ", ".join(f"{one['rail']} ({one['total']})" for one in refusals[:_MOST_ROWS])
+    return _section("Refused in the last cycle", rows, most) or [f"Refusals: none in the last cycle; before, {earlier}"]
+
+
+def _example(decision: _Json | None) -> str:
+    if decision is None:
+        return ""
+    subject = decision.get("pod") or decision.get("workload") or decision.get("node")
+    message = decision.get("message", "")
+    return message if not subject or subject in message else f"{subject}: {message}"

@@ -1,0 +1,227 @@
+"""Reads the status of an installation, as the JSON that `--output json` prints.
+
+Each part is read on its own. A part that cannot be read is null, and `missing` says why.
+"""
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import Executor
+from functools import partial
+from typing import Final, TypeVar
+
+import click
+
+from bayplan.doctor.installation import InstallationReader, InstalledContainer
+from bayplan.explain.inputs import Json, LiveInputs
+from bayplan.explain.load import LoadUnreadableError, in_shares, measured_scores, top_users
+from bayplan.status.moves import describe_moves, describe_plan
+from descheduler import reporting
+from descheduler.ledger import LedgerKeeper, LedgerUnreadable
+from descheduler.plans.store import PlanStore
+from extender.page.timeline import describe_budgets, describe_rule_budgets
+from policies.model.policy import Policy
+from policies.node_scope import left_out_nodes
+from policies.scoring.resource_scores import above
+from policies.values.cluster import Cluster
+from policies.values.controls import Pause
+from policies.values.evictions import EvictionRecord
+from policies.values.status import STALE, State
+from sources.kube import leases, listing
+from sources.kube.api import ApiError, StatusError, Unauthorized
+from sources.kube.client import KubeClient
+from sources.kube.custom_resources import reports_path
+from sources.kube.decode_fields import MalformedObject, rfc3339, unix_seconds_or_none
+from sources.kube.extender_proxy import get_page
+from sources.kube.related import ObjectQuery, RelatedObjects
+
+_Part = TypeVar("_Part")
+_NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
+_DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
+
+
+class StatusReader:
+    """Reads an installation's status with the user's credentials. It never lists all pods."""
+
+    def __init__(self, api: KubeClient, pool: Executor, *, namespace: str) -> None:
+        self._namespace = namespace
+        self._installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
+        self._inputs = LiveInputs(api, pool, namespace=namespace, policy=None)
+        self._objects = RelatedObjects(api, pool)
+        self._missing: dict[str, str] = {}
+
+    def read(self) -> Json | None:
+        """Return the status, or None if Bayplan is not installed in the namespace.
+
+        Raises:
+            ApiError: the API server cannot be reached, or does not accept the credentials.
+        """
+        installation = self._installation
+        installation.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each part
+        services = self._part("services", lambda: _services(installation.containers))
+        report = self._part("state", self._report)
+        state, now = self._state(report), installation.clock.now()
+        policy = self._part("policy", self._policy)
+        if services == [] and policy is None and state["state"] in {None, STALE}:  # `helm uninstall` keeps the report
+            return None
+        records = self._part("moves", self._records)
+        return {
+            "namespace": self._namespace,
+            "at": rfc3339(now),
+            **state,
+            "services": services,
+            "load": policy and self._part("hot nodes", lambda: self._load(policy)),
+            "moves": None if records is None else describe_moves(records),
+            "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
+            "noPlan": (report or {}).get("noPlan"),
+            "budgets": None if policy is None or records is None else _budgets(policy, records, now),
+            "refusals": None if report is None else _refusals(report),
+            "missing": self._missing,
+        }
+
+    def _part(self, name: str, read: Callable[[], _Part]) -> _Part | None:
+        try:
+            return read()
+        except Unauthorized:
+            raise
+        except (ApiError, MalformedObject, LedgerUnreadable, LoadUnreadableError) as error:
+            self._missing[name] = _brief(str(error))
+        except click.ClickException as error:  # about the policy
+            self._missing[name] = _brief(self._inputs.missing.get(name, error.message.partition("\n")[0]))
+        return None
+
+    def _report(self) -> Json:
+        return (self._installation.find(reports_path(self._namespace, reporting.NAME)) or {}).get("status") or {}
+
+    def _policy(self) -> Policy:
+        return self._inputs.loaded.policy
+
+    def _records(self) -> tuple[EvictionRecord, ...]:
+        api, clock = self._installation.api, self._installation.clock
+        return LedgerKeeper(api, namespace=self._namespace, writer="", clock=clock).read().records
+
+    def _pause(self) -> Pause | None:
+        lease = self._installation.find(leases.leases_path(self._namespace, leases.PAUSE))
+        return leases.decode_pause(lease) if lease else None
+
+    def _plan(self) -> Json | None:
+        plans = PlanStore(self._installation.api, namespace=self._namespace, clock=self._installation.clock).all()
+        return next((describe_plan(plan) for plan in plans if not plan.phase.ended), None)
+
+    def _state(self, report: Json | None) -> Json:
+        """Return the state that applies now, which the report of a CronJob or of a dead descheduler may not show."""
+        known = report or {}
+        state, cause = known.get("state"), known.get("cause")
+        if report == {}:
+            cause = "the descheduler has not finished a cycle yet"
+        stale_at = unix_seconds_or_none(known.get("staleAt"))
+        pause = self._part("pause", self._pause)
+        if stale_at is not None and stale_at < self._installation.clock.now():
+            state, cause = STALE, f"the descheduler has stopped reporting; it was last {state}"
+        elif pause is not None and state is not None:
+            state, cause = State.PAUSED, str(pause)
+        run = known.get("lastRun")
+        return {
+            "state": state,
+            "cause": cause,
+            "pause": pause and str(pause),
+            "lastRun": run and {key: run.get(key) for key in ("at", "mode", "policyHash", "summary", "troubles")},
+        }
+
+    def _load(self, policy: Policy) -> Json:
+        """Return the nodes that are too loaded for new pods, the hottest first, and the busiest of the others."""
+        limit = 1 - policy.buoyancy.filter_below
+        scores = self._node_scores(policy) if policy.signals.resources else {}
+        rows: list[Json] = [
+            {"node": node, "scores": own, "resource": max(own, key=own.__getitem__), "topUsers": None}
+            for node, own in sorted(scores.items())
+            if own
+        ]
+        rows.sort(key=lambda row: -row["scores"][row["resource"]])
+        hot = [row for row in rows if above(row["scores"][row["resource"]], limit)]
+        self._part("top users", lambda: self._add_users(hot[:_NODES_WITH_USERS], policy))
+        return {
+            "source": policy.signals.source if policy.signals.resources else None,
+            "hotAbove": limit,
+            "measured": len(rows),
+            "unmeasured": len(scores) - len(rows),
+            "hot": hot,
+            "busiestOther": next(iter(rows[len(hot) :]), None),
+        }
+
+    def _node_scores(self, policy: Policy) -> Mapping[str, Mapping[str, float]]:
+        """Ask the extender, or else the source of signals itself, which needs other rights."""
+        if page := self._inputs.placement(None):
+            return {row["node"]: measured_scores(row) for row in page["nodes"] if not row.get("leftOut")}
+        try:
+            self._objects.read([ObjectQuery(listing.NODES)])
+            cluster = self._cluster()
+            scores = self._inputs.load.node_scores(cluster.nodes, at=cluster.now)
+        except (LoadUnreadableError, StatusError) as error:
+            causes = self._inputs.missing["node verdicts"], str(error)
+            raise LoadUnreadableError(", and ".join(map(_brief, causes))) from error
+        left_out = left_out_nodes(cluster.nodes, policy, measured={node for node, own in scores.items() if own})
+        return {node: own for node, own in scores.items() if node not in left_out}
+
+    def _add_users(self, rows: Sequence[Json], policy: Policy) -> None:
+        self._objects.read_nodes([row["node"] for row in rows])
+        for row in rows:
+            cluster, resource = self._cluster("pods"), row["resource"]
+            if resource in policy.signals.resources and policy.signals.measure_pods(resource):
+                pods = [pod for pod in cluster.pods.values() if pod.node == row["node"] and not pod.ended]
+                nodes = {name: node for name, node in cluster.nodes.items() if name == row["node"]}
+                use = self._inputs.load.pod_use(pods, nodes, resource, at=cluster.now) if pods else {}
+                row["topUsers"] = top_users(pods, use, resource, shares=in_shares(policy, resource))
+
+    def _cluster(self, needed: str = "nodes") -> Cluster:
+        cluster = self._objects.cluster()
+        if needed in cluster.unreadable:
+            raise LoadUnreadableError(cluster.unreadable[needed])
+        return cluster
+
+
+def _brief(cause: str) -> str:
+    """Reduce the API server's long refusal to the right that is lacking."""
+    denied = _DENIED.search(cause)
+    return f"you may not {denied[1]} {denied[2]}" if denied else cause
+
+
+def _services(containers: Sequence[InstalledContainer]) -> list[Json]:
+    """Describe each Deployment, DaemonSet or CronJob of the installation."""
+    found: dict[str, Json] = {}
+    for one in containers:
+        row = found.setdefault(str(one), {"workload": str(one), "runs": [], **_readiness(one)})
+        row["runs"].append(one.service)
+    return [*found.values()]
+
+
+def _readiness(container: InstalledContainer) -> Json:
+    spec, status = container.workload["spec"], container.workload.get("status") or {}
+    if container.kind == "cronjob":
+        return {"schedule": spec["schedule"], "suspended": bool(spec.get("suspend"))}
+    if container.kind == "daemonset":
+        return {"ready": status.get("numberReady", 0), "wanted": status.get("desiredNumberScheduled", 0)}
+    return {"ready": status.get("readyReplicas", 0), "wanted": spec.get("replicas", 1)}
+
+
+def _budgets(policy: Policy, records: Sequence[EvictionRecord], now: float) -> list[Json]:
+    """Return the rolling limits: those that are used up first, then those with the smallest share left."""
+    budgets = [*describe_budgets(policy, records, now=now), *describe_rule_budgets(policy, records, now=now)]
+    budgets.sort(key=lambda one: one["left"] / max(1, one["max"]))
+    return [one | {"freesAt": one["freesAt"] and rfc3339(one["freesAt"])} for one in budgets]
+
+
+def _refusals(report: Json) -> list[Json]:
+    """Return how often each rail refused in the last cycle and in all cycles, the most frequent first."""
+    run = report.get("lastRun") or {}
+    totals = dict(_counts_under("refusals/", report.get("totals") or {}))
+    last = run.get("refusals") or {}
+    examples = {one["rail"]: one for one in reversed(run.get("decisions") or ()) if "rail" in one}
+    rails = sorted({*totals, *last}, key=lambda rail: (-last.get(rail, 0), -totals.get(rail, 0), rail))
+    return [
+        {"rail": rail, "lastCycle": last.get(rail, 0), "total": totals.get(rail, 0), "example": examples.get(rail)}
+        for rail in rails
+    ]
+
+
+def _counts_under(prefix: str, totals: Mapping[str, int]) -> Iterator[tuple[str, int]]:
+    return ((key.removeprefix(prefix), count) for key, count in totals.items() if key.startswith(prefix))

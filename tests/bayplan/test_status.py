@@ -1,0 +1,216 @@
+"""`bayplan status` on a simulated cluster, and on one that is broken, absent or partly forbidden."""
+
+import json
+from contextlib import closing, nullcontext
+from dataclasses import replace
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.common import Exit
+from bayplan.explain.inputs import LiveInputs
+from bayplan.status.printing import MOST_LINES
+from policies.values.controls import Pause
+from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
+from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.surges import Surge, SurgePhase
+from simulator.prometheus import SimulatedPrometheus
+from simulator.replay.trial import ReplayTrial
+from sources.kube.api import Forbidden, NotFound
+from sources.kube.custom_resources import encode_plan, encode_record
+from sources.kube.decode_fields import rfc3339
+from sources.kube.leases import encode_pause
+from tests.bayplan.test_explain import OWN, Api
+from tests.builders import NOW
+from tests.policies.eviction.rules.worlds import make_record
+from tests.raw import raw_workload
+from tests.recordings import cluster, policy, policy_text, record
+
+POD = {"spec": {"containers": [{"name": "descheduler"}]}}
+CRON_JOB = {"metadata": {"name": "d"}, "spec": {"schedule": "*/5 * * * *", "jobTemplate": {"spec": {"template": POD}}}}
+DEPLOYMENT = {"metadata": {"name": "d"}, "spec": {"replicas": 2, "template": POD}, "status": {"readyReplicas": 1}}
+REPORT = {
+    "state": "acting",
+    "cause": "eviction.mode is enforce",
+    "staleAt": rfc3339(NOW + 600),
+    "lastRun": {"at": rfc3339(NOW - 20), "summary": "0 of 0 evictable"},
+}
+
+
+def listed(*items):
+    return {"metadata": {}, "items": list(items)}
+
+
+def denied(verb, resource):
+    return Forbidden(403, message=f'{resource} is forbidden: User "v" cannot {verb} resource "{resource}" in API group')
+
+
+@pytest.fixture
+def api(monkeypatch):
+    """Serve a healthy installation of the descheduler alone, as a CronJob."""
+    made = Api()
+    made.answers |= {
+        "/version": {},
+        "cronjobs": listed(CRON_JOB),
+        "configmaps": {"data": {"policy.yaml": "preset: standalone"}},
+        "deschedulerreports": {"status": REPORT},
+    }
+    monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
+    monkeypatch.setattr("bayplan.status.command.cluster_connection", lambda _: nullcontext(made))
+    return made
+
+
+def status(*options, code=0):
+    result = CliRunner().invoke(main, ["status", *options], catch_exceptions=False)
+    assert result.exit_code == code, result.output
+    if options:
+        return json.loads(result.output)
+    assert len(result.output.splitlines()) <= MOST_LINES
+    return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
+
+
+def put_moves(api, **moves):
+    for name, changes in moves.items():
+        made = replace(make_record(name, state=RecordState.ACCEPTED), **changes)
+        api.server.put(encode_record(made, OWN))
+
+
+def judged(verdict, removed):
+    benefit = Benefit(verdict=verdict, removed=removed, seconds=3600, final=True)
+    return {"verification": Verification(landing=Landing.MOVED, node="n2", before={"headroom": 0}, benefit=benefit)}
+
+
+def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_descheduler(api, tmp_path, monkeypatch):
+    changes = {"eviction": {"minReadyReplicas": 3}}
+    trial = ReplayTrial(record(tmp_path / "r.jsonl", cluster(), past=15), policy(**changes))
+    api.server, api.answers = trial.cluster.server, {"/version": {}, "cronjobs": listed()}
+    api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
+    monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(trial.policy, trial.cluster.scraper))
+    monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+    with closing(trial.cluster):
+        list(trial.steps())
+        text = status()
+
+    assert text.startswith("State: acting")
+    assert "Hot nodes: 1 of 3 above 90%\nn1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in text
+    assert "Refused in the last cycle\nready-floor 1 default/web-0: 2 Ready replicas" in text
+    assert "Could not read" not in text
+    assert all(query.keys() & {"fieldSelector", "labelSelector"} for path, query in api.asked if path.endswith("/pods"))
+
+
+@pytest.mark.usefixtures("api")
+def test_the_descheduler_alone_lacks_nothing():
+    text = status()
+
+    assert "Runs as: cronjob/d (*/5 * * * *)\nLast cycle: 20 s ago, no rule proposed a pod" in text
+    assert "this policy measures no load" in text
+    assert not any(word in text for word in ("extender", "Prometheus", "unknown", "Could not read"))
+
+
+def test_moves_are_shown_with_their_progress_or_effect(api):
+    put_moves(
+        api,
+        waits={"destination": "n3"},
+        surges={"state": RecordState.INTENT, "surge": Surge(phase=SurgePhase.DETACHED, message="not Ready yet")},
+        good=judged(Verdict.HELPED, {"cpu": 240.0}),
+        bad=judged(Verdict.IN_VAIN, {}),
+        back={"verification": Verification(landing=Landing.RETURNED, node="n1")},
+    )
+
+    text, moves = status(), status("-ojson")["moves"]
+
+    assert "default/waits n1 -> n3 buoyancy evicted; waiting for a Ready replacement" in text
+    assert "default/surges n1 buoyancy not Ready yet" in text
+    assert "default/good n1 -> n2 buoyancy helped: removed 4 node-minutes of cpu overload in 1 h" in text
+    assert "in vain: removed no overload in 1 h" in text
+    assert "in vain: the replacement came back to the same node" in text
+    assert (len(moves["underWay"]), moves["outcomes"]) == (2, {"in vain": 2, "helped": 1})
+
+
+def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
+    limits = "limits: [{scope: node, max: %d, window: 1h}]"
+    text = f"preset: standalone\neviction: {{{limits % 5}}}\nrules: {{nodeTaints: {{{limits % 1}}}}}"
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+    put_moves(api, one={"rule": "nodeTaints"}, other={})
+
+    assert "1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h\n5 per node in 1 h n1 3 left" in status()
+
+
+@pytest.mark.parametrize(
+    ("report", "first"),
+    [
+        (REPORT | {"staleAt": rfc3339(NOW - 1)}, "State: stale (the descheduler has stopped reporting; it was last"),
+        (REPORT | {"state": "blind", "cause": "no data"}, "State: blind (no data); run `bayplan doctor`"),
+        ({}, "State: unknown (the descheduler has not finished a cycle yet)"),
+    ],
+)
+def test_a_descheduler_that_does_not_work_is_not_said_to_act(api, report, first):
+    api.answers |= {"deschedulerreports": {"status": report}, "cronjobs": listed(), "deployments": listed(DEPLOYMENT)}
+
+    text = status()
+
+    assert text.startswith(first)
+    assert "deployment/d (1/2 Ready)" in text
+
+
+def test_a_pause_shows_before_the_next_cycle_reports_it(api):
+    api.server.put(encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
+
+    assert status().startswith("State: paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade")
+
+
+def test_an_invalid_policy_hides_only_what_depends_on_it(api):
+    api.answers["configmaps"] = {"data": {"policy.yaml": "preset: standalone\neviction: {mode: enforc}"}}
+
+    found = status("-ojson")
+
+    assert (found["state"], found["budgets"], found["moves"]["last"]) == ("acting", None, [])
+    assert "eviction.mode" in found["missing"]["policy"]
+
+
+def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
+    api.answers |= {kind: denied("list", kind) for kind in ("deschedulerreports", "evictionrecords", "leases", "nodes")}
+    api.answers["configmaps"] = {"data": {"policy.yaml": policy_text()}}
+
+    text = status()
+
+    assert all(f"{part}: unknown" in text for part in ("State", "Hot nodes", "Moves", "Budgets", "Refusals"))
+    assert "moves: you may not list evictionrecords" in text
+    assert "hot nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text
+
+
+@pytest.mark.parametrize("left_behind", [{}, REPORT | {"staleAt": rfc3339(NOW - 1)}])
+def test_without_an_installation_assess_is_suggested(api, left_behind):
+    api.answers |= {"cronjobs": listed(), "configmaps": NotFound(404), "deschedulerreports": {"status": left_behind}}
+
+    text = status(code=Exit.UNREACHABLE)
+
+    assert "not installed in namespace bayplan-system" in text
+    assert "`bayplan assess`" in text
+
+
+def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottest_nodes(api, monkeypatch):
+    rows = [{"node": f"n{at}", "resources": {"cpu": {"score": 2 - at / 100, "assumed": 0.1}}} for at in range(1, 200)]
+    monkeypatch.setattr(LiveInputs, "placement", lambda *_: {"nodes": rows})
+    api.server.put(*raw_workload("web", nodes=("n1", "n2", "n3") * 4))
+    sample = {"metadata": {"namespace": "", "name": ""}, "timestamp": rfc3339(NOW)}
+    api.answers["metrics.k8s.io"] = sample | {"containers": [{"usage": {"cpu": "1500m"}}]}
+    text = "preset: metrics-server\nplan: {trigger: stable-queue}"
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+    run = REPORT["lastRun"] | {"refusals": {f"rail-{at}": at for at in range(1, 9)}}
+    api.answers["deschedulerreports"] = {"status": REPORT | {"lastRun": run}}
+    step = PlanEntry(action=PlanAction.EVICT, namespace="default", pod="gone", uid="uid-gone")
+    api.server.put(encode_plan(Plan(name="p", trigger="relief", phase=PlanPhase.EVICTING, entries=(step,)), OWN))
+    put_moves(api, **{f"m{at}": judged(Verdict.HELPED, {"cpu": 60.0}) if at % 2 else {} for at in range(12)})
+
+    text = status()
+
+    assert "Hot nodes: 99 of 199 above 90%" in text
+    assert "n1 cpu 189% default/web-0 uses 1.5 CPU" in text
+    assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
+    assert "rail-8 8" in text
+    assert sum(path.endswith("/pods") for path, _ in api.asked) == 3
+
+    api.answers["metrics.k8s.io"] = NotFound(404)
+    assert "top users: metrics-server is not installed" in status()
