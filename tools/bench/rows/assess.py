@@ -1,0 +1,145 @@
+"""Row `assess`: the whole command on 200 nodes and a week in a real Prometheus, and on ten times as many from a file.
+
+To keep the backfill short, a node has one CPU series and one memory series, a sample comes every 150 s, and pods have
+series only in the last eight hours, where all overload lies. A real Prometheus reads more for the same answers.
+"""
+
+import os
+import subprocess
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Final
+
+import orjson
+
+from bench import population
+from bench.population import ClusterSize
+from bench.results import BenchResult
+from bench.setup import BenchEnvironment, processor_time
+from controlplane.objects import Object
+from controlplane.processes import ProgramError
+from controlplane.programs.prometheus import PrometheusProcess, find_installed
+from launching.services import BAYPLAN, DIRECT
+
+_SIZE: Final = ClusterSize(nodes=200, pods=5_000, workloads=997)
+_TENFOLD: Final = ClusterSize(nodes=2_000, pods=50_000, workloads=9_973)
+_TARGET: Final = 60.0
+_TARGET_BYTES: Final = 2**30
+_HOUR: Final = 3600
+_BLOCK: Final = 486 * _HOUR  # one of promtool's block lengths; it reads its input again for each block
+_END: Final = 972 * _BLOCK + 8 * 24 * _HOUR  # so that the week lies in one block
+_SCRAPE: Final = 150
+_HOT_EVERY: Final = 10  # every tenth node is overloaded for three hours
+_USUAL: Final = 0.6  # cores of a pod
+_BUSY: Final = 1.25
+_CORES: Final = 32
+
+
+@dataclass(frozen=True, slots=True)
+class _Run:
+    """What one run of the command answered and took."""
+
+    answer: dict[str, Any]
+    seconds: float
+    processor: float
+    peak_bytes: int
+
+
+def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
+    """Yield a result for each size. The target is met only if every hot node is found and a gain is estimated."""
+    _backfill(stage)
+    with PrometheusProcess(stage.run, []) as prometheus:
+        before = processor_time(prometheus.program.pid)
+        run = _assess(stage, _save(stage, _SIZE, metrics=False), f"--prometheus-url={prometheus.url}")
+        server = processor_time(prometheus.program.pid) - before
+    within = run.seconds <= _TARGET and run.peak_bytes <= _TARGET_BYTES
+    yield _result(run, _SIZE, "7 days in Prometheus", within=within, more=f", and {server:.1f} s of Prometheus")
+    yield _result(_assess(stage, _save(stage, _TENFOLD, metrics=True)), _TENFOLD, "present use from a file")
+
+
+def _result(run: _Run, size: ClusterSize, source: str, *, within: bool | None = None, more: str = "") -> BenchResult:
+    estimate = run.answer["estimate"]
+    complete = len(run.answer["overloaded"]) == size.nodes // _HOT_EVERY and bool(estimate and estimate["moves"])
+    seen = f"{run.seconds:.1f} s, {run.peak_bytes / 2**20:,.0f} MiB" if complete else "an incomplete answer"
+    what = f"`bayplan assess`, {size.nodes:,} nodes and {size.pods:,} pods, {source}"
+    return BenchResult(
+        row="assess",
+        what=what,
+        target="" if within is None else f"≤ {_TARGET:g} s, ≤ 1 GiB",
+        seen=seen,
+        met=within and complete,
+        remarks=f"{run.processor:.1f} s of processor time{more}",
+        cells=(what, seen),
+    )
+
+
+def _assess(stage: BenchEnvironment, file: Path, *options: str) -> _Run:
+    answer, began = file.with_suffix(".answer"), time.monotonic()
+    command = [str(BAYPLAN), "assess", str(file), "-ojson", f"--html={stage.run.folder / file.stem}.html", *options]
+    with answer.open("wb") as output, subprocess.Popen(command, stdout=output, env={**os.environ, **DIRECT}) as process:
+        _, status, usage = os.wait4(process.pid, 0)
+    if status:
+        raise ProgramError(f"bayplan assess exited with {os.waitstatus_to_exitcode(status)}")
+    seconds = time.monotonic() - began
+    return _Run(orjson.loads(answer.read_bytes()), seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024)
+
+
+def _save(stage: BenchEnvironment, size: ClusterSize, *, metrics: bool) -> Path:
+    """Write the cluster as kubectl would, an object at a time: a child's peak memory starts at its parent's."""
+    file = stage.run.folder / f"cluster-{size.nodes}.json"
+    with file.open("wb") as output:
+        output.write(b'{"apiVersion": "v1", "kind": "List", "items": [')
+        for at, one in enumerate(_objects(size, metrics=metrics)):
+            output.write(b"," * bool(at) + orjson.dumps(one))
+        output.write(b"]}")
+    os.utime(file, (_END, _END))
+    return file
+
+
+def _objects(size: ClusterSize, *, metrics: bool) -> Iterator[Object]:
+    yield from ({"apiVersion": "v1", "kind": "Node"} | population.node(at) for at in range(size.nodes))
+    for at in range(size.pods):
+        pod = population.running_pod(at, size, created=0.0)
+        yield {"apiVersion": "v1", "kind": "Pod"} | pod
+        if metrics:
+            usage = {"cpu": str(_USUAL if at % _HOT_EVERY else _BUSY), "memory": "1Gi"}
+            metadata = {key: pod["metadata"][key] for key in ("namespace", "name")}
+            head = {"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics"}
+            yield head | {"metadata": metadata, "containers": [{"usage": usage}]}
+
+
+def _backfill(stage: BenchEnvironment) -> None:
+    file = stage.run.folder / "samples.txt"
+    with file.open("w") as output:
+        output.writelines(_series())
+        output.write("# EOF\n")
+    create = "tsdb", "create-blocks-from", f"--max-block-duration={_BLOCK // _HOUR}h", "openmetrics"
+    command = [find_installed("promtool"), *create, str(file), str(stage.run.subfolder("prometheus"))]
+    subprocess.run(command, check=True, capture_output=True)
+    file.unlink()
+
+
+def _series() -> Iterator[str]:
+    """Yield the samples of each series as OpenMetrics."""
+    week, hours = (range(_END - length * _HOUR, _END + 1, _SCRAPE) for length in (7 * 24 + 1, 8))
+    share = _SIZE.pods / _SIZE.nodes / _CORES  # of a node, for each core that all of its pods use
+    idle = [[f" {at - share * _used(at, hot=hot):.1f} {at}\n" for at in week] for hot in (False, True)]
+    used = [[f" {_used(at, hot=hot):.1f} {at}\n" for at in hours] for hot in (False, True)]
+    memory = [f" {25 * 2**30} {at}\n" for at in week[::2]]
+    for at in range(_SIZE.nodes):
+        head = f'node_cpu_seconds_total{{instance="{population.address(at)}:9100",cpu="0",mode="idle"}}'
+        yield head + head.join(idle[at % _HOT_EVERY == 0])
+        head = f'container_memory_working_set_bytes{{node="{population.node_name(at)}",id="/kubepods"}}'
+        yield head + head.join(memory)
+    for at in range(_SIZE.pods):
+        pod = population.running_pod(at, _SIZE, created=0.0)
+        labels = 'namespace="{namespace}",pod="{name}",node="{nodeName}"'.format_map(pod["metadata"] | pod["spec"])
+        head = f'container_cpu_usage_seconds_total{{{labels},container="main"}}'
+        yield head + head.join(used[at % _HOT_EVERY == 0])
+
+
+def _used(at: int, *, hot: bool) -> float:
+    """Return the core-seconds that a pod has used by some time."""
+    return _USUAL * (at - _END + _BLOCK) + hot * (_BUSY - _USUAL) * min(max(0, at - _END + 5 * _HOUR), 3 * _HOUR)
