@@ -3,7 +3,9 @@
 import ipaddress
 import json
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from itertools import count
 from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
@@ -13,8 +15,21 @@ from bayplan.common import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
 
-DEFAULT_FILE: Final = Path("policy.yaml")
 _MOST_NAMESPACES: Final = 5
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Invocation:
+    """How the user ran the command, so that the next commands read the same input and reach the same cluster."""
+
+    arguments: Sequence[str] = ()
+    kubeconfig: Path | None = None
+    context: str | None = None
+
+    def cluster_options(self, *, context_flag: str = "--context") -> str:
+        """Return the options that select the cluster, each after a space."""
+        options = (("--kubeconfig", self.kubeconfig), (context_flag, self.context))
+        return "".join(f" {flag} {shlex.quote(str(value))}" for flag, value in options if value is not None)
 
 
 def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> str:
@@ -49,18 +64,25 @@ def _is_local(url: str) -> bool:
         return host == "localhost"
 
 
-def next_commands(assessment: Assessment, written: Path | None) -> list[str]:
+def next_commands(assessment: Assessment, written: Path | None, given: Invocation) -> list[str]:
     """Return the commands that install Bayplan to observe, beginning with the policy unless it has been written."""
-    file = shlex.quote(str(written or DEFAULT_FILE))
+    file = shlex.quote(str(written or _unused_file()))
+    cluster, helm_cluster = given.cluster_options(), given.cluster_options(context_flag="--kube-context")
     layout = "" if assessment.prometheus_url else " --set layout=descheduler"
-    commands = [] if written else [f"bayplan assess --write-policy {file}"]
+    again = shlex.join(["bayplan", "assess", *given.arguments])
+    commands = [] if written else [f"{again}{cluster} --write-policy {file}"]
     commands += [
-        f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace \\",
+        f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{helm_cluster} \\",
         f"  --set image.registry=REGISTRY{layout} --set-file policyText={file}",
     ]
     if assessment.prometheus_url:
-        commands.append(f"kubectl label namespace {' '.join(_namespaces(assessment))} bayplan.dev/enroll=true")
+        commands.append(f"kubectl{cluster} label namespace {' '.join(_namespaces(assessment))} bayplan.dev/enroll=true")
     return commands
+
+
+def _unused_file() -> Path:
+    files = (Path("policy.yaml" if number == 1 else f"policy-{number}.yaml") for number in count(1))
+    return next(file for file in files if not file.exists())
 
 
 def _namespaces(assessment: Assessment) -> list[str]:

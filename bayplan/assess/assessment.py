@@ -1,6 +1,7 @@
 """Puts an assessment together, and writes it as JSON."""
 
 from dataclasses import asdict, dataclass, replace
+from functools import partial
 from typing import Any, Final
 
 import numpy as np
@@ -10,7 +11,8 @@ from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.inputs import AssessInputs, Basis
 from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
 from bayplan.assess.pods import Mobility, PodTrouble, find_misplaced, find_mobility, find_stuck, find_waiting
-from bayplan.terminal import progress
+from bayplan.policy import with_prometheus
+from bayplan.terminal import Task, progress
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
 from policies.values.formatting import format_count
@@ -27,10 +29,14 @@ _EXPLAINED: Final = 20  # overloads whose causes are looked up
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Assessment:
-    """What was found. `seconds` is how far back there are samples, and `gain` is None if nothing was estimated."""
+    """What was found. `seconds` is how far back there are samples, and `gain` is None if nothing was estimated.
+
+    `has_nodes` is false if the nodes were only inferred from the pods.
+    """
 
     at: float
     pods: int
+    has_nodes: bool
     basis: Basis
     prometheus_url: str | None
     use: NodeUse
@@ -52,8 +58,10 @@ class Assessment:
 def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
     """Assess a cluster over the last `past` seconds. What cannot be read on the way is noted, and left out."""
     cluster, policy = inputs.cluster, load_preset(PRESET).policy
+    if inputs.prometheus_url is not None:  # its namespace is protected
+        policy = with_prometheus(policy, url=inputs.prometheus_url)
     with progress("reading the nodes' use") as task:
-        use = inputs.source.of_nodes(past, lambda share: setattr(task, "share", lambda: share))
+        use = inputs.source.of_nodes(past, partial(_advance, task))
     unknown, measured = [*inputs.unknown, *use.problems], np.isfinite(use.shares[CPU])
     if inputs.basis != "requests" and measured.any() and (blind := int((~measured.any(axis=0)).sum())):
         unknown.append(f"the use of {format_count(blind, 'node')} is not measured")
@@ -68,16 +76,19 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
     present = PresentCluster(cluster=cluster, occupancy=occupancy, workloads=Workloads(cluster), movable=movable)
     overloads, gain = find_overloads(use), None
     try:
-        with progress("reading the pods' use"):
+        with progress("reading the pods' use") as task:
             for at, one in enumerate(overloads[:_EXPLAINED]):
                 overloads[at] = replace(one, causes=find_causes(one, use, inputs.source, present.workloads))
-            if inputs.basis != "requests" and any(one.resource == CPU for one in overloads):
+                _advance(task, (at + 1) / min(len(overloads), _EXPLAINED))
+        if inputs.basis != "requests" and any(one.resource == CPU for one in overloads):
+            with progress("estimating the gain"):
                 gain = estimate_gain(present, use, inputs.source, policy)
     except QueryError as error:
         unknown.append(f"the pods' use cannot be read: {error}")
     return Assessment(
         at=cluster.now,
         pods=len(live_pods(cluster.pods.values())),
+        has_nodes=real_nodes,
         basis=inputs.basis,
         prometheus_url=inputs.prometheus_url,
         use=use,
@@ -90,6 +101,10 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
         mobility=mobility,
         unknown=unknown,
     )
+
+
+def _advance(task: Task, share: float) -> None:
+    task.share = lambda: share
 
 
 def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict[str, Any]:

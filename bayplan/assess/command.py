@@ -2,23 +2,26 @@
 
 import json
 import logging
-from collections.abc import Iterator, Sequence
+import os
+from collections.abc import Sequence
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Final, Literal
 
 import click
+from click.core import ParameterSource
 
-from bayplan.assess.advice import next_commands, write_policy_text
+from bayplan.assess.advice import Invocation, next_commands, write_policy_text
 from bayplan.assess.assessment import Assessment, as_json, assess_cluster
 from bayplan.assess.inputs import read_live, read_saved
 from bayplan.assess.report import render_report
-from bayplan.assess.wording import describe_source, sections
+from bayplan.assess.screen import screen_lines
 from bayplan.common import (
     Exit,
     duration,
     html_option,
     in_writable_folder,
+    kube_context,
     kubeconfig_unless_files_option,
     output_option,
     refuse_overwriting,
@@ -32,7 +35,7 @@ from sources.output_files import write_whole
 from sources.prometheus.responses import QueryError
 
 _LONGEST_PAST: Final = 90 * 86400.0
-_MOST_DETAILS: Final = 3  # under each headline
+_STANDARD_INPUT: Final = Path("/dev/stdin")
 
 
 class _NoPrometheus(click.ClickException):
@@ -40,7 +43,7 @@ class _NoPrometheus(click.ClickException):
 
 
 @click.command()
-@click.argument("files", nargs=-1, type=click.Path(exists=True, path_type=Path), is_eager=True)
+@click.argument("files", nargs=-1, type=click.Path(exists=True, allow_dash=True, path_type=Path), is_eager=True)
 @click.option(
     "--past", callback=duration, metavar="DURATION", default="7d", show_default=True, help="How far to look back."
 )
@@ -75,7 +78,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, and an estimate of the gain. Use comes
     from Prometheus, else from metrics-server; without either, requests are shown.
 
-    With FILES, reads the output of `kubectl get -o json`, `-o yaml` or `cluster-info dump` instead of a cluster.
+    With FILES, reads the output of `kubectl get -o json`, `-o yaml` or `cluster-info dump`, or a snapshot, instead of a
+    cluster. `-` is standard input.
     """
     if past > _LONGEST_PAST:
         raise click.UsageError(
@@ -93,7 +97,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         )
     logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
     assessment = _assess(files, kubeconfig, prometheus, past=past)
-    policy, commands = write_policy_text(assessment, prometheus), next_commands(assessment, write_policy)
+    policy = write_policy_text(assessment, prometheus)
+    commands = next_commands(assessment, write_policy, _invocation(files, kubeconfig, prometheus, past=past))
     try:  # files first, so that a closed pipe does not lose them
         if write_policy is not None:
             write_whole(policy.encode(), write_policy)
@@ -103,7 +108,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         if output == "json":
             echo_document(json.dumps(as_json(assessment, policy=policy, commands=commands), indent=2))
         else:
-            echo(*_lines(assessment, commands))
+            echo(*screen_lines(assessment, commands))
 
 
 def _assess(
@@ -113,7 +118,9 @@ def _assess(
         try:
             if files:
                 with progress("reading the files"):
-                    inputs = read_saved(files, stack, prometheus=prometheus)
+                    inputs = read_saved(
+                        [_STANDARD_INPUT if str(one) == "-" else one for one in files], stack, prometheus=prometheus
+                    )
             else:
                 inputs = read_live(stack.enter_context(cluster_connection(kubeconfig)), stack, prometheus=prometheus)
         except QueryError as error:
@@ -121,13 +128,15 @@ def _assess(
         return assess_cluster(inputs, past=past)
 
 
-def _lines(assessment: Assessment, commands: Sequence[str]) -> Iterator[str]:
-    yield from (describe_source(assessment), "")
-    cut = False
-    for section in sections(assessment):
-        yield section.headline
-        yield from (f"  {one}" for one in section.details[:_MOST_DETAILS])
-        cut |= len(section.details) > _MOST_DETAILS
-    if cut:
-        yield "Lists are cut short; --html FILE and -o json have all of them"
-    yield from ("", "To observe with Bayplan:", *(f"  {one}" for one in commands))
+def _invocation(
+    files: Sequence[Path], kubeconfig: Path | None, prometheus: Prometheus | None, *, past: float
+) -> Invocation:
+    def typed(name: str) -> bool:
+        return click.get_current_context().get_parameter_source(name) is ParameterSource.COMMANDLINE
+
+    arguments = [*map(str, files), *(("--past", duration_text(past)) if typed("past") else ())]
+    if prometheus is not None:
+        arguments += ["--prometheus-url", prometheus.url]
+        arguments += ["--cloud-auth", prometheus.cloud_auth] if prometheus.cloud_auth else []
+    ours_alone = typed("kubeconfig") or os.environ.get("BAYPLAN_KUBECONFIG")  # helm and kubectl find the others
+    return Invocation(arguments=arguments, kubeconfig=kubeconfig if ours_alone else None, context=kube_context())

@@ -10,6 +10,8 @@ from bayplan.assess.overload import Workloads
 from bayplan.assess.pods import admitting_nodes
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy
+from policies.scoring.overload import risk_model
+from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU, MEMORY, PODS
 from policies.values.signals import Floats
@@ -66,17 +68,13 @@ def estimate_gain(present: PresentCluster, use: NodeUse, source: UseSource, poli
     columns = _hot_and_some(np.flatnonzero(np.isfinite(shares * cores).any(axis=0)), shares)
     nodes = [use.nodes[at] for at in columns]
     known = set(nodes)
-    # A pod that ran for only a small part of the time counts as its node's background.
-    pods = [
-        one
-        for one in source.of_pods(CPU, times)
-        if one.node in known and 4 * np.isfinite(one.values).sum() >= len(times)
-    ]
+    pods = [one for one in source.of_pods(CPU, times) if one.node in known] if known else []
     if not pods:
         return None
     step = float(times[1] - times[0])
     history = _history(present, nodes, pods, fill_gaps(shares[:, columns], 0.0), start=start, step=step)
-    stock, ours = estimate(history, Strategy()), estimate(history, OverloadStrategy(policy))
+    stock = estimate(history, Strategy())
+    ours = estimate(history, OverloadStrategy(policy, risk_model(policy.buoyancy)))
     return Gain(
         start=float(times[start]) - step,
         end=float(times[-1]),
@@ -114,31 +112,47 @@ def _hot_and_some(columns: Indices, shares: Floats) -> list[int]:
 def _history(
     present: PresentCluster, nodes: list[str], pods: list[PodUse], shares: Floats, *, start: int, step: float
 ) -> ClusterHistory:
-    """Return the fast model's input. A pod that is gone has the requests and the rails of a living sibling."""
+    """Return the fast model's input. A pod that is gone has the requests and the rails of a living sibling.
+
+    In the model every pod exists all the time, so a pod and its replacement would both take room. Each node therefore
+    gets as much more room as its pods request together beyond the most that they ever requested at once.
+    """
     column = {name: at for at, name in enumerate(nodes)}
     examples = [present.workloads.example_of(one.pod) for one in pods]
     names, workload = np.unique([present.workloads.name_of(one.pod) for one in pods], return_inverse=True)
     allowed = np.zeros((len(names), len(nodes)), np.bool_)
-    for at, example in dict(zip(workload.tolist(), examples, strict=True)).items():
-        if example is not None and example.uid in present.movable:
-            allowed[at] = admitting_nodes(example, present.occupancy, nodes)
+    movable = np.array([one is not None and one.uid in present.movable for one in examples])
+    for at, example in {int(workload[at]): examples[at] for at in np.flatnonzero(movable).tolist()}.items():
+        allowed[at] = example is not None and admitting_nodes(example, present.occupancy, nodes)
     allocatable = np.array(
         [[in_base_units(r, present.cluster.nodes[n].allocatable[r]) for r in _FITTED] for n in nodes]
     )
-    node, demand = np.array([column[one.node] for one in pods]), np.nan_to_num([one.values for one in pods]).T
+    requests = np.array([[in_base_units(r, one.requests[r]) if one else 0.0 for r in _FITTED] for one in examples])
+    node, values = np.array([column[one.node] for one in pods]), np.array([one.values for one in pods])
+    exists, demand = np.isfinite(values), np.nan_to_num(values)
     allowed[workload, node] = True
     background = shares * allocatable[:, 0]
-    np.subtract.at(background.T, node, demand.T)
+    np.subtract.at(background.T, node, demand)
+    room = allocatable + _counted_twice(requests, exists, node, nodes=len(nodes))
     return ClusterHistory(
-        allocatable=allocatable,
-        requests=np.array([[in_base_units(r, one.requests[r]) if one else 0.0 for r in _FITTED] for one in examples]),
-        demand=demand,
+        # The first column is the CPU that is used. The others decide whether a pod fits.
+        allocatable=np.column_stack([allocatable[:, 0], room]),
+        requests=np.column_stack([requests[:, 0] * exists.mean(axis=1), requests]),
+        demand=demand.T,
         node=node,
         workload=workload,
-        movable=np.array([one is not None and one.uid in present.movable for one in examples]),
+        movable=movable,
         start=start,
         step=step,
         namespace=np.unique([name.partition("/")[0] for name in names], return_inverse=True)[1],
         allowed=allowed,
         background=np.maximum(background, 0.0),
     )
+
+
+def _counted_twice(requests: Floats, exists: Flags, node: Indices, *, nodes: int) -> Floats:
+    """Return by node and resource how much the requests of all its pods exceed the most that it had at one time."""
+    absent = np.zeros((nodes, exists.shape[1], requests.shape[1]))
+    np.add.at(absent, node, ~exists[:, :, None] * requests[:, None, :])
+    least: Floats = absent.min(axis=1)
+    return least

@@ -10,6 +10,8 @@ from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, BadSnapshot, Clus
 from bayplan.policy_live import open_prometheus
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster
+from policies.values.resources import CPU
+from sources.input_files import InputError, read_input
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.listing import list_cluster, list_raw
 from sources.prometheus.client import PrometheusSource
@@ -18,9 +20,11 @@ from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.past_use import PresentUse, PrometheusUse, UseSource
-from sources.snapshots.reading import SnapshotErrors, read_kubectl_files
+from sources.snapshots.kubectl import ObjectsByKind, is_kubectl_output
+from sources.snapshots.reading import SnapshotErrors, parse_snapshot, read_kubectl_files
+from sources.snapshots.snapshot import Snapshot
 
-Basis = Literal["prometheus", "metrics-server", "requests"]
+Basis = Literal["prometheus", "metrics-server", "snapshot", "requests"]
 _QUERY_TIMEOUT: Final = 60.0
 _MOST_TRIED: Final = 6  # Services that look like a Prometheus
 _MALFORMED: Final = (KeyError, TypeError, ValueError)
@@ -91,13 +95,13 @@ def _with_prometheus(cluster: Cluster, use: UseSource, url: str, unknown: list[s
 
 
 def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheus | None) -> AssessInputs:
-    """Read kubectl's output, and use the given Prometheus, or else saved metrics or the requests.
+    """Read kubectl's output or a snapshot, and use the given Prometheus, or else saved metrics or the requests.
 
     Raises:
         QueryError: the given Prometheus cannot be used.
     """
     try:
-        snapshot, objects = read_kubectl_files(paths)
+        snapshot, objects = _read_files(paths)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     cluster, unknown = snapshot.cluster, [f"{kind}: {why}" for kind, why in snapshot.lacks.items()]
@@ -106,6 +110,9 @@ def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheu
             closing(PrometheusSource(prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})))
         )
         return _with_prometheus(cluster, PrometheusUse(source, cluster), prometheus.url, unknown)
+    if snapshot.use.get(CPU):
+        use = PresentUse.by_uid(cluster, snapshot.use)
+        return AssessInputs(cluster=cluster, source=use, basis="snapshot", unknown=unknown)
     nodes, pods = (objects.get(f"{kind}Metrics.metrics.k8s.io", []) for kind in ("Node", "Pod"))
     try:
         if nodes or pods:
@@ -114,3 +121,16 @@ def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheu
     except _MALFORMED as error:
         unknown.append(f"the saved metrics are malformed: {type(error).__name__}: {error}")
     return AssessInputs(cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown)
+
+
+def _read_files(paths: Sequence[Path]) -> tuple[Snapshot, ObjectsByKind]:
+    first, *others = paths
+    if others or first.is_dir():
+        return read_kubectl_files(paths)
+    try:
+        content = read_input(first)
+    except InputError as error:
+        raise BadSnapshot(f"{first}: {error}") from error
+    if not is_kubectl_output(content) and b'"Snapshot"' in content:
+        return parse_snapshot(content, file=str(first)), {}
+    return read_kubectl_files(paths, read=lambda _: content)  # a pipe cannot be read twice

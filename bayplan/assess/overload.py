@@ -18,7 +18,8 @@ _MOMENTS: Final = 3  # of a node's overload, at which its causes are looked up
 _CAUSES: Final = 3
 _SHORTEST: Final = 600.0  # seconds of overload in all; less is a spike, which no descheduler could act on
 _GENERATED: Final = "[bcdfghjklmnpqrstvwxz2456789]"
-_POD_SUFFIX: Final = re.compile(rf"(-{_GENERATED}{{6,10}})?-({_GENERATED}{{5}}|\d+)$")
+_SCHEDULED_AT: Final = r"-\d{8}"  # a CronJob names each Job after its minute since 1970
+_POD_SUFFIX: Final = re.compile(rf"(-{_GENERATED}{{6,10}}|{_SCHEDULED_AT})?-({_GENERATED}{{5}}|\d+)$")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -50,7 +51,7 @@ class Workloads:
     def __init__(self, cluster: Cluster) -> None:
         self._pods = {str(pod): pod for pod in cluster.pods.values()}
         self._names = {
-            name: f"{ref.namespace}/{ref.name}"
+            name: f"{ref.namespace}/{re.sub(f'{_SCHEDULED_AT}$', '', ref.name) if ref.kind == 'Job' else ref.name}"
             for name, pod in self._pods.items()
             if (ref := cluster.workload_of.get(pod.uid)) is not None
         }

@@ -1,7 +1,8 @@
 """Which pods stand wrong, are stuck or wait although there is room, and how many pods may move at all."""
 
+import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -9,6 +10,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.lasting import lasting_refusals
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails import storage
+from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
@@ -20,6 +22,7 @@ from policies.model.loading import load
 from policies.model.policy import Policy
 from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
+from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import NOTHING, Resources, total
@@ -39,15 +42,26 @@ rules:
     states: [ContainerCreating, ImagePullBackOff, ErrImagePull, InvalidImageName, CreateContainerConfigError,
              CreateContainerError]
 """
-# What would let the pods that a rail holds move.
-_REMEDIES: Final = {
-    storage.LOCAL_STORAGE: "if it is scratch space, list its path in eviction.discardEmptyDirs.matching",
-    storage.CLAIMS: "set eviction.evictPodsWithClaims: true",
-    storage.STATEFUL_SET: 'annotate the StatefulSet with bayplan.dev/move-for-load: "true"',
-    PDB: "let the PodDisruptionBudget allow one disruption",
-    pod_rails.VETOES: "remove the annotation that forbids it",
-    pod_rails.SCOPE: "widen scope.namespaces",
+# For each rail, what its pods have in common, and what would let them move.
+_HOLDS: Final[Mapping[str, tuple[str, str | None]]] = {
+    storage.LOCAL_STORAGE: ("local volumes", "list scratch paths in eviction.discardEmptyDirs.matching"),
+    storage.CLAIMS: ("volume claims", "set eviction.evictPodsWithClaims: true"),
+    storage.STATEFUL_SET: ("StatefulSets", 'annotate them with bayplan.dev/move-for-load: "true"'),
+    storage.NODE_BOUND_VOLUME: ("volumes that are bound to a node", None),
+    storage.DEVICE_CLAIMS: ("devices", None),
+    PDB: ("PodDisruptionBudgets", "let them allow one disruption"),
+    READY_FLOOR: ("few replicas that cannot surge", "run three or more replicas"),
+    READABLE: ("objects that could not be read", None),
+    pod_rails.VETOES: ("annotations that forbid eviction", "remove those that are not needed"),
+    pod_rails.SCOPE: ("excluded namespaces", "widen scope.namespaces"),
+    pod_rails.PROTECTED: ("protected namespaces", None),
+    pod_rails.CRITICAL: ("a system-critical priority", None),
+    pod_rails.BARE: ("having no controller", None),
+    pod_rails.JOB: ("running Jobs", None),
+    pod_rails.POD_GROUP: ("groups that must run together", None),
 }
+_NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
+_THRESHOLD: Final = re.compile(r" \((threshold|olderThan) is [^)]*\)")  # settings that the user has never seen
 _NEVER_MOVED: Final = frozenset({pod_rails.STATIC, pod_rails.DAEMON_SET})  # they belong to their node
 
 
@@ -62,9 +76,10 @@ class PodTrouble:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Hold:
-    """The pods that one rail protects, with one of them as an example. `remedy` is None if no setting lifts it."""
+    """The pods that one rail protects for one reason, with an example. `remedy` is None if no setting lifts it."""
 
     rail: str
+    reason: str
     pods: int
     example: str
     remedy: str | None
@@ -72,7 +87,7 @@ class Hold:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Mobility:
-    """How many of the running pods may move. DaemonSets' and static pods are not counted."""
+    """How many of the Ready pods may move. DaemonSets' and static pods are not counted."""
 
     pods: int
     movable: int
@@ -86,7 +101,7 @@ def find_misplaced(cluster: Cluster) -> Iterator[PodTrouble]:
         for pod in violation.pods[: violation.moves]:
             if pod.uid not in seen:
                 seen.add(pod.uid)
-                reason = violation.reasons[pod.uid].removeprefix(f"{pod} ")
+                reason = violation.reasons[pod.uid].removeprefix(f"{pod} ").replace(f" {pod} ", " the pod ")
                 yield PodTrouble(pod=str(pod), kind=violation.constraint, reason=reason)
 
 
@@ -96,9 +111,14 @@ def find_stuck(cluster: Cluster) -> list[PodTrouble]:
     context = EvictionContext(cluster=cluster, policy=policy, observing=True)
     given = RuleInput(cluster, policy, None, context)
     candidates = (one for rule in rules_for(policy) for each in rule.proposals(given) for one in each.candidates)
-    return [
-        *{one.pod.uid: PodTrouble(pod=str(one.pod), kind=one.rule, reason=one.reason) for one in candidates}.values()
-    ]
+    return [*{one.pod.uid: _stuck(one) for one in candidates}.values()]
+
+
+def _stuck(candidate: Candidate) -> PodTrouble:
+    reason = _THRESHOLD.sub("", candidate.reason)
+    if reason.endswith("restarts"):
+        reason = f"CrashLoopBackOff, {reason}"
+    return PodTrouble(pod=str(candidate.pod), kind=candidate.rule, reason=reason)
 
 
 def admitting_nodes(pod: Pod, occupancy: Occupancy, nodes: list[str]) -> Flags:
@@ -134,24 +154,26 @@ def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]
 def find_mobility(cluster: Cluster, policy: Policy) -> tuple[Mobility, frozenset[str]]:
     """Count the pods that a policy would let move for load if their namespaces were enrolled, and return their UIDs."""
     context = EvictionContext(cluster=cluster, policy=policy, observing=True, hypothetical=True)
-    held: dict[str, list[Pod]] = defaultdict(list)
+    held: dict[tuple[str, str, str | None], list[str]] = defaultdict(list)
     movable = set()
     for pod in live_pods(cluster.pods.values()):
-        if pod.node is not None and not pod.terminating:
+        if pod.node is not None and pod.ready and not pod.terminating:
             refusals = (one.rail for one in lasting_refusals(pod, context))
             if (rail := next(refusals, None)) is None:
                 movable.add(pod.uid)
             elif rail not in _NEVER_MOVED:
-                held[rail].append(pod)
-    holds = sorted((_hold(rail, pods, context) for rail, pods in held.items()), key=lambda one: (-one.pods, one.rail))
+                held[rail, *_describe_hold(rail, pod, context)].append(str(pod))
+    holds = [
+        Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy)
+        for (rail, reason, remedy), pods in held.items()
+    ]
+    holds.sort(key=lambda one: (one.remedy is None, -one.pods, one.reason))  # first what the user can change
     count = len(movable) + sum(one.pods for one in holds)
     return Mobility(pods=count, movable=len(movable), holds=tuple(holds)), frozenset(movable)
 
 
-def _hold(rail: str, pods: list[Pod], context: EvictionContext) -> Hold:
-    example, remedy = min(pods, key=str), _REMEDIES.get(rail)
-    if rail == READY_FLOOR:
-        remedy = (
-            f"it needs more replicas, as it cannot surge ({why_no_surge(typical_candidate(example, context), context)})"
-        )
-    return Hold(rail=rail, pods=len(pods), example=str(example), remedy=remedy)
+def _describe_hold(rail: str, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
+    """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
+    if rail == READY_FLOOR and "withoutProbe" in (why_no_surge(typical_candidate(pod, context), context) or ""):
+        return _NO_PROBE
+    return _HOLDS.get(rail, (f"the rail {rail}", None))

@@ -9,8 +9,8 @@ from typing import Final
 import numpy as np
 
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.wording import Section, describe_source, moment, sections
-from policies.values.formatting import printable
+from bayplan.assess.wording import NEXT_STEPS, Detail, Section, describe_source, moment, sections
+from policies.values.formatting import format_duration, format_number, format_share, printable
 from policies.values.resources import CPU
 from policies.values.signals import Floats
 from simulator.estimate.outcome import HOT
@@ -20,6 +20,8 @@ _MOST_COLUMNS: Final = 336
 _MOST_NODES: Final = 200
 _MOST_DETAILS: Final = 200
 _OPEN_NODES: Final = 25
+_OPEN_DETAILS: Final = 6
+_TICKS: Final = 4
 _BOUNDS: Final = (0.5, 0.75, HOT)
 _LEVELS: Final = ("up to 50%", "up to 75%", "up to 90%", "above 90%")
 _STYLE: Final = """
@@ -34,10 +36,17 @@ section { background: var(--panel); border: 1px solid var(--line); border-radius
   padding: 12px 16px; margin: 12px 0; }
 h1 { font-size: 22px; margin: 8px 0 0; } h2 { font-size: 16px; margin: 0; }
 p, summary, .axis { color: var(--muted); margin: 4px 0; } summary { cursor: pointer; }
-ul { margin: 8px 0 0; padding-left: 20px; } pre { white-space: pre-wrap; margin: 8px 0 0; font-size: 13px; }
-.map { display: grid; grid-template-columns: fit-content(35%) 1fr; gap: 2px 8px; align-items: center; font-size: 12px; }
-.map svg { width: 100%; height: 14px; }
+ul { margin: 8px 0 0; padding: 0; list-style: none; } li { padding: 6px 0; border-top: 1px solid var(--line); }
+b { font-weight: 600; } small { display: block; padding-left: 16px; font-size: 14px; color: var(--muted); }
+pre { white-space: pre-wrap; margin: 8px 0; padding: 10px; font-size: 13px; background: var(--page); }
+.tiles { display: grid; grid-template-columns: repeat(auto-fit, minmax(150px, 1fr)); gap: 12px; margin: 12px 0; }
+.tiles section { margin: 0; color: var(--muted); }
+.tiles b { display: block; font-size: 26px; color: var(--text); } .tiles .bad b { color: var(--l3); }
+.map { display: grid; grid-template-columns: fit-content(35%) 1fr auto; gap: 2px 8px; align-items: center;
+  font-size: 12px; margin-top: 8px; }
+.map svg { width: 100%; height: 14px; } .map > span { white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
 .axis { grid-column: 2; display: flex; justify-content: space-between; gap: 8px; }
+@media (max-width: 600px) { .axis span:not(:first-child, :last-child) { display: none; } }
 i { display: inline-block; width: 10px; height: 10px; margin-right: 4px; }
 p span { white-space: nowrap; margin-right: 10px; }
 .l0 { fill: var(--l0); background: var(--l0); } .l1 { fill: var(--l1); background: var(--l1); }
@@ -47,7 +56,10 @@ p span { white-space: nowrap; margin-right: 10px; }
 
 def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -> str:
     """Return the whole document."""
-    first, *others = map(_section, sections(assessment))
+    first, *others = (
+        _section(one, more=_gain_bars(assessment) if one.headline.startswith("Estimate") else "")
+        for one in sections(assessment)
+    )
     steps = "\n".join(map(_text, commands))
     return (
         '<!doctype html><html lang="en"><meta charset="utf-8"><title>Bayplan assessment</title>'
@@ -55,8 +67,8 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -
         """<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">"""
         f"<style>{_STYLE}</style><main><h1>Bayplan assessment</h1>"
         f"<p>{moment(assessment.at)} UTC. {_text(describe_source(assessment))}.</p>"
-        f"{first}{''.join(_maps(assessment))}{''.join(others)}"
-        f"<section><h2>To observe with Bayplan</h2><pre>{steps}</pre><p>The policy:</p><pre>{escape(policy)}</pre>"
+        f"{_tiles(assessment)}{first}{''.join(_maps(assessment))}{''.join(others)}"
+        f"<section><h2>{NEXT_STEPS}</h2><pre>{steps}</pre><p>The policy:</p><pre>{escape(policy)}</pre>"
         "</section></main></html>\n"
     )
 
@@ -65,10 +77,61 @@ def _text(text: str) -> str:
     return escape(printable(text))
 
 
-def _section(section: Section) -> str:
-    details, more = section.details[:_MOST_DETAILS], len(section.details) - _MOST_DETAILS
-    items = "".join(f"<li>{_text(one)}</li>" for one in (*details, *([f"and {more:,} more"] if more > 0 else [])))
-    return f"<section><h2>{_text(section.headline)}</h2>{items and f'<ul>{items}</ul>'}</section>"
+def _tiles(assessment: Assessment) -> str:
+    """Return the few figures that a reader takes in at a glance. What is not known has no tile."""
+    mobility, nodes = assessment.mobility, len({one.node for one in assessment.overloads})
+    full = "nodes over 90% requested" if assessment.basis == "requests" else "nodes overloaded"
+    tiles = (
+        (assessment.knows_nodes, nodes, f"{nodes:,} of {len(assessment.use.nodes):,}", full),
+        (assessment.has_nodes and assessment.pods, count := len(assessment.misplaced), f"{count:,}", "misplaced"),
+        (assessment.pods, count := len(assessment.stuck), f"{count:,}", "stuck"),
+        (assessment.has_nodes and assessment.pods, count := len(assessment.waiting), f"{count:,}", "waiting for room"),
+        (mobility.pods, 0, format_share(mobility.movable / max(1, mobility.pods)), "of the pods may move"),
+    )
+    shown = (
+        f'<section class="{"bad" if bad else ""}"><b>{figure}</b>{label}</section>'
+        for known, bad, figure, label in tiles
+        if known
+    )
+    return f'<div class="tiles">{"".join(shown)}</div>'
+
+
+def _section(section: Section, *, more: str) -> str:
+    items = [*map(_item, section.details[:_MOST_DETAILS])]
+    if (left_out := len(section.details) - _MOST_DETAILS) > 0:
+        items.append(f"<li>and {left_out:,} more, which -o json lists</li>")
+    if rest := items[_OPEN_DETAILS:]:
+        summary = f"<summary>{len(section.details) - _OPEN_DETAILS:,} more</summary>"
+        more += f"<details>{summary}<ul>{''.join(rest)}</ul></details>"
+    first = f"<ul>{''.join(items[:_OPEN_DETAILS])}</ul>" if items else ""
+    return f"<section><h2>{_text(section.headline)}</h2>{first}{more}</section>"
+
+
+def _item(detail: Detail) -> str:
+    notes = "".join(f"<small>{_text(one)}</small>" for one in detail.notes)
+    return f"<li><b>{_text(detail.subject)}</b>{_text(detail.text)}{notes}</li>"
+
+
+def _gain_bars(assessment: Assessment) -> str:
+    """Draw the overload without and with Bayplan, and say what the estimate assumes."""
+    if (gain := assessment.gain) is None:
+        return ""
+    most = max(gain.overload_without, gain.overload_with, 1.0)
+    bars = "".join(
+        f"<span>{name}</span>{_bar(seconds / most, level)}<span>{format_number(seconds / 3600)} node-hours</span>"
+        for name, seconds, level in (
+            ("without Bayplan", gain.overload_without, 3),
+            ("with Bayplan", gain.overload_with, 2),
+        )
+    )
+    return (
+        f'<div class="map">{bars}</div><p>A model played the measured CPU use with and without Bayplan. It assumes '
+        "that every namespace is enrolled, that moves cost nothing, and that pods wanted no more than they got.</p>"
+    )
+
+
+def _bar(share: float, level: int) -> str:
+    return f'<svg aria-hidden="true"><rect class="l{level}" width="{min(share, 1):.1%}" height="100%"/></svg>'
 
 
 def _maps(assessment: Assessment) -> Iterator[str]:
@@ -89,9 +152,16 @@ def _map(use: NodeUse, shares: Floats) -> str:
     cells = np.maximum.reduceat(known, range(0, len(known), math.ceil(len(known) / _MOST_COLUMNS)))
     levels = np.where(cells < 0, -1, np.searchsorted(_BOUNDS, cells))
     order = np.lexsort((-np.nansum(shares, axis=0), -(shares > HOT).sum(axis=0)))[:_MOST_NODES].tolist()
-    rows = [_row(use.nodes[at], levels[:, at].tolist()) for at in order]
-    ends = (use.times[first], use.times[-1]) if use.step else ()
-    axis = f'<div class="axis">{"".join(f"<span>{moment(one)}</span>" for one in ends)}</div>'
+    if use.step:
+        hot = (shares > HOT).sum(axis=0) * use.step
+        rows = [
+            _row(use.nodes[at], _cells(levels[:, at].tolist()), format_duration(hot[at]) if hot[at] else "")
+            for at in order
+        ]
+        ticks = "".join(f"<span>{moment(one)}</span>" for one in np.linspace(use.times[first], use.times[-1], _TICKS))
+        axis = f'<div class="axis">{ticks}</div><span>above 90%</span>'
+    else:
+        rows, axis = [_present_row(use.nodes[at], float(shares[0, at]), int(levels[0, at])) for at in order], ""
     shown = f'<div class="map">{axis}{"".join(rows[:_OPEN_NODES])}</div>'
     if rest := rows[_OPEN_NODES:]:
         shown += (
@@ -100,7 +170,15 @@ def _map(use: NodeUse, shares: Floats) -> str:
     return shown
 
 
-def _row(node: str, levels: list[int]) -> str:
+def _row(node: str, picture: str, figure: str) -> str:
+    return f'<span title="{_text(node)}">{_text(node)}</span>{picture}<span>{figure}</span>'
+
+
+def _present_row(node: str, share: float, level: int) -> str:
+    return _row(node, _bar(share, level), format_share(share)) if level >= 0 else _row(node, _bar(0, 0), "unknown")
+
+
+def _cells(levels: list[int]) -> str:
     boxes, at = [], 0
     for level, run in groupby(levels):
         width = len([*run])
@@ -108,4 +186,4 @@ def _row(node: str, levels: list[int]) -> str:
         at += width
     label = f"above 90% in {levels.count(len(_BOUNDS))} of {len(levels)} periods"
     frame = f'viewBox="0 0 {at} 1" preserveAspectRatio="none" shape-rendering="crispEdges" role="img"'
-    return f'<span>{_text(node)}</span><svg {frame} aria-label="{label}">{"".join(boxes)}</svg>'
+    return f'<svg {frame} aria-label="{label}">{"".join(boxes)}</svg>'

@@ -16,12 +16,24 @@ from policies.values.resources import CPU
 _WORTHWHILE: Final = 0.9  # of the overload may remain for the estimate to count as a gain
 
 
+NEXT_STEPS: Final = "To observe with Bayplan, from its repository and with its images in REGISTRY"
+
+
+@dataclass(frozen=True, slots=True)
+class Detail:
+    """A line about a node, a pod or some pods, in which `text` follows `subject`. The notes go below it."""
+
+    subject: str
+    text: str
+    notes: Sequence[str] = ()
+
+
 @dataclass(frozen=True, slots=True)
 class Section:
     """A sentence that answers one question, and the details under it."""
 
     headline: str
-    details: Sequence[str] = ()
+    details: Sequence[Detail] = ()
 
 
 def describe_source(assessment: Assessment) -> str:
@@ -29,21 +41,23 @@ def describe_source(assessment: Assessment) -> str:
     size = f"{format_count(len(assessment.use.nodes), 'node')} and {format_count(assessment.pods, 'pod')}"
     if assessment.basis == "prometheus":
         return f"{size}. Use: {format_duration(assessment.seconds)} from Prometheus at {assessment.prometheus_url}"
-    if assessment.basis == "metrics-server":
-        return f"{size}. Use: only the present, from metrics-server. For past days, pass --prometheus-url"
-    return f"{size}. Use is not known, so requests are shown. To measure it, pass --prometheus-url"
+    if assessment.basis != "requests":
+        source = "the snapshot" if assessment.basis == "snapshot" else assessment.basis
+        return f"{size}. Use: only the present, from {source}. For past days, pass --prometheus-url"
+    shown = ", so requests are shown" if assessment.knows_nodes else ""
+    return f"{size}. Use is not known{shown}. To measure it, pass --prometheus-url"
 
 
 def sections(assessment: Assessment) -> list[Section]:
     """Return what there is to say, with all details."""
     mobility = assessment.mobility
-    movable = f"{mobility.movable:,} of {format_count(mobility.pods, 'pod')} may move under the preset {PRESET}"
+    movable = f"{mobility.movable:,} of {format_count(mobility.pods, 'Ready pod')} may move under the preset {PRESET}"
     return [
         _overloads(assessment),
         *_pods(assessment),
         Section(_gain(assessment)),
-        Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)]),
-        *([Section("Not known", assessment.unknown)] if assessment.unknown else []),
+        *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
+        *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
     ]
 
 
@@ -60,23 +74,24 @@ def _overloads(assessment: Assessment) -> Section:
     is_, was = ("is", "was") if count <= 1 else ("are", "were")
     headline = {
         "prometheus": f"{nodes} {was} overloaded (above 90% for 10 minutes or more)",
-        "metrics-server": f"{nodes} {is_} overloaded now (above 90%)",
         "requests": f"{nodes} {is_} more than 90% requested",
-    }[assessment.basis]
+    }.get(assessment.basis, f"{nodes} {is_} overloaded now (above 90%)")
     return Section(headline, [_overload(one, measured=assessment.basis != "requests") for one in assessment.overloads])
 
 
-def _overload(overload: Overload, *, measured: bool) -> str:
+def _overload(overload: Overload, *, measured: bool) -> Detail:
     resource = "CPU" if overload.resource == CPU else overload.resource
     peak = format_share(overload.peak)
     amount = f"at {peak}" if overload.seconds is None else f"for {format_duration(overload.seconds)}, up to {peak}"
-    causes = "; ".join(_cause(one, overload.resource, measured=measured) for one in overload.causes[:2])
-    return f"{overload.node}: {resource} {amount}" + (f". {causes}" if causes else "")
+    causes = [_cause(one, overload.resource, measured=measured) for one in overload.causes]
+    return Detail(overload.node, f": {resource} {amount}", causes)
 
 
 def _cause(cause: Cause, resource: str, *, measured: bool) -> str:
     def amount(value: float) -> str:
-        return f"{format_number(value)} cores" if resource == CPU else format_quantity(resource, round(value))
+        if resource != CPU:
+            return format_quantity(resource, round(value))
+        return "1 core" if format_number(value) == "1" else f"{format_number(value)} cores"
 
     if not measured:
         return f"{cause.workload} requests {amount(cause.use)}"
@@ -95,15 +110,15 @@ def _pods(assessment: Assessment) -> Iterator[Section]:
     for pods, one, several in found:
         if pods:
             yield Section(f"{format_count(len(pods), 'pod')} {one if len(pods) == 1 else several}", _troubles(pods))
-    if not any(pods for pods, *_ in found):
-        yield Section("No pod is misplaced, stuck or waiting for room" if assessment.knows_nodes else "No pod is stuck")
+    if assessment.pods and not any(pods for pods, *_ in found):
+        yield Section("No pod is misplaced, stuck or waiting for room" if assessment.has_nodes else "No pod is stuck")
 
 
-def _troubles(pods: Sequence[PodTrouble]) -> list[str]:
+def _troubles(pods: Sequence[PodTrouble]) -> list[Detail]:
     """List pods so that the first few show every kind of trouble."""
     kinds = sorted({one.kind for one in pods})
-    by_kind = (sorted(f"{one.pod}: {one.reason}" for one in pods if one.kind == kind) for kind in kinds)
-    return [line for turn in zip_longest(*by_kind) for line in turn if line is not None]
+    by_kind = (sorted((one.pod, f": {one.reason}") for one in pods if one.kind == kind) for kind in kinds)
+    return [Detail(*one) for turn in zip_longest(*by_kind) for one in turn if one is not None]
 
 
 def _gain(assessment: Assessment) -> str:
@@ -112,21 +127,24 @@ def _gain(assessment: Assessment) -> str:
     if not assessment.overloads:
         return "There is nothing to gain from moves for load"
     if assessment.gain is None:
-        cpu = any(one.resource == CPU for one in assessment.overloads)
-        return f"The gain cannot be estimated {'without the use of the pods' if cpu else 'for memory'}"
+        if all(one.resource != CPU for one in assessment.overloads):
+            return "The gain is estimated only for CPU, which was not short"
+        return f"The gain cannot be estimated without {'the use of the pods' if assessment.has_nodes else 'the nodes'}"
     return _estimate(assessment.gain, recorded=assessment.basis == "prometheus")
 
 
 def _estimate(gain: Gain, *, recorded: bool) -> str:
     length = format_duration(gain.end - gain.start)
     when = f"the worst {length} (from {moment(gain.start)} UTC)" if recorded else f"{length} of the present use"
-    if gain.overload_with > _WORTHWHILE * gain.overload_without:
-        why = "the whole cluster is full, so add capacity" if gain.cluster_full else "no allowed move helps"
+    if gain.overload_with >= _WORTHWHILE * gain.overload_without:
+        why = "the whole cluster is full, so add capacity" if gain.cluster_full else "no allowed move helps enough"
         return f"Estimate for {when}: there is nothing to gain; {why}"
     before, after = (format_number(one / 3600) for one in (gain.overload_without, gain.overload_with))
     moves = format_count(gain.moves, "move")
     return f"Estimate for {when}: {moves} would cut CPU overload from {before} to {after} node-hours"
 
 
-def _hold(hold: Hold) -> str:
-    return f"{hold.pods:,} held by {hold.rail}, such as {hold.example}" + (f": {hold.remedy}" if hold.remedy else "")
+def _hold(hold: Hold) -> Detail:
+    return Detail(
+        f"{hold.pods:,} held by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
+    )

@@ -24,10 +24,10 @@ class _Flavour:
 # A cluster's own Prometheus comes first, because the others may hold several clusters or need a tenant.
 _FLAVOURS: Final = (
     _Flavour(("prometheus", "kube-prometheus-stack-prometheus", "kube-prometheus"), ("", "prometheus", "server")),
-    _Flavour(("vmsingle", "victoria-metrics-single"), ("", "server", "monitoring")),
+    _Flavour(("vmsingle", "victoria-metrics-single", "victoria-metrics"), ("", "server", "monitoring")),
     _Flavour(("vmselect",), ("", "monitoring"), "/select/0/prometheus"),
     _Flavour(("victoria-metrics-cluster",), ("vmselect",), "/select/0/prometheus"),
-    _Flavour(("thanos-query", "thanos-query-frontend"), ("", "query-layer", "query-cache")),
+    _Flavour(("thanos-query", "thanos-querier", "thanos-query-frontend"), ("", "query", "query-layer", "query-cache")),
     _Flavour(("thanos",), ("query", "query-frontend")),
     _Flavour(("mimir", "grafana-mimir"), ("gateway", "nginx", "query-frontend"), "/prometheus"),
 )
@@ -45,7 +45,8 @@ def find_prometheus_urls(api: KubeApi) -> list[str]:
 
 def _match(service: Mapping[str, Any]) -> Iterator[tuple[int, bool, str]]:
     metadata, spec = service["metadata"], service.get("spec") or {}
-    labels, ports = metadata.get("labels") or {}, spec.get("ports") or []
+    labels = metadata.get("labels") or {}
+    ports = [one for one in spec.get("ports") or () if "grpc" not in one.get("name", "")]  # such as Thanos' sidecar
     app = labels.get("app", "")
     name = labels.get(_NAME) or app or metadata["name"]
     if labels.get("operated-prometheus") == "true" or name.endswith(("-prometheus", "prometheus-server")):

@@ -229,7 +229,18 @@ class PresentUse:
         """Take each pod's requests for its use."""
         pods = live_pods(cluster.pods.values())
         requests = {name: {str(pod): in_base_units(name, pod.requests[name]) for pod in pods} for name in RESOURCES}
-        return PresentUse(cluster, requests, {})
+        # A node without pods is empty, which is not the same as unknown.
+        empty = dict.fromkeys(cluster.nodes.keys() - {pod.node for pod in pods}, 0.0) if pods else {}
+        return PresentUse(cluster, requests, dict.fromkeys(RESOURCES, empty))
+
+    @staticmethod
+    def by_uid(cluster: Cluster, use: Mapping[str, Mapping[str, float]]) -> "PresentUse":
+        """Take the pods' use by resource and UID, as a snapshot has it."""
+        pods = {
+            name: {str(cluster.pods[uid]): used for uid, used in use.get(name, {}).items() if uid in cluster.pods}
+            for name in RESOURCES
+        }
+        return PresentUse(cluster, pods, {})
 
     @staticmethod
     def from_metrics(

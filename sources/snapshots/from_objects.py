@@ -126,10 +126,13 @@ def _newest(times: Iterable[object]) -> float:
 
 def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
     """Return the nodes, namespaces and controllers that the pods imply, as the API server would return them."""
-    nodes = {pod["spec"].get("nodeName") for pod in pods} - {None, ""}
+    nodes: dict[str, set[str]] = {name: set() for pod in pods if (name := pod["spec"].get("nodeName"))}
+    for pod in pods:  # by its address, a node is found in node_exporter's series
+        if (name := pod["spec"].get("nodeName")) and isinstance(host := (pod.get("status") or {}).get("hostIP"), str):
+            nodes[name].add(host)
     namespaces = {pod["metadata"]["namespace"] for pod in pods}
     made: ObjectsByKind = {
-        "Node": [_node(name) for name in sorted(nodes)],
+        "Node": [_node(name, nodes[name]) for name in sorted(nodes)],
         "Namespace": [
             {"metadata": {"labels": {"kubernetes.io/metadata.name": one}, "name": one}} for one in namespaces
         ],
@@ -144,9 +147,13 @@ def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
     return made
 
 
-def _node(name: str) -> Raw:
+def _node(name: str, hosts: set[str]) -> Raw:
     metadata = {"name": name, "creationTimestamp": _LONG_AGO, "labels": {"kubernetes.io/hostname": name}}
-    return {"metadata": metadata, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
+    addresses = [{"type": "InternalIP", "address": one} for one in sorted(hosts)]
+    return {
+        "metadata": metadata,
+        "status": {"addresses": addresses, "conditions": [{"type": "Ready", "status": "True"}]},
+    }
 
 
 def _by_controller(objects: Iterable[Raw]) -> dict[tuple[str, str, str, str], list[Raw]]:

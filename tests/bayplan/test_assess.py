@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 from dataclasses import replace
 from html.parser import HTMLParser
 from pathlib import Path
@@ -13,6 +14,7 @@ from click.testing import CliRunner
 from bayplan.assess.advice import write_policy_text
 from bayplan.assess.assessment import assess_cluster
 from bayplan.assess.inputs import AssessInputs
+from bayplan.assess.overload import Workloads
 from bayplan.assess.wording import sections
 from bayplan.cli import main
 from policies.model.loading import load
@@ -23,6 +25,7 @@ from sources.prometheus.responses import QueryError, QueryRefused, Series
 from sources.signals.past_use import PrometheusUse
 from sources.snapshots.from_objects import snapshot_from_objects
 from sources.snapshots.kubectl import parse_objects
+from sources.snapshots.snapshot import Snapshot, dump_snapshot
 from tests.builders import HOUR, NOW
 from tests.raw import raw_node, raw_object, raw_pdb, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
@@ -92,14 +95,14 @@ def test_a_healthy_cluster_has_nothing_to_gain(assess):
 
     assert "No node is overloaded now" in text
     assert "No pod is misplaced, stuck or waiting for room\nThere is nothing to gain" in text
-    assert "6 of 6 pods may move" in text
+    assert "6 of 6 Ready pods may move" in text
     assert "Not known" not in text
 
 
 def test_saved_metrics_show_the_hot_node_its_cause_and_an_estimate(assess):
     text = assess([*HEALTHY, *pod_metrics(web_0=0.2, web_1=0.2, web_2=0.2, batch_0=1.9, batch_1=1.9)])
 
-    assert "n1: CPU at 100%. default/batch uses 3.8 cores (requests 0.2 cores); default/web" in text
+    assert "n1: CPU at 100%\n    default/batch uses 3.8 cores (requests 0.2 cores); default/web" in text
     assert "Estimate for 1 h of the present use: 1 move would cut CPU overload from 1 to 0 node-hours" in text
     assert text.count("\n") <= 24
 
@@ -108,10 +111,58 @@ def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):
     text = assess([one for one in TROUBLED if one["kind"] == "Pod"])
 
     assert "Whether nodes are overloaded is not known" in text
-    assert "held by local-storage, such as default/db-0: if it is scratch space" in text
-    assert "held by ready-floor, such as default/crash-0: it needs more replicas, as it cannot surge (" in text
+    assert "held by local volumes, such as default/db-0\n    list scratch paths in" in text
+    assert "default/crash-0: CrashLoopBackOff, 9 restarts\n" in text
     assert "nodes: not in the files" in text
     assert "placement constraint" not in text
+
+
+def single_replica(name, *, probe):
+    """Return the only pod of a Deployment, with the default scheduler and scratch space in /tmp."""
+    pod = raw_workload(name)[-1]
+    pod["metadata"]["labels"]["pod-template-hash"] = "rs"
+    pod["spec"] |= {"schedulerName": "default-scheduler", "volumes": [{"name": "tmp", "emptyDir": {}}]}
+    pod["spec"]["containers"][0] |= {"volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}]}  # noqa: S108
+    pod["spec"]["containers"][0] |= {"readinessProbe": {"tcpSocket": {"port": 80}}} if probe else {}
+    return pod
+
+
+def test_from_pods_alone_a_single_replica_may_move_if_it_has_a_probe(assess):
+    text = assess([single_replica("wiki", probe=True), single_replica("chat", probe=False)])
+
+    assert "1 of 2 Ready pods may move" in text
+    assert "1 held by few replicas and no readiness probe, such as default/chat-0\n    add one, or set" in text
+
+
+def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):
+    crashing = raw_workload("many", nodes=["n2"] * 40, cpu=1, patch={"status": CRASHING})
+
+    text = assess([*TROUBLED, *crashing])
+
+    assert text.count("\n") <= 32
+    assert all(one in text for one in ("41 pods are stuck", "default/big-0: Pending", "Lists are cut short", "helm"))
+
+
+def test_the_next_commands_read_the_same_input_and_reach_the_same_cluster(assess):
+    Path("policy.yaml").touch()
+
+    again, helm, *_ = assess(HEALTHY, "-ojson", "--past=2d", "--context=my prod", "--kubeconfig=other")["next"]
+
+    cluster = ["--kubeconfig", "other", "--context", "my prod"]
+    assert shlex.split(again)[2:] == ["saved.json", "--past", "2d", *cluster, "--write-policy", "policy-2.yaml"]
+    assert "--kubeconfig other --kube-context 'my prod'" in helm
+    assert "policyText=policy-2.yaml" in assess(HEALTHY, *shlex.split(again)[3:])
+
+
+def test_a_saved_snapshot_is_assessed_with_its_use(tmp_path):
+    cluster = cluster_of(HEALTHY)
+    use = {uid: 1.9 if pod.name.startswith("batch") else 0.1 for uid, pod in cluster.pods.items()}
+    (file := tmp_path / "snapshot.json").write_bytes(dump_snapshot(Snapshot(cluster=cluster, use={"cpu": use})))
+
+    text = CliRunner().invoke(main, ["assess", str(file)], catch_exceptions=False).output
+
+    assert "only the present, from the snapshot" in text
+    assert "n1: CPU at 98%\n    default/batch uses 3.8 cores" in text
 
 
 def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(assess):
@@ -169,8 +220,12 @@ class Recorded:
         return []
 
 
+def cluster_of(objects):
+    return replace(snapshot_from_objects(parse_objects(listed(objects).encode()), saved_at=NOW).cluster, now=NOW)
+
+
 def assessed(source, objects=HEALTHY):
-    cluster = replace(snapshot_from_objects(parse_objects(listed(objects).encode()), saved_at=NOW).cluster, now=NOW)
+    cluster = cluster_of(objects)
     url = "http://prometheus.monitoring.svc:9090"
     inputs = AssessInputs(
         cluster=cluster, source=PrometheusUse(source, cluster), basis="prometheus", prometheus_url=url
@@ -193,6 +248,43 @@ def test_past_overload_is_found_with_its_causes_and_an_estimate(most_points):
     assert assessment.gain.overload_with <= 600
     assert bool(source.refused) == (most_points == 50)
     assert load(write_policy_text(assessment, None), file="p").preset == "recommended"
+
+
+class RolledOut(Recorded):
+    """The same, but the pods of `web` were replaced every hour."""
+
+    def _answer(self, query, times):
+        found = super()._answer(query, times)
+        web = [one for one in found if one.labels.get("pod", "").startswith("web")]
+        return [one for one in found if not one.labels.get("pod", "").startswith("web")] + [
+            Series(one.labels | {"pod": f"web-{hour:.0f}{at}"}, times[during], one.values[during])
+            for at, one in enumerate(web)
+            for hour in np.unique(times // HOUR)
+            for during in [times // HOUR == hour]
+        ]
+
+
+@pytest.mark.parametrize(("web_cpu", "moves"), [(2000, 1), (3700, 0)])
+def test_a_pod_and_its_replacements_take_their_room_once(web_cpu, moves):
+    web, batch = (
+        raw_workload("web", nodes=("n1", "n2", "n3"), cpu=web_cpu),
+        raw_workload("batch", nodes=["n1"] * 3, cpu=500),
+    )
+    veto = {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}
+
+    gain = assessed(RolledOut(), [*NODES, *(merged(one, veto) for one in web), *batch]).gain
+
+    assert (gain.overload_without, gain.moves) == (3 * HOUR, moves)
+
+
+def test_the_runs_of_a_cron_job_are_one_workload():
+    assert Workloads(cluster_of(HEALTHY)).name_of("shop/backup-29012345-x2k4p") == "shop/backup"
+
+
+def test_nodes_that_are_inferred_from_pods_have_their_addresses():
+    cluster = cluster_of([merged(HEALTHY[-1], {"status": {"hostIP": "10.0.0.2"}})])
+
+    assert [*cluster.nodes["n2"].addresses] == ["10.0.0.2"]
 
 
 def test_there_is_nothing_to_gain_if_the_cause_may_not_move():
@@ -221,6 +313,7 @@ SERVICES = [
     service("mimir-gateway", {"http-metrics": 80}, {"name": "mimir", "component": "gateway"}),
     service("mimir-ingester", {"http-metrics": 8080}, {"name": "mimir", "component": "ingester"}),
     service("thanos-query", {"grpc": 10901, "http": 9090}, {"name": "thanos", "component": "query"}),
+    service("prometheus-thanos", {"grpc": 10901}, {"name": "kube-prometheus", "component": "prometheus"}),
     service("vmselect-vm", {"http": 8481}, {"name": "vmselect", "component": "monitoring"}),
     service("vm-server", {"http": 8428}, {"name": "victoria-metrics-single", "app": "server"}),
     service("prometheus-operated", {"web": 9090}, {"operated-prometheus": "true"}, clusterIP="None"),
