@@ -3,7 +3,7 @@
 import pytest
 
 from bench.population import ClusterSize
-from bench.repair import cluster
+from bench.repair import cluster, report
 from bench.repair.layout import Constraint, Workload, draw_layout, moves_needed
 from bench.rows import rules
 from controlplane.observer import ObservedEvent
@@ -47,6 +47,10 @@ def test_only_the_time_without_any_ready_pod_counts():
     ]
 
     assert cluster.seconds_without_ready_pod(changes, until=23) == 6 + 3
+
+
+def test_the_comparison_has_a_place_for_the_table():
+    assert "| pods mended |" in report.TABLE.search(report.PAGE.read_text())[0]
 
 
 def test_the_cluster_for_all_rules_has_misplaced_pods_and_a_valid_policy():

@@ -13,7 +13,7 @@ import yaml
 
 from bench import peer, results, setup
 from bench.repair import cluster
-from bench.repair.layout import Workload, draw_layout
+from bench.repair.layout import PODS_PER_NODE, Workload, draw_layout
 from controlplane import build
 from controlplane.cluster import ControlPlane
 from controlplane.observer import Observer
@@ -26,7 +26,7 @@ _NODES: Final = 200
 _CHURN_MINUTES: Final = 10.0
 _INTERVAL: Final = 10  # seconds between cycles, for both
 _QUIET: Final = 3 * _INTERVAL  # seconds with nothing misplaced that end the repair
-_PATIENCE: Final = 600.0  # seconds
+_PATIENCE: Final = 600.0  # seconds without progress that end it too
 _MIB: Final = 2**20
 
 # The peer has no limits and no waiting times by default, so Bayplan's are lifted or cut to one interval.
@@ -116,7 +116,8 @@ def main(arguments: Sequence[str]) -> int:
                 print(f"logs in {plane.run.folder}", flush=True)
             columns[name] = _measure(plane, contender, nodes=given.nodes, minutes=given.churn, seed=given.seed).cells()
     rows = ([label, *(cells[label] for cells in columns.values())] for label in columns["Bayplan"])
-    table = results.markdown(["", *columns], rows)
+    size = f"{given.nodes} nodes, {given.nodes * PODS_PER_NODE:,} pods, {given.churn:g} min of churn"
+    table = results.markdown([size, *columns], rows)
     print(table + results.format_facts(results.machine_facts() | {"load average": results.load_average()}))
     if (given.nodes, given.churn) == (_NODES, _CHURN_MINUTES):
         PAGE.write_text(TABLE.sub(f"\n{table}", PAGE.read_text(encoding="utf-8")), encoding="utf-8")
@@ -168,8 +169,8 @@ def _measure(plane: ControlPlane, contender: Contender, *, nodes: int, minutes: 
 
 def _await_repair(observer: Observer, workloads: Sequence[Workload], *, nodes: int) -> tuple[int, float]:
     """Return the fewest pods that were misplaced at once, and when that was first seen (monotonic seconds)."""
-    deadline, fewest, since = time.monotonic() + _PATIENCE, None, 0.0
-    while (now := time.monotonic()) < deadline and not (fewest == 0 and now - since > _QUIET):
+    fewest, since = None, time.monotonic()
+    while (now := time.monotonic()) - since < (_QUIET if fewest == 0 else _PATIENCE):
         left = cluster.count_misplaced(workloads, observer.newest().values(), nodes=nodes)
         if fewest is None or left < fewest:
             fewest, since = left, now
