@@ -28,6 +28,9 @@ from policies.feasibility.node_filters import RejectedNodes, ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.feasibility.replacement import Replacements, beside_original
+from policies.feasibility.violations.affinity import nodes_that_break_affinity
+from policies.feasibility.violations.spread import nodes_that_break_spread
+from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
 from policies.scope import steered_nodes, workload_of
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
@@ -405,12 +408,25 @@ def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Rejected
         yield RejectedNodes("source not fully measured", rows.where(lambda _node: True))
     elif _is_for_load(candidate):
         yield RejectedNodes("not fully measured", ~forecast.whole)
+        yield from nodes_that_cause_repairs(candidate.pod, forecast)
     yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
     yield RejectedNodes("in trouble", rows.named(forecast.troubled))
     records = context.view.records_of.get(context.ref(candidate), ())
     steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
     yield RejectedNodes("with a recent eviction of this workload", rows.named(steered))
     yield RejectedNodes("awaiting a pod of unknown size", rows.named(forecast.unsized))
+
+
+def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    """Yield the nodes where a move would break a constraint that another rule then mends with further moves.
+
+    A pod that follows its partner brings its load along, so the two rules could otherwise take turns for ever.
+    """
+    enabled = {type(rule) for rule in forecast.context.policy.rules.values() if rule.enabled}
+    if PodAffinityRule in enabled:
+        yield from nodes_that_break_affinity(pod, forecast.replacements.of(pod), forecast.occupancy)
+    if TopologySpreadRule in enabled:
+        yield from nodes_that_break_spread(pod, forecast.replacements.of(pod), forecast.occupancy)
 
 
 def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:

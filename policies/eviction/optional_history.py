@@ -31,7 +31,7 @@ def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iter
     view = context.view
     relieved = view.memo(OPTIONAL, lambda: {one.node for one in view.records if _made_room(one, context)})
     yield "relieved by an earlier move", relieved
-    earlier = [*_moves_that_led_to(candidate, context)]
+    earlier = [*moves_that_led_to(candidate, context)]
     if any(_made_room(record, context) for record in earlier):
         yield "that would undo the move that brought the pod here", context.cluster.nodes
     yield "that the pod was moved off before", {record.node for record in earlier if _bars_return(record, context)}
@@ -52,7 +52,8 @@ def _bars_return(record: EvictionRecord, context: EvictionContext) -> bool:
     return OPTIONAL in record.evidence or isinstance(context.policy.rules.get(record.rule), between_pods)
 
 
-def _moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+def moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    """Yield the evictions of a pod's predecessors, newest first."""
     seen, uid = set[str](), candidate.pod.uid
     while (record := context.view.origin_of(uid)) is not None and record.name not in seen:
         if record.counts:

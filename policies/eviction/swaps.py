@@ -10,7 +10,8 @@ from typing import Final, TypeAlias
 
 import numpy as np
 
-from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, ClusterForecast
+from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, ClusterForecast, nodes_that_cause_repairs
+from policies.eviction.optional_history import moves_that_led_to
 from policies.eviction.overload_gain import GAIN, PRICE, OverloadGain
 from policies.eviction.rails.order import first_plan_refusal
 from policies.eviction.rules.departures import NODE_PREFIX, SWAP
@@ -25,7 +26,7 @@ from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Proposal, Victim
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
-from policies.values.resources import NOTHING
+from policies.values.resources import MEMORY, NOTHING
 
 # These bound the cost of a cycle. Beyond the coolest few nodes and the largest few pods, a swap rarely pays.
 _HOT_NODES: Final = 8
@@ -144,10 +145,16 @@ class _SwapSearch:
             if not self._relieves_enough(*pair):
                 continue
             if uid not in protected:
-                protected[uid] = not (self._may_go(pair[1], surge=False) or self._may_go(pair[1], surge=True))
+                protected[uid] = not self._may_be_partner(pair[1])
             if not protected[uid] and self._fit(*pair) and (self._has_order(*pair) or self._has_order(*pair[::-1])):
                 return self._describe(*pair, {GAIN: float(gains[row, column]), PRICE: float(prices[row, column])})
         return None
+
+    def _may_be_partner(self, candidate: Candidate) -> bool:
+        """Return whether the rails let a pod go, and it would not return to a node that it was moved off."""
+        if any(record.node == self._hot for record in moves_that_led_to(candidate, self._forecast.context)):
+            return False
+        return self._may_go(candidate, surge=False) or self._may_go(candidate, surge=True)
 
     def _coolest_nodes(self) -> list[str]:
         forecast, policy = self._forecast, self._forecast.context.policy
@@ -171,6 +178,8 @@ class _SwapSearch:
             steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
             among = ~self._rows.named([candidate.node, *crowded, *steered])
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
+            for rejected in nodes_that_cause_repairs(candidate.pod, forecast):
+                among &= ~rejected.rows
             self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
         return self._allowed[candidate.pod.uid]
 
@@ -196,10 +205,15 @@ class _SwapSearch:
         )
 
     def _has_headroom(self, coming: Candidate, going: Candidate) -> bool:
-        """Return whether a node keeps its headroom in the other resources, such as memory in a swap for CPU."""
+        """Return whether a node keeps its headroom in the other resources, such as memory in a swap for CPU.
+
+        Its memory must also hold both pods at once, because one may arrive before the other has left.
+        """
         forecast, row = self._forecast, self._rows.row[going.node]
         limit = 1.0 - forecast.context.policy.buoyancy.filter_below
         added = {name: coming.scores[name] * ratios[row] for name, ratios in forecast.moves(coming).ratios.items()}
+        if MEMORY in added and MEMORY in forecast.scores and forecast.scores[MEMORY][row] + added[MEMORY] > 1.0:
+            return False
         for name, scores in forecast.scores.items():
             if name in added and name in going.scores:
                 too_full = added[name] > going.scores[name] and scores[row] + added[name] - going.scores[name] > limit

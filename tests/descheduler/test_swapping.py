@@ -7,6 +7,7 @@ import pytest
 from descheduler.snapshots import ListedClusters
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import Victim
+from policies.values.index import ClusterIndex
 from policies.values.plans import SWAP, Plan, PlanAction, PlanEntry
 from policies.values.pods import NO_EVICT
 from simulator.kube.objects import merged
@@ -15,6 +16,7 @@ from tests.descheduler.builders import make_policy
 from tests.descheduler.scripted import ScriptedSignals
 from tests.descheduler.site import CPU
 from tests.descheduler.test_expected_overload import site_of
+from tests.policies.situations import make_record
 from tests.raw import raw_node
 
 NODES = {"n1": 1.1, "n2": 0.65, "n3": 0.88}
@@ -52,6 +54,15 @@ def test_protected_partner_is_passed_over(protected, partner):
     change(site, "pods", f"{protected}-0", {"metadata": {"annotations": {NO_EVICT: "true"}}})
 
     assert swapped(site) == ["uid-big-0", f"uid-{partner}-0"]
+
+
+@pytest.mark.parametrize(("source", "swaps"), [("n3", True), ("n1", False)])
+def test_partner_does_not_return_to_the_node_that_it_was_moved_off(source, swaps, monkeypatch):
+    site = site_of(NODES, PODS | {"middle": ("n3", 0.65)})
+    origins = {"uid-small-0": make_record("earlier", node=source, at=site.clock.now() - 7200)}
+    monkeypatch.setattr(ClusterIndex, "origin_of", lambda _, uid: origins.get(uid))
+
+    assert bool(swapped(site)) is swaps
 
 
 NO_SWAP = {
@@ -133,15 +144,18 @@ class WithMemory(ScriptedSignals):
         return (self.memory if resource == "memory" else super()).pods(resource, at)
 
 
-@pytest.mark.parametrize(("partner_uses", "swaps"), [(0.2, True), (0.5, False), (None, False)])
-def test_swap_for_cpu_leaves_headroom_in_memory(partner_uses, swaps):
+@pytest.mark.parametrize(
+    ("node_uses", "partner_uses", "swaps"),
+    [(0.75, 0.2, True), (0.85, 0.2, False), (0.85, 0.5, False), (0.85, None, False)],
+)
+def test_swap_for_cpu_leaves_memory_for_both_pods_at_once(node_uses, partner_uses, swaps):
     site = site_of(NODES, {"big": ("n1", 1.5), "small": ("n2", 0.6)})
     resources = {"cpu": CPU, "memory": CPU | {"podPer": "one"}}
     site.policy = site.policy.model_copy(
         update={"signals": make_policy(signals={"resources": resources, "minCoverage": 0.5}).signals}
     )
     memory = ScriptedSignals(
-        nodes={"n1": 0.85, "n2": 0.6, "n3": 0.1}, pods_use={"default/big-0": 0.2, "default/small-0": partner_uses}
+        nodes={"n1": node_uses, "n2": 0.6, "n3": 0.1}, pods_use={"default/big-0": 0.2, "default/small-0": partner_uses}
     )
     site.signals = WithMemory(nodes=NODES, pods_use=site.signals.pods_use, memory=memory)
 

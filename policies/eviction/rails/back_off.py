@@ -14,9 +14,9 @@ ATTEMPT: Final = "restart.attempt"  # evidence key: 1, plus the number of restar
 
 
 def check_back_off(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """If restarting a crashing or stuck pod did not help, its workload's next restart waits.
+    """If evicting a crashing or unready pod did not help, its workload's next such eviction waits.
 
-    The wait is `eviction.coolDown`, and grows with each such restart in a row.
+    The wait is `eviction.coolDown`, and grows with each one in a row.
     """
     last = _unhelpful_restart(candidate.pod, context) if ATTEMPT in candidate.evidence else None
     if last is None:

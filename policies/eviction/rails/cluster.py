@@ -6,7 +6,7 @@ from typing import Final
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.values import cluster
-from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_share
 
 PAUSED: Final = "paused"
@@ -81,19 +81,28 @@ def _needed(candidate: Candidate) -> Iterator[tuple[str, Scope]]:
 LEDGER: Final = "ledger"
 
 
-def check_ledger(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
+def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted while the ledger holds `eviction.maxRecords` records.
 
     Records are kept while a limit or cool-down needs them. Observations of out-of-scope pods block only further such
-    observations.
+    observations. Clean-ups take at most half.
     """
     most = context.policy.eviction.max_records
+    if candidate.action is Action.CLEAN_UP and (cleaned := _count_clean_ups(context)) >= most / 2:
+        return Refusal(LEDGER, f"{cleaned} records of clean-ups, half of eviction.maxRecords", Scope.WORKLOAD)
     if len(context.records) + len(context.victims) < most:
         return None
     kept = len(context.records) - (0 if context.hypothetical else context.view.hypothetical_records)
     if kept + len(context.unrecorded_victims()) < most:
         return None
     return Refusal(LEDGER, f"{kept} records, eviction.maxRecords allows {most}", Scope.CLUSTER)
+
+
+def _count_clean_ups(context: EvictionContext) -> int:
+    recorded = context.view.memo(
+        _count_clean_ups, lambda: sum(record.action is Action.CLEAN_UP for record in context.records)
+    )
+    return recorded + sum(victim.candidate.action is Action.CLEAN_UP for victim in context.unrecorded_victims())
 
 
 UNUSABLE_NODES: Final = "unusable-nodes"

@@ -4,6 +4,8 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.cost import asks_to_go_last
+from policies.eviction.rails.back_off import ATTEMPT, next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.feasibility.node_filters import ignored_resources
@@ -13,7 +15,7 @@ from policies.model.rules.base import RuleSettings
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Gain, Proposal
-from policies.values.pods import PREFER_NO_EVICTION, Pod
+from policies.values.pods import Pod
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,12 +116,14 @@ class Rule:
 
     def _marked(self, given: RuleInput) -> Iterator[Proposal]:
         for proposal in self.propose(given):
-            candidates = tuple(self.mark(one) for one in proposal.candidates if given.covers(one.pod))
+            candidates = tuple(
+                _with_attempt(self.mark(one), given) for one in proposal.candidates if given.covers(one.pod)
+            )
             if (
                 given.policy.eviction.descheduler_annotations.no_eviction_policy == "Preferred"
                 and proposal.overload is None
             ):
-                candidates = tuple(sorted(candidates, key=_asks_to_go_last))
+                candidates = tuple(sorted(candidates, key=lambda one: asks_to_go_last(one.pod)))
             if candidates or not proposal.candidates:
                 yield replace(proposal, rule=self.name, candidates=candidates)
 
@@ -135,5 +139,9 @@ class Rule:
         )
 
 
-def _asks_to_go_last(candidate: Candidate) -> bool:
-    return candidate.pod.annotations.get(PREFER_NO_EVICTION, "false") != "false"
+def _with_attempt(candidate: Candidate, given: RuleInput) -> Candidate:
+    """Subject an unready pod's eviction to `back-off`, since `ready-floor` and `failed-replacement` do not hold it."""
+    pod = candidate.pod
+    if pod.ready or pod.ended or not given.policy.serves_every_scheduler(candidate.rule):
+        return candidate
+    return replace(candidate, evidence={**candidate.evidence, ATTEMPT: next_attempt(pod, given.context)})

@@ -87,6 +87,7 @@ class RuleSettings(Section):
     def conflicts(self) -> Iterator[Remark]:
         """Reject duplicate limits, and `withoutDestination` for a rule that needs one."""
         yield from duplicate_limits(self.limits)
-        if self.without_destination and self.needs_destination:
+        # A pod that is moved for load fits the node that it left, so it would return and no autoscaler would act.
+        if self.without_destination and (self.needs_destination or self.needs_steering):
             message = f"expected false, because {self.type} moves a pod only to a better node"
             yield Remark(at=("withoutDestination",), message=message)

@@ -98,3 +98,11 @@ class PodLifetime(RuleSettings):
                 message="expected at least one of olderThan, states, conditions and exitCodes",
                 about=(("olderThan",), ("states",), ("conditions",), ("exitCodes",)),
             )
+
+    def warnings(self) -> Iterator[Remark]:
+        """Warn if every running pod matches, since its replacement then does too."""
+        yield from super().warnings()
+        narrowed = self.older_than or self.conditions or self.exit_codes
+        if self.enabled and "Running" in self.states and not narrowed:
+            message = "Running matches every healthy pod, so pods are restarted again and again; set olderThan"
+            yield Remark(at=("states",), message=message)

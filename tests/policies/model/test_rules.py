@@ -46,6 +46,8 @@ def test_the_hash_ignores_order_and_defaults_and_survives_a_dump():
         ("dev: {type: tooManyRestarts, treshold: 3}", "rules.dev.treshold: unknown key; did you mean threshold?"),
         ("failedPods: {type: tooManyRestarts}", "expected type failedPods for the rule of that name"),
         ("relief: {type: failedPods}", "the name relief is reserved for plans"),
+        ("swap: {type: failedPods}", "the name swap is reserved for plans"),
+        ("memory: {withoutDestination: true}", "expected false, because memory moves a pod only to a better node"),
         ("a/b: {type: failedPods}", "invalid rule name 'a/b'"),
         ("podLifetime: {}", "expected at least one of olderThan, states, conditions and exitCodes"),
         ("failedPods: {windows: [{start: 9}]}", "windows[0].start: invalid time 9: expected 00:00 to 23:59"),
