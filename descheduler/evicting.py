@@ -228,7 +228,7 @@ class _PendingEviction:
     def _check(self, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""
         try:
-            ledger = self._deps.keeper.read()
+            ledger = self._deps.keeper.read_again()
         except LedgerUnreadable as error:
             return Refusal(LEDGER, str(error), Scope.CLUSTER)
         others = ledger if self._record is None else ledger.without(self._record.name)

@@ -8,10 +8,11 @@ import logging
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from threading import Event
-from typing import Final, TypeAlias
+from threading import Event, Lock
+from typing import Any, Final, TypeAlias
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
+from descheduler.ledger_archive import PERIOD_LABEL, LedgerArchive, period_at, period_of
 from policies.eviction.benefit import unjudged
 from policies.eviction.rails.history import RECORDED
 from policies.eviction.rails.resting import REMEMBER_FOR
@@ -189,6 +190,11 @@ class LedgerKeeper:
         self._clock = clock
         self._written: dict[str, tuple[float, float]] = {}  # per record: the server's timestamp and our monotonic time
         self._decode = ListDecoder(custom_resources.decode_record)
+        self._decode_others = ListDecoder(custom_resources.decode_record)
+        self._archive = LedgerArchive()
+        self._archiving = Lock()
+        self._changes = 0
+        self._period: int | None = None  # by the server's clock, at the last list
         self._called: dict[str, float] = {}
         self._timed_out: set[str] = set()
         self._unwritten: dict[str, EvictionAnswer] = {}
@@ -199,17 +205,61 @@ class LedgerKeeper:
         Raises:
             LedgerUnreadable: not every record could be read, so the usage of the limits is unknown.
         """
+        began, changes = self._clock.monotonic(), self._changes
+        page, records = self._list(self._decode)
+        ledger = self._dated_ledger(page, records)
+        labelled = zip(map(period_of, page.items), records, strict=True)
+        archive = LedgerArchive.of(labelled, now=ledger.now, listed_at=began)
+        with self._archiving:
+            if changes == self._changes:  # otherwise the list may lack another thread's write
+                self._archive = archive
+        return ledger
+
+    def read_again(self) -> Ledger:
+        """Return what `read` would, but list only the records that can have changed since the last `read`.
+
+        Raises:
+            LedgerUnreadable: not every record could be read, so the usage of the limits is unknown.
+        """
+        archive = self._archive
+        if not archive.is_usable(self._clock.monotonic()):
+            return self.read()
+        page, others = self._list(self._decode_others, archive.others)
+        if period_at(self._time_of(page)) - 1 <= max(archive.periods):  # the server's clock was set back
+            return self.read()
+        return self._dated_ledger(page, archive.joined_with(others))
+
+    def _list(
+        self, decode: ListDecoder[EvictionRecord], select: Mapping[str, str] | None = None
+    ) -> tuple[listing.RawList, list[EvictionRecord]]:
         try:
-            page = listing.list_raw(self._api, custom_resources.records_path(self._namespace))
-            records, malformed = self._decode(page.items)
+            page = listing.list_raw(self._api, custom_resources.records_path(self._namespace), select=select)
+            records, malformed = decode(page.items)
             if malformed:
                 raise malformed[0]
         except (api.ApiError, MalformedObject) as error:
             raise LedgerUnreadable(
                 f"the eviction records in namespace {self._namespace} cannot be read: {error}"
             ) from error
-        now = self._clock.now() if page.date is None else page.date
+        return page, records
+
+    def _time_of(self, page: listing.RawList) -> float:
+        return self._clock.now() if page.date is None else page.date
+
+    def _dated_ledger(self, page: listing.RawList, records: Iterable[EvictionRecord]) -> Ledger:
+        now = self._time_of(page)
+        self._period = period_at(now)
         return Ledger(records=tuple(_dated(record, now) for record in records), now=now)
+
+    def _change(self, method: str, name: str, **how: Any) -> api.ApiResponse:  # noqa: ANN401  # those of `request`
+        """Patch or delete a record. Whatever the response, the archive no longer vouches for it."""
+        try:
+            path = custom_resources.records_path(self._namespace, name)
+            return self._api.request(method, path, timeout=_WRITE_SECONDS, **how)
+        finally:
+            with self._archiving:
+                self._changes += 1
+                self._archive = self._archive.without(name)
 
     def write(self, draft: EvictionRecord, *, name: str, state: RecordState) -> EvictionRecord:
         """Create a record and return it with the server's timestamp. From now on it counts against the limits.
@@ -221,6 +271,8 @@ class LedgerKeeper:
         record = replace(draft, name=name, state=state, writer=self.writer)
         body = custom_resources.encode_record(record, self._namespace)
         body["status"] = {key: value for key, value in body["status"].items() if value is not None}
+        if self._period is not None:
+            body["metadata"]["labels"] = {PERIOD_LABEL: str(self._period)}
         path = custom_resources.records_path(self._namespace)
         written = custom_resources.decode_record(
             self._api.request("POST", path, body=body, timeout=_WRITE_SECONDS).body
@@ -242,8 +294,7 @@ class LedgerKeeper:
             "metadata": {"resourceVersion": record.resource_version},
             "status": custom_resources.encode_record_status(record),
         }
-        path = custom_resources.records_path(self._namespace, record.name)
-        answer = self._api.request("PATCH", path, body=body, content_type=_MERGE, timeout=_WRITE_SECONDS)
+        answer = self._change("PATCH", record.name, body=body, content_type=_MERGE)
         return _dated(custom_resources.decode_record(answer.body), record.at if answer.date is None else answer.date)
 
     def calling(self, record: EvictionRecord) -> None:
@@ -362,9 +413,8 @@ class LedgerKeeper:
         gone = 0
         for record in records[:_FORGET_AT_ONCE]:
             body = {"preconditions": {"resourceVersion": record.resource_version}}
-            path = custom_resources.records_path(self._namespace, record.name)
             try:
-                self._api.request("DELETE", path, body=body, timeout=_WRITE_SECONDS)
+                self._change("DELETE", record.name, body=body)
                 gone += 1
             except api.ApiError as error:
                 _LOG.warning("failed to delete record %s: %s", record.name, error)
@@ -373,8 +423,7 @@ class LedgerKeeper:
     def _patch(self, record: EvictionRecord, fields: frozenset[str]) -> Mapping[str, object]:
         """Write some fields of a record's status, and return the status that the API server stored."""
         status = {key: value for key, value in custom_resources.encode_record_status(record).items() if key in fields}
-        path = custom_resources.records_path(self._namespace, record.name)
-        answer = self._api.request("PATCH", path, body={"status": status}, content_type=_MERGE, timeout=_WRITE_SECONDS)
+        answer = self._change("PATCH", record.name, body={"status": status}, content_type=_MERGE)
         return answer.body.get("status") or {}
 
 

@@ -162,7 +162,7 @@ class Mover(Undoer):
         pods = state.context.cluster.pods
         candidate = moves.candidate_of(step, pods[step.pod_uid])
         try:
-            refusal = recheck(candidate, self._keeper.read().without(step.name))
+            refusal = recheck(candidate, self._keeper.read_again().without(step.name))
         except LedgerUnreadable as error:
             refusal = Refusal(READABLE, str(error))
         if refusal is not None:

@@ -298,13 +298,13 @@ def raw_pages(
         query = {**asked, "continue": str(token)}
 
 
-def list_raw(api: KubeApi, path: str, *, limit: int = 500) -> RawList:
+def list_raw(api: KubeApi, path: str, *, limit: int = 500, select: Mapping[str, str] | None = None) -> RawList:
     """Return a whole list as raw objects, restarting if the continue token expires.
 
     Raises:
         ApiError: a request failed; `Gone` after three attempts.
     """
-    pages = _retry_if_expired(lambda: list(raw_pages(api, path, limit=limit)))
+    pages = _retry_if_expired(lambda: list(raw_pages(api, path, limit=limit, select=select)))
     return RawList([raw for page in pages for raw in page.items], pages[-1].date, pages[-1].resource_version)
 
 
