@@ -125,14 +125,18 @@ class Claims:
 
     def put(self, claim: PlacementClaim) -> None:
         """Store a claim, replacing the pod's previous one."""
-        self.drop(claim.uid)
-        self._by_pod[claim.uid] = claim
+        uid, requests = claim.uid, claim.requests
+        self.drop(uid)
+        self._by_pod[uid] = claim
         if claim.place is not None:
             self._places[claim.place] += 1
         for node in claim.nodes:
-            pile = self._piles.setdefault(node, _NodeClaims())
-            pile.pods.add(claim.uid)
-            pile.add(claim.requests, 1)
+            pile = self._piles.get(node)
+            if pile is None:
+                self._piles[node] = _NodeClaims({uid}, {**requests.amounts})
+            else:
+                pile.pods.add(uid)
+                pile.add(requests, 1)
 
     def drop(self, uid: str) -> PlacementClaim | None:
         """Remove and return a pod's claim.
@@ -147,8 +151,9 @@ class Claims:
         for node in claim.nodes:
             pile = self._piles[node]
             pile.pods.remove(uid)
-            pile.add(claim.requests, -1)
-            if not pile.pods:
+            if pile.pods:
+                pile.add(claim.pod.requests, -1)
+            else:
                 del self._piles[node]
         return claim
 

@@ -223,6 +223,8 @@ class PodPlanView:
         subtracted twice, so its requests are added back once.
         """
         own = self.claims.own(self.pod.uid, node)
+        if not victims and not self.force.promised[node].nominated:
+            return own  # nearly always, and for each reserved node of a filter call
         more = [pod.requests for pod in victims if pod.uid not in self.force.leaving]
         more += [pod.requests for pod in self.force.promised[node].nominated if self._counts_twice(pod, node)]
         return total([*more, Resources(own)]).amounts if more else own
@@ -236,7 +238,9 @@ class PodPlanView:
     def _counts(self, node: str) -> bool:
         """Return whether the pod's nomination to a node already holds its capacity there, so no claim is needed."""
         reserve = self.force.promised.get(node)
-        return reserve is not None and bool(self._own_nomination(node)) and not reserve.outranks(self.pod.priority)
+        if reserve is None or not reserve.nominated:
+            return False
+        return bool(self._own_nomination(node)) and not reserve.outranks(self.pod.priority)
 
     def _own_nomination(self, node: str) -> Amounts:
         """Return the pod's requests if the watch last showed it nominated to this node."""
