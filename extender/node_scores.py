@@ -7,10 +7,10 @@ without locking.
 import math
 import threading
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import starmap
-from typing import TypeVar
+from typing import Final, TypeVar
 
 import numpy as np
 
@@ -40,6 +40,7 @@ from policies.scoring.resource_scores import compute_saturation
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
 T = TypeVar("T")
+_MOST_VICTIMS_KEPT: Final = 16  # on one node; bounds the memory that requests can take
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -63,11 +64,15 @@ NOTHING_READ = Readings(history=SignalHistory(times=np.zeros(1), step=1.0))
 
 @dataclass(frozen=True, slots=True)
 class _Computed:
-    """The result of scoring all nodes. `by_name` caches the nodes that were updated or looked up afterwards."""
+    """The result of scoring all nodes. `by_name` caches the nodes that were updated or looked up afterwards.
+
+    `options` holds each node's last option for preemption, if all its victims were known.
+    """
 
     standings: Standings
     expected: LoadEstimator
     by_name: dict[str, NodeStanding]
+    options: dict[str, PreemptionOption] = field(default_factory=dict)
 
 
 class NodeScoreCache:
@@ -161,17 +166,36 @@ class NodeScoreCache:
         return [standing for standing in standings if standing is not None]
 
     def option(self, node: str, victims: Victims) -> PreemptionOption:
-        """Return a node as a candidate for preemption."""
-        residents = self._cache.residents(victims.uids)
-        known = [one for one in residents if one is not None]
-        priorities = [None if one is None else one.pod.priority for one in residents]
+        """Return a node as a candidate for preemption.
+
+        When many pods preempt, each is offered the same victims on up to 1,000 nodes. So a node's last option is used
+        again until the next poll, unless one of its victims has changed.
+        """
+        residents, computed = self._cache.residents(victims.uids), self._computed
+        if computed is None or victims.priorities:
+            return self._option(node, victims, residents, computed)
+        last = computed.options.get(node)
+        if last is not None and last.victims == residents and last.violations == victims.violations:
+            return last
+        option = self._option(node, victims, residents, computed)
+        if len(option.victims) == len(residents) <= _MOST_VICTIMS_KEPT and node in computed.standings.row:
+            computed.options[node] = option
+        return option
+
+    def _option(
+        self, node: str, victims: Victims, residents: Sequence[WorkloadPod | None], computed: _Computed | None
+    ) -> PreemptionOption:
+        known: list[WorkloadPod] = []
+        priorities: list[int | None] = []
+        for resident in residents:
+            priorities.append(None if resident is None else resident.pod.priority)
+            if resident is not None:
+                known.append(resident)
         if victims.priorities:
-            priorities = [victims.priorities.get(uid, told) for uid, told in zip(victims.uids, priorities, strict=True)]
-        computed = self._computed
-        most = _nothing if computed is None else partial(computed.expected.most, known, node)
-        return PreemptionOption(
-            node, priorities, victims.violations, partial(self._victim_relief, node, known), most, known
-        )
+            priorities = [*map(victims.priorities.get, victims.uids, priorities)]
+        look = partial(self._victim_relief, node, known)
+        most = 0.0 if computed is None else computed.expected.most(known, node)
+        return PreemptionOption(node, priorities, victims.violations, look, partial(float, most), known)
 
     def _victim_relief(self, node: str, victims: Sequence[WorkloadPod]) -> VictimRelief:
         computed = self._computed
@@ -262,10 +286,6 @@ class NodeScoreCache:
         _enter(self.ratings.capped, node, rating.capped)
         if was_below and rating.below is None:
             self._freed.set()
-
-
-def _nothing() -> float:
-    return 0.0
 
 
 def _measured(grid: Grid, node: str) -> ResourceSample:

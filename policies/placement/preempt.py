@@ -85,7 +85,7 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     if veto is not None:
         return PreemptDecision(veto=veto)
     promised = _promised(options, view) | _unexpected(options, view)
-    decision = _weigh([option for option in options if option.node not in promised], view)
+    decision = _weigh([option for option in options if option.node not in promised] if promised else options, view)
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
 
 
@@ -191,8 +191,15 @@ def _by_cost(options: Iterable[PreemptionOption], steered: Container[str]) -> It
     without victims come last, and are passed to the next extender if nothing else is left.
     """
     groups: dict[tuple[float, float, float], list[PreemptionOption]] = {}
+    last: Sequence[int | None] | None = None
+    group: list[PreemptionOption] = []
     for option in options:
-        groups.setdefault(_cost(option, steered), []).append(option)
+        if option.node in steered:
+            groups.setdefault(_cost(option, steered), []).append(option)
+            continue
+        if option.priorities != last:  # most nodes' victims have the same priorities
+            last, group = option.priorities, groups.setdefault(_cost(option, steered), [])
+        group.append(option)
     yield from (groups[cost] for cost in sorted(groups))
 
 

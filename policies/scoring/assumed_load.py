@@ -18,7 +18,6 @@ from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.resource_scores import Anchors, Saturation, amount, capacity, per_unit
 from policies.values.cluster import Node
 from policies.values.pods import Pod
-from policies.values.resources import Resources
 from policies.values.signals import Floats, SignalHistory
 
 Ratio: TypeAlias = Callable[[Pod, str], float]
@@ -198,13 +197,11 @@ def use_ratios(
         for turn in came:
             if turn.at > now - signal.rate_window:
                 unsettled[turn.workload] += turn.pod.requests[resource]
-        newest = readings.workload.values[:, -1]
-        for at in np.flatnonzero(np.isfinite(newest)).tolist():
-            workload = readings.workload.objects[at]
-            settled = requested.get(workload, {}).get(resource, 0) - unsettled[workload]
-            if settled > 0:
-                wanted = amount(Resources({resource: settled}), resource)
-                ratios[workload, resource] = use_ratio(newest.item(at), wanted)
+        unit = per_unit(resource)
+        for workload, use in zip(readings.workload.objects, readings.workload.values[:, -1].tolist(), strict=True):
+            settled = requested.get(workload, {}).get(resource, 0) - unsettled.get(workload, 0)
+            if settled > 0 and math.isfinite(use):
+                ratios[workload, resource] = use_ratio(use, settled / unit)
     return ratios
 
 
@@ -246,7 +243,19 @@ class LoadEstimator(ExpectedUse):
 
     def most(self, pods: Sequence[WorkloadPod], node: str) -> float:
         """Return the largest drop in any resource's score, an upper bound on the headroom gained."""
-        return max(self.relief(pods, node).values(), default=0.0)
+        # The largest value of `relief`, without its dictionaries: a call may offer 1,000 nodes.
+        rooms = self._rooms.get(node)
+        if rooms is None:
+            rooms = self._rooms[node] = self._rooms_on(node)
+        most = 0.0
+        for resource, room in rooms.items():
+            use = 0.0
+            for pod, workload in pods:
+                if requested := pod.requests.amounts.get(resource):
+                    use += requested * self.ratios.get((workload, resource), 1.0)
+            if use / room > most:  # noqa: PLR1730  # quicker than `max`
+                most = use / room
+        return most
 
     def of_node(self, node: str, turns: Sequence[PodTransition]) -> list[float]:
         """Return one node's assumed load by resource, ordered as in `Saturation`."""
@@ -255,7 +264,8 @@ class LoadEstimator(ExpectedUse):
 
     def of_all(self, turns: Iterable[PodTransition]) -> Floats:
         """Return the assumed load of all nodes, as an array with one row per resource and one column per node."""
-        known = [turn for turn in turns if turn.pod.node in self.saturation.row]
+        since = self._all_sampled_before()
+        known = [turn for turn in turns if turn.at > since and turn.pod.node in self.saturation.row]
         rows = np.array([self.saturation.row[turn.pod.node or ""] for turn in known], dtype=np.intp)
         at = np.array([turn.at for turn in known], dtype=np.float64)
         loads = np.zeros((len(self.saturation.resources), len(self.saturation.nodes)))
@@ -269,6 +279,17 @@ class LoadEstimator(ExpectedUse):
                     full_capacity=self.capacities(resource),
                 )
         return loads
+
+    def _all_sampled_before(self) -> float:
+        """Return the time up to which every node's samples fully reflect the pods that came and went."""
+        return min(
+            (
+                float(newest_samples(self.saturation, k).min(initial=math.inf)) - signal.rate_window
+                for k, resource in enumerate(self.saturation.resources)
+                if (signal := self.signals.resources[resource]).additive
+            ),
+            default=math.inf,
+        )
 
     def _load(self, k: int, node: str, row: int, turns: Sequence[PodTransition]) -> float:
         resource = self.saturation.resources[k]

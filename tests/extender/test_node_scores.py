@@ -229,6 +229,29 @@ def test_a_victims_share_is_its_request_by_the_ratio_of_its_workload(scene: Scen
     assert scene.board.option("n9", Victims((pod.uid,), 0, {})).look() == VictimRelief()
 
 
+def test_a_node_that_is_offered_again_reflects_every_change_since(scene: Scene) -> None:
+    pod = make_pod(bound_at=NOW - 3600, requests=make_resources(cpu=2000), priority=7)
+    scene.cache.put(pod, now=NOW)
+    scene.read(0.9)
+    offered = Victims((pod.uid,), 0, {})
+    first = scene.board.option("n1", offered)
+    assert (scene.board.option("n1", offered), first.most()) == (first, 0.5)
+
+    assert scene.board.option("n1", Victims((pod.uid,), 1, {})).violations == 1
+    assert scene.board.option("n1", Victims((pod.uid, "gone"), 0, {})).priorities == [7, None]
+    assert scene.board.option("n1", offered).priorities == [7]
+
+    scene.cache.put(make_pod(bound_at=NOW - 3600, requests=make_resources(cpu=4000), priority=7), now=NOW)
+    assert scene.board.option("n1", offered).most() == 1.0
+
+    history = make_history({"n1": {"cpu": 0.9, "llc": 0.1}}, workloads={"default/web-rs": 1.0})
+    scene.board.take(Readings(history=history), now=NOW)
+    assert scene.board.option("n1", offered).most() == 0.25
+
+    scene.cache.remove(pod.uid, now=NOW)
+    assert scene.board.option("n1", offered).priorities == [None]
+
+
 def test_before_the_first_poll_a_victim_has_no_share(scene: Scene) -> None:
     pod = make_pod(priority=7)
     scene.cache.put(pod, now=NOW)
