@@ -29,6 +29,8 @@ _PREEMPTIONS: Final = (25.0, 500)
 SETTLED_AFTER: Final = 20.0  # a poll, and the folding away of what was listed
 _VERBS: Final = ("filter", "prioritize")
 _MOST_OF_GO: Final = 0.7
+_TAIL_OF_GO: Final = 2
+_LONGEST_CALL: Final = 0.1
 _MIB: Final = 2**20
 _SECONDS: Final = "bayplan_extender_request_seconds"
 _REFUSED: Final = "bayplan_extender_refused_nodes_total"
@@ -41,7 +43,7 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
     """Yield the wanted rows. `planned` restarts the extender; the other rows share one process."""
     if wanted - {_PLANNED}:
         with loaded_extender(stage) as (extender, started_in), stage.go_echo():
-            time.sleep(SETTLED_AFTER)
+            yield _stall_row(stage, extender)
             if "filter" in wanted:
                 yield from _filter_rows(stage, extender)
             if "preempt" in wanted:
@@ -50,7 +52,7 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
             if "memory" in wanted:
                 yield from _memory_rows(extender, started_in)
     if _PLANNED in wanted:
-        with loaded_extender(stage, plan=policies.active_plan_objects(SIZES)) as (extender, _):
+        with loaded_extender(stage, plan=policies.active_plan_objects(SIZES)) as (extender, _), stage.go_echo():
             time.sleep(SETTLED_AFTER)
             yield from _planned_rows(stage, extender)
 
@@ -69,6 +71,41 @@ def loaded_extender(
         began = time.monotonic()
         with extender:
             yield extender, time.monotonic() - began
+
+
+def _stall_row(stage: BenchEnvironment, extender: ServiceProcess) -> BenchResult:
+    """Look for long pauses in a replica that has just become ready, which percentiles would hide.
+
+    Its first garbage collections fall into this time. A change of policy also makes it send the names of all pods to
+    the process that checks the queries.
+    """
+    bodies = caller.filter_bodies(SIZES, names=SIZES.nodes, count=_BODIES, seed=stage.seed)
+    rate, targets = _FILTERS[0], {"bayplan": stage.url("bayplan")}
+    series = CallSeries(bodies=bodies, verbs=("filter",), targets=targets, rate=rate, rounds=int(rate * SETTLED_AFTER))
+    extender.use(policies.policy(stage.url("prometheus"), steering={"avoidSource": "11m"}))
+    seen = caller.call(stage, series)["bayplan", "filter"].client
+    return BenchResult(
+        row="filter",
+        what=f"longest filter call in the first {SETTLED_AFTER:g} s after ready, with a change of policy",
+        target=f"≤ {_LONGEST_CALL * 1e3:g} ms",
+        seen=f"{seen.largest * 1e3:.0f} ms",
+        met=seen.largest <= _LONGEST_CALL,
+        remarks=f"at the client: {seen}",
+        cells=("longest filter call just after ready", f"{seen.largest * 1e3:.0f} ms"),
+    )
+
+
+def _tail_row(ours: DurationSample, echo: DurationSample, *, row: str) -> BenchResult:
+    ratio = ours.at(99) / echo.at(99)
+    return BenchResult(
+        row=row,
+        what=f"filter, p99 at the client{_WITH[row]}: Bayplan ÷ Go echo",
+        target=f"≤ {_TAIL_OF_GO:g}",
+        seen=f"{ours.at(99) * 1e3:.1f} ÷ {echo.at(99) * 1e3:.1f} ms",
+        ratio=f"{ratio:.2f}",
+        met=ratio <= _TAIL_OF_GO,
+        cells=("filter, Go echo, during a plan", echo.brief) if row == _PLANNED else (),
+    )
 
 
 def _filter_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[BenchResult]:
@@ -94,6 +131,7 @@ def _filter_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[
             remarks=f"server side {servers}; the echo: {theirs.client}",
             cells=(f"{verb}, Go echo", theirs.client.brief),
         )
+    yield _tail_row(seen["bayplan", "filter"].client, seen["go", "filter"].client, row="filter")
 
 
 def _planned_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator[BenchResult]:
@@ -101,7 +139,7 @@ def _planned_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator
     bodies = caller.filter_bodies(SIZES, names=SIZES.nodes, count=_BODIES, seed=stage.seed)
     rate, rounds = _FILTERS
     before = setup.scrape(extender)
-    targets = {"bayplan": stage.url("bayplan")}
+    targets = {"bayplan": stage.url("bayplan"), "go": stage.url("go")}
     seen = caller.call(stage, CallSeries(bodies=bodies, verbs=_VERBS, targets=targets, rate=rate, rounds=rounds))
     served = setup.scrape(extender).since(before)
     refused = served.value(_REFUSED, reason="reserved") / rounds
@@ -111,6 +149,7 @@ def _planned_rows(stage: BenchEnvironment, extender: ServiceProcess) -> Iterator
             f"{refused:.0f} nodes a call refused for the plan; {found.remarks}" if verb == "filter" else found.remarks
         )
         yield replace(found, met=found.met and refused > 0, remarks=remarks)
+    yield _tail_row(seen["bayplan", "filter"].client, seen["go", "filter"].client, row=_PLANNED)
     yield _preempt_row(stage, extender, PreemptSize(_CANDIDATES, 1), row=_PLANNED)
 
 
