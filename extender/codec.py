@@ -219,7 +219,7 @@ def packed_reply(names: IndexedNames, scores: Scores) -> bytes:
     The list is written with scores of 0, which are then overwritten in place. Each score must be a single digit.
     """
     ends, starts = b',"Score":0}', b',{"Host":'
-    reply = bytearray(b'[{"Host":"%b"%b]' % (names.text.replace(b",", ends + starts), ends))
+    reply = bytearray().join((b'[{"Host":"', names.text.replace(b",", ends + starts), b'"', ends, b"]"))
     first, grown = len(b'[{"Host":""') + ends.index(b"0"), len(ends + starts) - 1
     digits = names.starts + names.lengths + np.arange(first, first + grown * len(names), grown)
     np.frombuffer(reply, np.uint8)[digits] = scores + ord("0")

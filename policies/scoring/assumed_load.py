@@ -333,5 +333,6 @@ class LoadEstimator(ExpectedUse):
     def capacities(self, resource: str) -> Floats:
         """Return the use at which each node's score is 1, ordered as in `Saturation`; NaN where none is declared."""
         signal = self.signals.resources[resource]
-        anchors = Anchors(signal.zero, signal.full)
-        return np.array([full_capacity(self.nodes.get(name), resource, anchors) for name in self.saturation.nodes])
+        nodes = map(self.nodes.get, self.saturation.nodes)
+        declared = np.array([0 if node is None else node.allocatable[resource] for node in nodes], np.float64)
+        return np.where(declared > 0, declared / per_unit(resource), np.nan) * Anchors(signal.zero, signal.full).span
