@@ -75,6 +75,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         users = top_users(pods, inputs.pod_use(case, pods, resource), resource, shares=in_shares(policy, resource))
     return _policy(inputs) | {
         "load": load,
+        "loadWithoutEvicted": _scores_without_evicted(case, name),
         "topUsers": users,
         "standing": standing,
         "leftOut": case.context.view.left_out.get(name),
@@ -90,6 +91,14 @@ def _latest_scores(case: EvictionCase, node: str) -> dict[str, float]:
         return {}
     found = zip(case.analysis.saturation.resources, case.analysis.saturation.scores[:, row, -1].tolist(), strict=True)
     return {resource: score for resource, score in found if math.isfinite(score)}
+
+
+def _scores_without_evicted(case: EvictionCase, node: str) -> dict[str, float]:
+    """Return the scores that the rules take to be lower than measured, because evicted pods are leaving the node."""
+    if case.analysis is None:
+        return {}
+    measured, judged = _latest_scores(case, node), case.analysis.contention.scores_on(node)
+    return {name: score for name, score in judged.items() if round(measured[name] - score, 2) > 0}
 
 
 def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | None) -> Json:
