@@ -10,6 +10,7 @@ import uuid
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -37,7 +38,7 @@ from descheduler import printing
 from descheduler.decisions import CycleResult
 from descheduler.process import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy
 from policies.model.document import PolicyErrors
-from policies.model.policy import Policy
+from policies.model.policy import Policy, needs_loop
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
 from sources.policy_file import PolicyFile
@@ -46,6 +47,7 @@ from sources.signals import reader
 from sources.signals.opening import open_signals
 from sources.signals.prober import probe_in_child
 from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.unmeasured import EmptyReader
 
 if TYPE_CHECKING:
     from descheduler.plans.solving import PlanningResult
@@ -115,6 +117,8 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     except ApiError as problem:
         raise ClusterUnreachable(str(problem)) from problem
     setting = _setting(process, api, policy, stop=stop, interval=interval)
+    if once:
+        setting = replace(setting, open_signals=partial(_open_for_one_run, api))
     made = Process(replace(setting, failed_solves=failed_solves))
     try:
         if once:
@@ -167,6 +171,12 @@ def _setting(
         seed=os.getpid(),
         run_probes=probe_in_child,
     )
+
+
+def _open_for_one_run(api: KubeApi, policy: Policy, inventory: InventoryProvider) -> OpenReader:
+    if policy.signals.source == "kubelet":
+        return EmptyReader(policy.signals.step, lost=needs_loop(policy.signals))
+    return open_signals(policy, inventory, api=api)
 
 
 @contextmanager

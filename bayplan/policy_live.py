@@ -20,7 +20,7 @@ from sources.kube.listing import LEAN_PODS, NODES, list_cluster
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
-from sources.signals.probing import Probe, Report, Targets, probe_metrics_server, probe_prometheus
+from sources.signals.probing import Probe, Report, Targets, probe_kubelets, probe_metrics_server, probe_prometheus
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import first_and_count
 
@@ -67,6 +67,8 @@ def probe_signals(
     try:
         if policy.signals.source == "metrics-server":
             return probe_metrics_server(policy, api, targets)
+        if policy.signals.source == "kubelet":
+            return probe_kubelets(policy, api, targets)
         began = monotonic()
         source, why = open_prometheus(policy.signals.prometheus, api, at=listed.now, namespace=namespace, direct=direct)
         # The wait for a proxy that hangs would otherwise look like a clock that is ahead.

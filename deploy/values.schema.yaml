@@ -11,6 +11,7 @@ properties:
       registry: {type: string}
       tag: {type: string}
       pullSecrets: {type: array, items: {type: string}}
+  kubelets: {enum: ["", verified, unverified]}
   preset: {type: string}
   policyText: {type: string}
   scheduler:

@@ -40,6 +40,7 @@ from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
+from sources.signals.opening import keeps_reader
 from sources.signals.prober import Prober, RunProbes
 from sources.signals.probing import Targets
 from sources.signals.reader import Inventory, OpenReader
@@ -251,7 +252,7 @@ class Process:
         self._gate = EvictionGate()
         self._plans: PlanService | None = None
         self.planned: PlanningResult | None = None
-        self._reader: tuple[str, OpenReader] | None = None
+        self._reader: tuple[LoadedPolicy, OpenReader] | None = None
         self._inventory = Inventory()
         self._prober = Prober(
             setting.run_probes, policy=lambda: setting.policy.current.policy, targets=self._targets, clock=setting.clock
@@ -462,13 +463,15 @@ class Process:
         return [self._thread(name, partial(run, stop), stop=stop) for name, run in tasks]
 
     def _signals(self, loaded: LoadedPolicy, inventory: Inventory) -> OpenReader:
-        """Return the policy's signal reader. A new policy gets a new reader, as its queries may differ."""
+        """Return the policy's signal reader. A new policy gets a new one, unless that would lose a history."""
         self._inventory = inventory
-        if self._reader is not None and self._reader[0] == loaded.hash:
-            return self._reader[1]
+        if self._reader is not None:
+            opened, reader = self._reader
+            if opened.hash == loaded.hash or keeps_reader(opened.policy, loaded.policy):
+                return reader
         self._close_reader()
         reader = self.setting.open_signals(loaded.policy, lambda: self._inventory)
-        self._reader = loaded.hash, reader
+        self._reader = loaded, reader
         return reader
 
     def _targets(self, policy: Policy) -> Targets | None:

@@ -251,7 +251,7 @@ class SignalSourceConfig:
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
     """Return a function that opens a policy's signal sources.
 
-    `api` is used to read from metrics-server, which does not support SLOs.
+    `api` is used for metrics-server and the kubelets, which do not support SLOs.
     """
 
     def open_sources(opening: SignalSourceConfig) -> Sources:

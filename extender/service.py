@@ -32,6 +32,7 @@ from sources.kube.decode_pods import decode_lean_pod
 from sources.kube.informers import ClusterWatch, WatchSettings
 from sources.policy_file import PolicyFile
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
+from sources.signals.opening import keeps_reader
 from sources.signals.prober import Prober, RunProbes
 from sources.signals.probing import Targets
 from sources.signals.reader import Inventory
@@ -182,13 +183,15 @@ class ExtenderService:
 
     def use_policy(self, loaded: LoadedPolicy) -> None:
         """Apply a changed policy: reopen its signal sources and recompute all scores."""
-        old, self._poller.sources = self._poller.sources, self._open(loaded)
-        signals = self.memory.compiled_policies.current.policy.signals
+        old, before = self._poller.sources, self.memory.compiled_policies.current.policy
+        if not keeps_reader(before, loaded.policy):
+            self._poller.sources = self._open(loaded)
         self.memory.compiled_policies.current = self._compile(loaded)
         self._poller.hurry()
-        self.memory.board.follow(signals, now=self._clock.now())
+        self.memory.board.follow(before.signals, now=self._clock.now())
         self.memory.nudged.set()
-        old.close()
+        if old is not self._poller.sources:
+            old.close()
 
     def _tasks(self) -> dict[str, Task]:
         serving: dict[str, Task] = {} if self.admin is None else {"admin": self.admin.run}

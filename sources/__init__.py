@@ -1,4 +1,4 @@
-"""Clients and readers for the Kubernetes API, Prometheus, metrics-server, policy files and snapshots.
+"""Clients and readers for the Kubernetes API, Prometheus, kubelets, metrics-server, policy files and snapshots.
 
 They decode raw data into the values of `policies` and expose no third-party type or exception.
 """

@@ -32,6 +32,8 @@ _FIXES: Final = {
     "gave 0 series": "scrape the exporter of this metric, or correct the query's metric name and labels",
     "of this cluster": "label the series with this cluster's object names; set `signals.nodeLabel` to the node label",
     "no fresh sample": "fix scraping for these targets, or raise `signals.staleAfter`",
+    "kubelets cannot be read": "correct `signals.kubelet`; NetworkPolicies and firewalls must allow the kubelets' port",
+    "no pressure is reported": "enable PSI on those nodes, or change the policy as shown",
     "no series for": "run and scrape the exporter for the missing objects too",
 }
 
@@ -39,7 +41,7 @@ _FIXES: Final = {
 def about_signals(remark: str, policy: Policy) -> bool:
     """Return whether a problem listed in the extender's `/readyz` concerns a query or its data source."""
     names = ("signals", "slo/", *(f"{name}." for name in policy.signals.resources))
-    sources = ("Prometheus", "metrics-server", "signals.prometheus", policy.signals.prometheus.url)
+    sources = ("Prometheus", "metrics-server", "kubelet", "signals.prometheus", policy.signals.prometheus.url)
     return remark.startswith(names) or any(word in remark for word in sources)
 
 
@@ -114,7 +116,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         yield from (warning(printable(text), _fix(text)) for text in report.warnings)
         if report.errors:
             return
-        if policy.signals.with_history:
+        if policy.signals.source == "prometheus" and policy.signals.with_history:
             yield from check_history(policy, _connect(installation)[0], Inventory(nodes=listed.nodes), at=listed.now)
     for replica in _probing_replicas(installation):
         remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
@@ -128,9 +130,9 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
             yield warning("\n".join((f"{replica.name} reports:", *remarks)), _fix(remarks[0]))
     if report.lost and not _probes_passed(installation):
         fix = f"{_FORWARD}\nor, if it needs credentials: bayplan policy check --live FILE"
-        prometheus = policy.signals.source == "prometheus"
+        others = {"metrics-server": "kubectl top nodes", "kubelet": f"{installation.kubectl} get deschedulerreport"}
         yield unchecked(
-            f"no query could be run from this machine: {report.lost}", fix if prometheus else "kubectl top nodes"
+            f"no query could be run from this machine: {report.lost}", others.get(policy.signals.source, fix)
         )
 
 

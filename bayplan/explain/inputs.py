@@ -275,7 +275,10 @@ class LiveInputs:
         if policy.signals.source == "none":
             return case
         if policy.signals.source != "prometheus":
-            self.missing["rules and history"] = f"{policy.signals.source} keeps no history"
+            why = f"{policy.signals.source} keeps no history"
+            if policy.signals.source == "kubelet":
+                why = "only the running descheduler has the kubelets' history; see its records and events"
+            self.missing["rules and history"] = why
             return case
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}
         inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live)

@@ -118,6 +118,11 @@ def _warn(message: str) -> None:
 
 def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path | None) -> SignalSampler:
     inputs = LiveInputs(api, stack.enter_context(ThreadPoolExecutor(1)), namespace=namespace, policy=policy)
+    if inputs.loaded.policy.signals.source == "kubelet":
+        raise click.UsageError(
+            "the kubelets cannot be recorded, since only Bayplan's pods read them: pass a --policy for Prometheus, "
+            "or one for metrics-server with --watch"
+        )
     if inputs.loaded.policy.signals.source == "metrics-server":
         return MetricsServerSampler(inputs.loaded.policy, api)
     source = stack.enter_context(closing(inputs.prometheus(min_timeout=_QUERY_TIMEOUT)))

@@ -8,6 +8,11 @@ image:
   tag: ""  # default: the chart's appVersion
   pullSecrets: []  # names of Secrets
 
+# Reads load from the kubelets instead of Prometheus, and makes recommended the default preset.
+# verified: their serving certificates must be signed by the cluster's CA.
+# unverified: self-signed ones are accepted, as on kubeadm and kind. Whoever impersonates a kubelet gets Bayplan's token.
+kubelets: ""
+
 # The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace, and null
 # drops an entry. RBAC is derived from the result.
 preset: kubelet-psi  # begin with recommended, which also installs `surge` and `enrolment`; `bayplan policy preset` lists all
@@ -33,7 +38,7 @@ extender:  # in layout base these also apply to the scheduler's pod
   priorityClassName: ""  # default: a system class, since scheduling depends on these pods
 
 descheduler:
-  kind: CronJob  # or Deployment, which runs continuously
+  kind: CronJob  # or Deployment, which runs continuously and is always used to read the kubelets
   schedule: "*/2 * * * *"  # CronJob
   replicas: 2  # Deployment
   resources: {}

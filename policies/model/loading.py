@@ -72,6 +72,7 @@ _LATER_SETTINGS: Final = (
     ("plan", "repairs"),
     ("plan", "violations"),
     ("scope", "enrolment"),
+    ("signals", "kubelet"),
     ("steering", "require_extender"),
     ("steering", "reserve_destination"),
 )

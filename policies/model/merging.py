@@ -4,9 +4,11 @@ Mappings merge, lists and other values replace, and `null` drops a key, as in a 
 has the lines of the user's file only, so that no error points into a preset.
 """
 
+import copy
 from collections.abc import Callable, Collection
 from typing import Any, Final
 
+from policies.model import kubelet
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -92,15 +94,21 @@ class MergedPolicy:
 def _preset_settings(name: str, documents: list[YamlDocument]) -> dict[str, Any]:
     """Return a preset's settings for the source of signals that the documents choose.
 
-    Resources and objectives suit one source only. For another, they are those of the preset named after it, or none.
+    Resources and objectives suit one source only. Another source gets its own resources, and no objectives.
     """
     settings = _read_preset(name)
     chosen = [source for one in documents if (source := value_at(one.data, ("signals", "source"))) is not None]
     if chosen and chosen[-1] != settings["signals"]["source"]:
-        other = _read_preset(chosen[-1]) if chosen[-1] in preset_names() else {}
-        settings["signals"]["resources"] = value_at(other, ("signals", "resources")) or {}
+        settings["signals"]["resources"] = _resources_of(str(chosen[-1]))
         settings["slos"] = []
     return settings
+
+
+def _resources_of(source: str) -> dict[str, Any]:
+    if source == "kubelet":
+        return copy.deepcopy(kubelet.RESOURCES)
+    preset = _read_preset(source) if source in preset_names() else {}
+    return value_at(preset, ("signals", "resources")) or {}
 
 
 def _read_preset(name: str) -> dict[str, Any]:

@@ -24,9 +24,6 @@ from policies.model.slos import Slo, samples_wanted
 MOST_STEPS: Final = 11_000
 _FOUR_SLOW_SCRAPES: Final = 240.0  # one a minute, as some charts have it
 DEFAULT_SCHEDULER: Final = "default-scheduler"
-_NEEDS_LOOP: Final = (
-    "metrics-server keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
-)
 _MOST_NAMED: Final = 3
 _JITTER: Final = 3.0  # how much the gaps between samples may vary; cAdvisor's timestamps are uneven
 _HYSTERESIS_LOOKBACK: Final = 600.0  # so that the hysteresis sees how a breach began
@@ -192,15 +189,16 @@ class Policy(Section):
             )
 
     def _no_history(self) -> Iterator[Remark]:
+        why = needs_loop(self.signals)
+        if self.signals.source == "kubelet":
+            yield Remark(at=("signals", "source"), message=why)
         if self.signals.source != "metrics-server":
             return
         consecutive, lasting = self.eviction.consecutive, self.buoyancy.deschedule_after
         if consecutive > 1:
-            yield Remark(at=("eviction", "consecutive"), message=f"set to {consecutive}, but {_NEEDS_LOOP}")
+            yield Remark(at=("eviction", "consecutive"), message=f"set to {consecutive}, but {why}")
         if lasting > 0:
-            yield Remark(
-                at=("buoyancy", "descheduleAfter"), message=f"set to {duration_text(lasting)}, but {_NEEDS_LOOP}"
-            )
+            yield Remark(at=("buoyancy", "descheduleAfter"), message=f"set to {duration_text(lasting)}, but {why}")
 
     def _without_effect(self) -> Iterator[Remark]:
         memory = self.signals.resources.get("memory")
@@ -245,6 +243,12 @@ class Policy(Section):
             yield Remark(
                 at=("plan", "relief"), message="has no effect without signals.resources: congestion is not measured"
             )
+
+
+def needs_loop(signals: Signals) -> str:
+    """Return the message that a source without a history of its own is of no use to a single run."""
+    message = "keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
+    return f"the kubelet {message} for load" if signals.source == "kubelet" else f"{signals.source} {message}"
 
 
 def scrape_interval(moments: Iterable[float]) -> float | None:

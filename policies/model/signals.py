@@ -23,6 +23,7 @@ from policies.model.fields import (
     Url,
     duration_text,
 )
+from policies.model.kubelet import RESOURCES, Kubelet
 from policies.model.queries import expand
 
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
@@ -251,12 +252,13 @@ def _field_default(name: str) -> object:
 class Signals(Section):
     """Where metrics come from, how often they are read, and the contended resources."""
 
-    source: Literal["prometheus", "metrics-server", "none"] = Field(
+    source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",
-        description="`metrics-server` measures only CPU and memory usage, without history or SLOs. `none` measures "
-        "nothing and ignores `resources`. Default `prometheus`, the only source that shows contention.",
+        description="`kubelet` measures usage and pressure, and `metrics-server` only usage. `none` measures nothing "
+        "and ignores `resources`. Default `prometheus`, the only source of SLOs.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
+    kubelet: Kubelet = Field(default=Kubelet(), description="How to reach the kubelets.")
     step: Seconds = Field(
         default=15.0,
         gt=0,
@@ -325,10 +327,7 @@ class Signals(Section):
                 about=(("staleAfter",), ("step",)),
             )
         for name, resource in self.resources.items():
-            found = (_prometheus_conflicts if self.source == "prometheus" else _metrics_server_conflicts)(
-                name, resource
-            )
-            for remark in found:
+            for remark in _CONFLICTS[self.source](name, resource):
                 at: tuple[str, ...] = ("resources", name)
                 yield remark.within(at)
 
@@ -341,7 +340,7 @@ class Signals(Section):
         if self.stale_after < 2 * self.step:
             problem = f"{duration_text(self.stale_after)} is less than two steps ({duration_text(self.step)} each)"
             yield Remark(at=("staleAfter",), message=f"{problem}: one late sample makes a value stale")
-        if self.source == "metrics-server":
+        if self.source != "prometheus":
             return
         if self.prometheus.timeout > self.step:
             problem = f"{duration_text(self.prometheus.timeout)} is longer than step ({duration_text(self.step)})"
@@ -397,6 +396,27 @@ def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[R
             at=(ResourceSignal.model_fields[query].alias or query,),
             message="metrics-server does not support queries: remove this one, or set source: prometheus",
         )
+
+
+def _kubelet_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
+    if name not in RESOURCES:
+        yield Remark(at=(), message=f"the kubelet does not measure {name!r}, only {', '.join(RESOURCES)}")
+        return
+    for field in (*_QUERIES, "node_per", "pod_per"):
+        info = ResourceSignal.model_fields[field]
+        key = info.alias or field
+        given, expected = getattr(resource, field), RESOURCES[name].get(key, info.default)
+        dropped = given is None and field not in {"node", "node_per"}
+        if given != expected and not dropped:
+            wanted = "nothing" if expected is None else repr(expected)
+            yield Remark(at=(key,), message=f"expected {wanted} with source: kubelet, which runs no queries")
+
+
+_CONFLICTS: Final = {
+    "prometheus": _prometheus_conflicts,
+    "kubelet": _kubelet_conflicts,
+    "metrics-server": _metrics_server_conflicts,
+}
 
 
 def _missing_ages(resource: ResourceSignal) -> Iterator[Remark]:

@@ -44,10 +44,12 @@ class KubeConfiguration(Configuration):
     """The kubernetes client's configuration, plus the two settings that it does not read as kubectl does.
 
     `impersonation` holds the headers for a kubeconfig's `as`, `as-uid`, `as-groups` and `as-user-extra`.
+    `in_cluster` is set if the credentials are those of the pod's ServiceAccount.
     """
 
     proxy_url: str | None = None
     impersonation: tuple[tuple[str, str], ...] = ()
+    in_cluster: bool = False
 
 
 def kubeconfig_files(given: Path) -> tuple[Path, ...]:
@@ -167,6 +169,7 @@ def load(kubeconfig: Path | None, *, context: str | None = None) -> KubeConfigur
     try:
         if kubeconfig is None:
             load_incluster_config(client_configuration=configuration)
+            configuration.in_cluster = True
         else:
             apply_kubeconfig(kubeconfig, configuration, context=context)
     except (ConfigException, yaml.YAMLError, OSError, ValueError, TypeError, KeyError, AttributeError) as problem:

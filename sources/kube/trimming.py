@@ -62,7 +62,10 @@ _POD: Final = {
 _NODE: Final = {
     "metadata": _METADATA,
     "spec": _keep("taints unschedulable"),
-    "status": _keep("addresses allocatable declaredFeatures", conditions=[_keep("type status lastTransitionTime")]),
+    "status": _keep(
+        "addresses allocatable capacity daemonEndpoints declaredFeatures",
+        conditions=[_keep("type status lastTransitionTime")],
+    ),
 }
 _CONTROLLER: Final = {
     "metadata": _METADATA,

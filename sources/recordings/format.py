@@ -103,15 +103,17 @@ def exceeded_limit(*, nodes: int = 0, pods: int = 0, samples: int = 0, size: int
 
 
 def with_queries(policy: Policy) -> Policy:
-    """Convert a metrics-server policy to a Prometheus policy with placeholder queries.
+    """Convert a policy for metrics-server or the kubelets to a Prometheus policy with placeholder queries.
 
     Any other policy is returned unchanged.
     """
-    if policy.signals.source != "metrics-server":
+    source = policy.signals.source
+    if source not in {"metrics-server", "kubelet"}:
         return policy
-    measured = ("node", "pod", "age", "pod_age")
+    prefix = source.replace("-", "_")
+    measured = ("node", "pod", "age", "pod_age") if source == "metrics-server" else ("age", "pod_age")
     resources = {
-        name: one.model_copy(update={field: f"metrics_server_{name}_{field}" for field in measured})
+        name: one.model_copy(update={field: f"{prefix}_{name}_{field}" for field in (*measured, *one.queries())})
         for name, one in policy.signals.resources.items()
     }
     signals = policy.signals.model_copy(update={"source": "prometheus", "resources": resources})

@@ -6,7 +6,6 @@ are no workload, pressure or SLO signals.
 
 import math
 import threading
-from bisect import bisect_right
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
@@ -16,11 +15,12 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.pods import Pod
 from policies.values.resources import CPU, parse_quantity
-from policies.values.signals import Floats, Freshness, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
+from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
 from sources.signals.reader import InventoryProvider, QueryErrorLog
+from sources.signals.sample_log import SampleLog, evaluation_times, timed_grid
 
 NODES_PATH: Final = "/apis/metrics.k8s.io/v1beta1/nodes"
 PODS_PATH: Final = "/apis/metrics.k8s.io/v1beta1/pods"
@@ -38,33 +38,6 @@ class UsageSample:
     amounts: Mapping[str, float] = field(default_factory=dict)
 
 
-class _NodeHistory:
-    """The samples of one node, oldest first."""
-
-    def __init__(self) -> None:
-        self._times: list[float] = []
-        self._uses: list[UsageSample] = []
-
-    def add(self, use: UsageSample, *, keep_from: float) -> None:
-        """Append a sample if it is new, and drop those that no evaluation from `keep_from` onwards needs."""
-        if not self._times or use.at > self._times[-1]:
-            self._times.append(use.at)
-            self._uses.append(use)
-        forgotten = max(0, bisect_right(self._times, keep_from) - 1)
-        del self._times[:forgotten]
-        del self._uses[:forgotten]
-
-    @property
-    def newest(self) -> float:
-        """When the newest sample was taken."""
-        return self._times[-1]
-
-    def before(self, moment: float) -> UsageSample | None:
-        """Return the newest sample that existed at a moment."""
-        at = bisect_right(self._times, moment)
-        return self._uses[at - 1] if at else None
-
-
 class MetricsServerReader:
     """A thread-safe `SignalReader` for metrics-server."""
 
@@ -73,7 +46,7 @@ class MetricsServerReader:
         self._api = api
         self._inventory = inventory
         self._troubles = QueryErrorLog()
-        self._past: dict[str, _NodeHistory] = {}
+        self._past: dict[str, SampleLog[UsageSample]] = {}
         self._lock = threading.Lock()
 
     def latest(self, at: float) -> SignalHistory:
@@ -84,7 +57,7 @@ class MetricsServerReader:
         """Return node signals over a span, from the samples collected by earlier calls."""
         self._poll_nodes(at)
         step = self._policy.signals.step
-        times = at - step * np.arange(int(span / step + 1e-9), -1, -1, dtype=np.float64)
+        times = evaluation_times(at, span=span, step=step)
         resources = {name: ResourceReadings(node=self._nodes(name, times)) for name in self._policy.signals.resources}
         failures = self.failures()
         with self._lock:
@@ -126,7 +99,7 @@ class MetricsServerReader:
         keep_from = at - self._policy.history_span - self._policy.signals.step
         with self._lock:
             for use in uses:
-                self._past.setdefault(use.name, _NodeHistory()).add(use, keep_from=keep_from)
+                self._past.setdefault(use.name, SampleLog()).add(use, at=use.at, keep_from=keep_from)
             nodes = self._inventory().nodes
             # As in Prometheus, a series that has ended is stale first and missing later.
             self._past = {name: one for name, one in self._past.items() if name in nodes and one.newest >= keep_from}
@@ -142,14 +115,7 @@ class MetricsServerReader:
         return self._grid(names, np.array(rows, np.float64).reshape(len(names), len(times), 2))
 
     def _grid(self, names: tuple[str, ...], cells: Floats) -> Grid:
-        """Build a grid from (value, age) cells. It is marked `verified`, because metrics-server reports timestamps."""
-        values, ages = cells[..., 0], cells[..., 1]
-        states = np.full(values.shape, Freshness.MISSING, np.uint8)
-        states[~np.isnan(ages)] = Freshness.NAN
-        finite = np.isfinite(values)
-        states[finite] = Freshness.FRESH
-        states[finite & (np.abs(ages) > self._policy.signals.stale_after)] = Freshness.STALE
-        return Grid.of(names, values=values, states=states, ages=ages, verified=True)
+        return timed_grid(names, cells, stale_after=self._policy.signals.stale_after)
 
     def _read(self, path: str, name: str, decode: Callable[[Mapping[str, Any]], UsageSample]) -> list[UsageSample]:
         try:
@@ -207,7 +173,7 @@ def _amounts(usage: Mapping[str, str]) -> dict[str, float]:
     return {name: float(parse_quantity(text)) for name, text in usage.items()}
 
 
-def _share(past: _NodeHistory, resource: str, moment: float, allocatable: int) -> tuple[float, float]:
+def _share(past: SampleLog[UsageSample], resource: str, moment: float, allocatable: int) -> tuple[float, float]:
     """Return the fraction of allocatable in use, and the sample's age.
 
     The fraction is NaN if the node has none of the resource allocatable.

@@ -1,13 +1,21 @@
 """Create the signal reader for a policy's source."""
 
+from functools import partial
+from typing import Final
+
 from policies.model.policy import Policy
 from sources.kube.api import KubeApi
+from sources.kubelet.client import connect_kubelets, list_endpoints
+from sources.kubelet.polling import KubeletPoller
 from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
+from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.reader import InventoryProvider, OpenReader
 from sources.signals.unmeasured import EmptyReader
+
+_OUTSIDE: Final = "the kubelets are read only from a pod, with its ServiceAccount; no kubeconfig is used for them"
 
 
 def open_signals(
@@ -18,7 +26,7 @@ def open_signals(
     Each read calls `inventory` to get the current nodes and pods.
 
     Raises:
-        ValueError: the source is metrics-server and no API is given.
+        ValueError: the source is metrics-server or the kubelets, and no API is given.
     """
     if policy.signals.source == "prometheus":
         source = PrometheusSource(policy.signals.prometheus, clock=clock)
@@ -26,5 +34,16 @@ def open_signals(
     if policy.signals.source == "none":
         return EmptyReader(policy.signals.step)
     if api is None:
-        raise ValueError("the metrics-server source requires a Kubernetes API client")
-    return MetricsServerReader(policy, api, inventory)
+        raise ValueError(f"the {policy.signals.source} source requires a Kubernetes API client")
+    if policy.signals.source == "metrics-server":
+        return MetricsServerReader(policy, api, inventory)
+    settings = policy.signals.kubelet
+    if (client := connect_kubelets(settings, api)) is None:
+        return EmptyReader(policy.signals.step, lost=_OUTSIDE)
+    poller = KubeletPoller(client, partial(list_endpoints, api), timeout=settings.timeout)
+    return KubeletReader(policy, poller, inventory)
+
+
+def keeps_reader(old: Policy, new: Policy) -> bool:
+    """Return whether the reader of `old` should serve `new`: it holds a history in memory, and would read the same."""
+    return new.signals.source == "kubelet" and (old.signals, old.history_span) == (new.signals, new.history_span)

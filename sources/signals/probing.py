@@ -21,14 +21,16 @@ from policies.values.cluster import Node
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from sources.kube.api import KubeApi
+from sources.kubelet.client import SUMMARY_PATH
 from sources.prometheus.responses import QueryError, QueryRefused
 from sources.runtime import SystemClock
 from sources.signals import queries
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
+from sources.signals.opening import open_signals
 from sources.signals.prometheus_reader import NameResolvers, PrometheusReader, QuerySource, clock_skew
 from sources.signals.queries import RESOLUTION, ScrapeIntervals, ThreadedQueryRunner
-from sources.signals.reader import Inventory, first_and_count
+from sources.signals.reader import Inventory, SignalReader, first_and_count
 
 _LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet
@@ -179,14 +181,25 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
 def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Report:
     """Check that metrics-server reports usage for the expected nodes and pods."""
     reader = MetricsServerReader(policy, api, lambda: targets.inventory)
+    return _probe_reader(policy, reader, targets, paths=(NODES_PATH, PODS_PATH))
+
+
+def probe_kubelets(policy: Policy, api: KubeApi, targets: Targets) -> Report:
+    """Check that the kubelets report usage and pressure for the expected nodes and pods."""
+    with closing(open_signals(policy, lambda: targets.inventory, api=api)) as reader:
+        return _probe_reader(policy, reader, targets, paths=(SUMMARY_PATH, SUMMARY_PATH))
+
+
+def _probe_reader(policy: Policy, reader: SignalReader, targets: Targets, *, paths: tuple[str, str]) -> Report:
+    """Probe a source that takes no queries. `paths` are where it serves the values of nodes and of pods."""
     history, probes = reader.latest(targets.at), []
     if history.lost:
-        return Report(policy=policy, lost=f"metrics-server: {history.lost}")
+        return Report(policy=policy, lost=f"{policy.signals.source}: {history.lost}")
     targets = targets.given(history, policy)
     for name, readings in history.resources.items():
         for kind, path, grid in (
-            ("node", NODES_PATH, readings.node),
-            ("pod", PODS_PATH, reader.pods(name, targets.at)),
+            ("node", paths[0], readings.node),
+            ("pod", paths[1], reader.pods(name, targets.at)),
         ):
             found = Probe(name=f"{name}.{kind}", query=path, kind=kind, series=len(grid.objects))
             probes.append(_covered(found, grid, expected=targets.expected[kind], policy=policy))

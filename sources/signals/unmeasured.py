@@ -1,4 +1,4 @@
-"""The `SignalReader` for `signals.source: none`. It contacts nothing and never fails."""
+"""The `SignalReader` for `signals.source: none`, and for a source that this process cannot use."""
 
 from collections.abc import Iterable
 
@@ -8,14 +8,15 @@ from policies.values.signals import Grid, SignalHistory, Traces, UseHistory
 
 
 class EmptyReader:
-    """A reader without any series."""
+    """A reader without any series. `lost` says why, if the policy wants some."""
 
-    def __init__(self, step: float) -> None:
+    def __init__(self, step: float, *, lost: str = "") -> None:
         self._step = step
+        self._lost = lost
 
     def latest(self, at: float) -> SignalHistory:
         """Return one evaluation without readings."""
-        return SignalHistory(times=np.array([at]), step=self._step)
+        return SignalHistory(times=np.array([at]), step=self._step, failures=self.failures(), lost=self._lost)
 
     def history(self, at: float, *, span: float) -> SignalHistory:  # noqa: ARG002  # part of the interface
         """Return one evaluation without readings."""
@@ -41,8 +42,8 @@ class EmptyReader:
         """Return None: there are no series of other clusters."""
 
     def failures(self) -> dict[str, str]:
-        """Return nothing."""
-        return {}
+        """Return why the source cannot be used, if there is one."""
+        return {"source": self._lost} if self._lost else {}
 
     def close(self) -> None:
         """Do nothing."""

@@ -171,7 +171,7 @@
   body: |
     signals: {source: prometheus-prometheus-prometheus-prometheus-prometheus-prometheus}
   errors:
-  - "p.yaml:3: signals.source: expected 'prometheus', 'metrics-server' or 'none', got 'prometheus-prometheus-prometheus-prometheus-prometheus-prom… (a string)"
+  - "p.yaml:3: signals.source: expected 'prometheus', 'kubelet', 'metrics-server' or 'none', got 'prometheus-prometheus-prometheus-prometheus-prometheus-prom… (a string)"
 
 # --- scope ---
 

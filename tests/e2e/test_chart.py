@@ -210,6 +210,29 @@ def test_a_rule_of_the_preset_is_changed_and_one_is_added(policy_of):
     assert (rules["tooManyRestarts"].threshold, rules["old"].older_than, "failedPods" in rules) == (9, 604800, False)
 
 
+@pytest.mark.parametrize(
+    ("values", "insecure"),
+    [
+        ({"kubelets": "verified"}, False),
+        ({"kubelets": "unverified"}, True),
+        ({"policyText": "preset: recommended\nsignals: {source: kubelet}"}, False),
+    ],
+)
+def test_one_value_reads_the_kubelets_from_a_loop(policy_of, values, insecure):
+    found = render(**values)
+    policy = policy_of(found)
+
+    assert (policy.signals.source, policy.signals.kubelet.insecure_skip_verify) == ("kubelet", insecure)
+    assert policy.eviction.surge.enabled
+    assert {kind for kind, _, name in found if name == "bayplan-descheduler"} & {"CronJob", "Deployment"} == {
+        "Deployment"
+    }
+    assert (granted(found, "nodes/stats"), granted(found, "nodes/proxy")) == ({None}, set())
+    (egress,) = found["NetworkPolicy", NAMESPACE, "bayplan-kubelet-stats"]["spec"]["egress"]
+    assert {"port": 10250, "protocol": "TCP"} in egress["ports"]
+    assert granted(render(preset="recommended"), "nodes/stats") == set()
+
+
 def test_another_source_needs_one_value(policy_of):
     assert policy_of(render(policy=EVERY_RIGHT)).signals.source == "metrics-server"
 

@@ -30,6 +30,7 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
   {{- $name := .Values.preset -}}
   {{- /* The default preset has rules for measured load only, which need the extender. */ -}}
   {{- if and (eq .Values.layout "descheduler") (eq $name "kubelet-psi") }}{{ $name = "standalone" }}{{ end -}}
+  {{- if and .Values.kubelets (eq $name "kubelet-psi") }}{{ $name = "recommended" }}{{ end -}}
   {{- if .Values.policyText -}}
     {{- $name = (include "bayplan.policyDocuments" . | fromJsonArray | first | default dict).preset | default "" | toString -}}
   {{- end -}}
@@ -39,7 +40,7 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
   {{- $name -}}
 {{- end -}}
 
-{{/* What adapts a preset to the release's namespace and layout, as JSON. Settings in `policyText` are left alone. */}}
+{{/* What adapts a preset to the release's namespace, layout and `kubelets`, as JSON. Settings in `policyText` are left alone. */}}
 {{- define "bayplan.layoutPatch" -}}
   {{- $patch := dict -}}
   {{- with include "bayplan.preset" . -}}
@@ -65,6 +66,12 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
     {{- if and (eq $.Values.layout "descheduler") (ne $preset.signals.source "none") (not ($own.signals).source) -}}
       {{- $_ := set $patch "signals" (dict "source" "none") -}}
     {{- end -}}
+  {{- end -}}
+  {{- with .Values.kubelets -}}
+    {{- if not (include "bayplan.preset" $) -}}
+      {{- fail "kubelets: expected a policyText that names a preset; in a whole policy, set signals.source instead" -}}
+    {{- end -}}
+    {{- $_ := set $patch "signals" (dict "source" "kubelet" "kubelet" (dict "insecureSkipVerify" (eq . "unverified"))) -}}
   {{- end -}}
   {{- toJson $patch -}}
 {{- end -}}

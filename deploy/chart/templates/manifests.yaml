@@ -3,11 +3,15 @@
 {{- include "bayplan.checkPolicy" (dict "root" . "policy" $policy) -}}
 {{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
 {{- $omitted := list -}}
-{{- if eq .Values.descheduler.kind "Deployment" -}}
+{{- $kubelets := eq (dig "signals" "source" "" $policy) "kubelet" -}}
+{{- if $kubelets }}{{ $folders = append $folders "components/kubelet-stats" }}{{ end -}}
+{{- /* The kubelets keep no history, so a single run could never move a pod for load. */ -}}
+{{- if or $kubelets (eq .Values.descheduler.kind "Deployment") -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
 {{- $alone := eq .Values.layout "descheduler" -}}
+{{- if and $alone $kubelets }}{{ fail "moves for the kubelets' load need the extender, and layout=descheduler has none" }}{{ end -}}
 {{- if and $alone (.Values.page).enabled }}{{ fail "the extender serves the page, and layout=descheduler has none" }}{{ end -}}
 {{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}

@@ -1,0 +1,9 @@
+# What `signals.source: kubelet` needs: the right to read the kubelets' statistics, and their port. Add it to the
+# `components` of a layout with the extender, together with descheduler-deployment.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+labels:
+- pairs: {app.kubernetes.io/name: bayplan}
+resources:
+- rbac.yaml
+- network-policy.yaml

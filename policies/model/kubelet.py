@@ -1,0 +1,50 @@
+"""The settings of `signals.source: kubelet`, and the resources that it measures."""
+
+from collections.abc import Iterator
+from typing import Any, Final
+
+from pydantic import Field
+
+from policies.model.fields import FilePath, Flag, Remark, Seconds, Section
+
+MAX_NODES: Final = 500  # every replica asks every kubelet; docs/without-prometheus.md has the cost
+
+# As in the preset recommended, with the name of a figure in place of each query. A policy may drop queries.
+RESOURCES: Final[dict[str, dict[str, Any]]] = {
+    "cpu": {
+        **dict.fromkeys(("node", "pod", "workload", "history"), "usage"),
+        "pressure": "pressure",
+        "podPer": "allocatable",
+        "additive": True,
+    },
+    "memory": {
+        **dict.fromkeys(("node", "pod"), "workingSet"),
+        "nodePer": "allocatable",
+        "podPer": "allocatable",
+        "full": 0.95,
+        "additive": True,
+    },
+    "io": dict.fromkeys(("node", "pod"), "pressure"),
+}
+
+
+class Kubelet(Section):
+    """How the kubelets are reached, with `source: kubelet`."""
+
+    timeout: Seconds = Field(default=5.0, gt=0, description="How long a poll waits for the kubelets. Default 5s.")
+    ca_file: FilePath | None = Field(
+        default=None, description="A PEM file with the CA of their serving certificates. Default: the cluster's."
+    )
+    insecure_skip_verify: Flag = Field(
+        default=False,
+        description="Whether to accept any certificate, such as a self-signed one. Default false: anyone who can "
+        "impersonate a kubelet gets Bayplan's token.",
+    )
+
+    def warnings(self) -> Iterator[Remark]:
+        """Warn that the token goes to unverified peers."""
+        if self.insecure_skip_verify:
+            yield Remark(
+                at=("insecureSkipVerify",),
+                message="certificates are not checked: anyone who can impersonate a kubelet gets Bayplan's token",
+            )

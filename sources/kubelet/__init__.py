@@ -1,0 +1,1 @@
+"""Read the kubelets' Summary API, and turn its counters into rates."""

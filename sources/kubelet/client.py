@@ -1,0 +1,135 @@
+"""Asks kubelets for their summaries, directly and with the pod's ServiceAccount token.
+
+This needs `get` on `nodes/stats`. The way through the API server would need `nodes/proxy`, which also allows running
+commands in every container.
+"""
+
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, Final
+
+import urllib3
+
+from policies.model.kubelet import MAX_NODES, Kubelet
+from policies.values.resources import parse_quantity
+from sources.connections import accept_like_go
+from sources.deadlines import enforce_deadlines
+from sources.kube import credentials
+from sources.kube.api import ApiError, Forbidden, KubeApi, Unauthorized
+from sources.kube.client import KubeClient, PreparedApiRequest, exchange
+from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.listing import list_raw
+from sources.kubelet.summary import Summary, decode_summary
+
+SUMMARY_PATH: Final = "/stats/summary"
+_ADDRESS_TYPES: Final = ("InternalIP", "InternalDNS", "Hostname", "ExternalIP", "ExternalDNS")
+_UNTRUSTED: Final = (
+    "if the kubelets' certificates are self-signed, have the cluster sign them (serverTLSBootstrap), "
+    "or set signals.kubelet.insecureSkipVerify"
+)
+
+
+class KubeletError(Exception):
+    """A kubelet gave no usable summary."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Endpoint:
+    """Where a node's kubelet listens, and how many cores the whole machine has."""
+
+    node: str
+    url: str
+    cores: float
+
+
+def list_endpoints(api: KubeApi) -> dict[str, Endpoint]:
+    """Return the endpoint of each node whose status has an address, a port and its capacity.
+
+    Raises:
+        ApiError: the nodes cannot be listed.
+    """
+    found = {}
+    for raw in list_raw(api, "/api/v1/nodes").items:
+        try:
+            endpoint = decode_checked(_endpoint, raw)
+        except MalformedObject:
+            continue  # the caller reports it as a node without an endpoint
+        found[endpoint.node] = endpoint
+    return found
+
+
+def _endpoint(raw: Mapping[str, Any]) -> Endpoint:
+    status = raw["status"]
+    known = (one for one in status["addresses"] if one["type"] in _ADDRESS_TYPES)
+    host = min(known, key=lambda one: _ADDRESS_TYPES.index(one["type"]))["address"]
+    port = int(status["daemonEndpoints"]["kubeletEndpoint"]["Port"])
+    return Endpoint(
+        node=raw["metadata"]["name"],
+        url=f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}",
+        cores=float(parse_quantity(status["capacity"]["cpu"])),
+    )
+
+
+class KubeletClient:
+    """A thread-safe client that keeps one connection to each kubelet.
+
+    `authorization` returns the value of that header. `cluster_ca` is trusted unless the settings name another file.
+    """
+
+    def __init__(self, settings: Kubelet, *, authorization: Callable[[], str | None], cluster_ca: str | None) -> None:
+        self._timeout = settings.timeout
+        self._authorization = authorization
+        pools = urllib3.PoolManager(
+            num_pools=MAX_NODES,
+            cert_reqs="CERT_NONE" if settings.insecure_skip_verify else "CERT_REQUIRED",
+            ca_certs=None if settings.insecure_skip_verify else settings.ca_file or cluster_ca,
+        )
+        self._pools = enforce_deadlines(accept_like_go(pools))
+        if settings.insecure_skip_verify:  # the policy's own warning says so once; urllib3 would for every node
+            urllib3.disable_warnings(urllib3.exceptions.InsecureRequestWarning)
+
+    def summary(self, endpoint: Endpoint) -> tuple[Summary, float]:
+        """Return a kubelet's summary, and its age in seconds. Both ends of the age are by the node's own clock.
+
+        Raises:
+            KubeletError: there is no usable answer within the timeout.
+        """
+        try:
+            headers = {"Accept": "application/json", "Authorization": self._authorization() or ""}
+            call = PreparedApiRequest(method="GET", url=endpoint.url + SUMMARY_PATH, headers=headers)
+            response = exchange(self._pools, call, urllib3.Timeout(total=self._timeout))
+            summary = decode_summary(response.body)
+        except Forbidden as problem:
+            raise KubeletError("403 Forbidden: the ServiceAccount needs `get` on `nodes/stats`") from problem
+        except Unauthorized as problem:
+            raise KubeletError("401 Unauthorized: the kubelet needs authentication.webhook.enabled") from problem
+        except (ApiError, ValueError) as problem:
+            advice = f"; {_UNTRUSTED}" if "certificate" in str(problem).lower() else ""
+            raise KubeletError(f"{problem}{advice}") from problem
+        if summary.node != endpoint.node:  # addresses of deleted nodes are reused
+            raise KubeletError(f"{endpoint.url} answered for the node {summary.node}")
+        return summary, max(0.0, (response.date or time.time()) - summary.at)
+
+    def close(self) -> None:
+        """Close all connections."""
+        self._pools.clear()
+
+
+def connect_kubelets(settings: Kubelet, api: KubeApi) -> KubeletClient | None:
+    """Return a client with the pod's ServiceAccount, or None if `api` has other credentials.
+
+    A kubeconfig's credentials are never sent to a node, since they are often an administrator's.
+    """
+    if not isinstance(api, KubeClient) or not getattr(api.configuration, "in_cluster", False):
+        return None
+    return KubeletClient(
+        settings,
+        authorization=partial(_authorization, api),
+        cluster_ca=api.configuration.ssl_ca_cert,
+    )
+
+
+def _authorization(api: KubeClient) -> str | None:
+    return credentials.authorization(api.configuration)

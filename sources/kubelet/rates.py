@@ -1,0 +1,85 @@
+"""Turns one kubelet's successive summaries into rates, as Prometheus' `rate` does with counters."""
+
+from collections import deque
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Final
+
+import numpy as np
+
+from policies.values.signals import Floats
+from sources.kubelet.summary import Summary
+
+WORKING_SET: Final = 3  # the column after the rates
+_SHORTEST: Final = 20.0  # seconds between two samples; their times are whole seconds, so a rate errs by up to 5%
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class Rates:
+    """The rows of a summary, followed by the pods that left within the window.
+
+    `values` has the rates of the summary's counters, then the working set. `lags` holds the seconds by which each
+    row is older than the machine's. The first `present` rows were in the summary.
+    """
+
+    names: tuple[str, ...]
+    values: Floats
+    lags: Floats
+    present: int
+
+
+class RateWindow:
+    """The summaries of one kubelet that reach back `window` seconds."""
+
+    def __init__(self, window: float) -> None:
+        self._window = max(window, _SHORTEST)
+        self._summaries: deque[Summary] = deque()
+
+    def add(self, summary: Summary) -> Rates | None:
+        """Return the rates up to a summary, or None if the kubelet has not sampled since its previous answer."""
+        kept = self._summaries
+        if kept and summary.at == kept[-1].at:
+            return None
+        if kept and not 0 < summary.at - kept[-1].at <= self._window:  # an outage, or the node's clock was set
+            kept.clear()
+        while len(kept) > 1 and summary.at - kept[0].at > self._window:
+            kept.popleft()
+        kept.append(summary)
+        left = dict(self._departed())
+        values = np.column_stack([self._rates(summary), summary.working_sets])
+        return Rates(
+            names=(*summary.names, *left),
+            values=np.vstack([values, *(np.append(rates, np.nan) for rates in left.values())]),
+            lags=np.append(summary.at - summary.times, np.zeros(len(left))),
+            present=len(summary.names),
+        )
+
+    def _rates(self, new: Summary) -> Floats:
+        """Return each row's rates. Without two usable samples, as after a reset, they are the kubelet's averages."""
+        old = self._summaries[0]
+        row = {uid: at for at, uid in enumerate(old.uids)}
+        rows = np.array([row.get(uid, -1) for uid in new.uids])
+        seconds = np.where(rows >= 0, new.times - old.times[rows], np.nan)[:, None]
+        increase = new.counters - old.counters[rows]
+        usable = (seconds >= _SHORTEST) & (increase >= 0)
+        rates = np.where(usable, increase / np.maximum(seconds, _SHORTEST), new.averages)
+        # A young pod counts in the node's rate only for the time that it has run. Assumed load makes up the rest.
+        young = new.times - new.started < self._window
+        young[:2] = False  # a restarted kubelet may report new start times for the node's old counters
+        rates[young] = new.counters[young] / self._window
+        return rates
+
+    def _departed(self) -> Iterator[tuple[str, Floats]]:
+        """Yield each pod that has left, with the part that it still has in the node's rates."""
+        old, *between, new = self._summaries if len(self._summaries) > 1 else [*self._summaries] * 2
+        names, seconds = set(new.names), new.at - old.at
+        if seconds < _SHORTEST:
+            return
+        first = dict(zip(old.uids, old.counters, strict=True))
+        for summary in reversed([old, *between]):
+            if summary.names == new.names:
+                continue
+            for name, uid, last in zip(summary.names, summary.uids, summary.counters, strict=True):
+                if name not in names:
+                    names.add(name)
+                    yield name, np.clip((last - first.get(uid, 0.0)) / seconds, 0.0, None)

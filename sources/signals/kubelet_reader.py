@@ -1,0 +1,283 @@
+"""A `SignalReader` for the kubelets' Summary API: usage and pressure, with a history kept in memory.
+
+The values mean what the queries of the preset `recommended` mean. The history starts at the first call.
+"""
+
+import math
+import re
+import threading
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from typing import Final
+
+import numpy as np
+
+from policies.model.kubelet import MAX_NODES
+from policies.model.policy import Policy
+from policies.model.signals import DEFAULT_RATE_WINDOW
+from policies.scoring.expected_use import HISTORY_STEP
+from policies.scoring.resource_scores import capacity
+from policies.values.cluster import Node
+from policies.values.resources import CPU, MEMORY
+from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
+from sources.kubelet.polling import Answer, KubeletPoller
+from sources.kubelet.rates import WORKING_SET, Rates, RateWindow
+from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
+from sources.signals.history import HistoryCache
+from sources.signals.reader import InventoryProvider, QueryErrorLog, first_and_count
+from sources.signals.sample_log import SampleLog, evaluation_times, timed_grid
+
+KUBELETS: Final = "kubelets"  # the name under which failures are reported
+_COLUMNS: Final = {CPU: CPU_USAGE, MEMORY: WORKING_SET, "io": IO_PRESSURE}
+_HARD_THRESHOLD: Final = 100 * 2**20  # the kubelet's default for memory.available
+_POLLS_PER_STEP: Final = 3  # at most; the signals are read again before each eviction, and while pods wait
+_GENERATED: Final = "[bcdfghjklmnpqrstvwxz2456789]"
+_WORKLOAD: Final = re.compile(rf"(.+?/.+?)(?:-{_GENERATED}{{6,10}})?-(?:{_GENERATED}{{5}}|[0-9]+)")
+_NO_PSI: Final = (
+    "no pressure is reported by {nodes}: that needs Kubernetes 1.34, cgroup v2 and a kernel with PSI; otherwise set "
+    "signals.resources to {{cpu: {{pressure: null, full: 0.85}}, io: null}}"
+)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class _Sample:
+    """A node's values and those of its pods at one time, in the columns of `Rates`.
+
+    The node's are shares. The pods from `present` onwards have left.
+    """
+
+    at: float
+    node: Floats
+    pods: tuple[str, ...]
+    values: Floats
+    lags: Floats
+    present: int
+
+
+class KubeletReader:
+    """A thread-safe `SignalReader` for the kubelets. Only `latest` and `history` poll them."""
+
+    def __init__(self, policy: Policy, poller: KubeletPoller, inventory: InventoryProvider) -> None:
+        self._signals = policy.signals
+        self._kept_for = policy.history_span + policy.signals.step
+        self._poller = poller
+        self._inventory = inventory
+        cpu = policy.signals.resources.get(CPU)
+        self._window = DEFAULT_RATE_WINDOW if cpu is None else cpu.rate_window
+        self._windows: dict[str, RateWindow] = {}
+        self._logs: dict[str, SampleLog[_Sample]] = {}
+        self._past_use = HistoryCache()
+        self._polled_at = self._recorded_at = -math.inf
+        self._measured_since = math.inf
+        self._closed = False
+        self._troubles = QueryErrorLog()
+        self._node_errors = QueryErrorLog()  # only logged, since a few unmeasured nodes do not make Bayplan blind
+        self._lock = threading.RLock()
+
+    def latest(self, at: float) -> SignalHistory:
+        """Return the latest node and workload signals, as one column, with the workloads' history."""
+        latest = self.history(at, span=0.0)
+        resources = dict(latest.resources)
+        for name, signal in self._signals.resources.items():
+            if signal.workload is not None:
+                past = self.use_history(name, at) if signal.history else None
+                resources[name] = replace(resources[name], workload=self.workloads(name, at), history=past)
+        return replace(latest, resources=resources)
+
+    def history(self, at: float, *, span: float) -> SignalHistory:
+        """Return node signals over a span, from the samples collected by this call and earlier ones.
+
+        The span begins no earlier than the first sample, so the rules report that they lack history until it is whole.
+        """
+        with self._lock:
+            self._poll(at)
+            times = self._times(at, span)
+            names = tuple(self._logs)
+            cells = np.full((len(names), len(times), WORKING_SET + 2), np.nan)
+            for row, log in enumerate(self._logs.values()):
+                for column, moment in enumerate(times.tolist()):
+                    if (sample := log.before(moment)) is not None:
+                        cells[row, column, :-1], cells[row, column, -1] = sample.node, moment - sample.at
+        resources = {
+            name: ResourceReadings(
+                node=self._grid(names, cells[..., [_COLUMNS[name], -1]]),
+                pressure=None if signal.pressure is None else self._grid(names, cells[..., [CPU_PRESSURE, -1]]),
+            )
+            for name, signal in self._signals.resources.items()
+        }
+        failures = self.failures()
+        lost = "" if (cells[:, -1, -1] <= self._signals.stale_after).any() else failures.get(KUBELETS, "")
+        return SignalHistory(times=times, step=self._signals.step, resources=resources, failures=failures, lost=lost)
+
+    def pods(self, resource: str, at: float) -> Grid:
+        """Return live pods' usage of one resource, in cores, bytes or as a share of time."""
+        live, cells = self._inventory().pods, dict[str, tuple[float, float]]()
+        # A name that was reused on another node is there twice; the later entry counts.
+        for sample, row in sorted(self._rows(at), key=lambda found: (found[1] < found[0].present, found[0].at)):
+            if live is None or sample.pods[row] in live:
+                cells[sample.pods[row]] = _cell(sample, row, resource, at)
+        return self._grid(tuple(cells), np.array([*cells.values()]).reshape(len(cells), 1, 2))
+
+    def traces(self, resource: str, at: float, *, span: float) -> Traces:
+        """Return pods' past usage of one resource and the nodes that they ran on, also for pods that have left."""
+        inventory, times = self._inventory(), self._times(at, span)
+        wanted, scope = inventory.pods, inventory.traces
+        cells: defaultdict[str, Floats] = defaultdict(lambda: np.full((len(times), 2), np.nan))
+        places: defaultdict[str, set[str]] = defaultdict(set)
+        with self._lock:
+            for node, log in self._logs.items():
+                named = None if scope is None or node in scope.nodes else frozenset(scope.pods)
+                rows_of: dict[int, list[int]] = {}  # samples share their names while the node's pods stay the same
+                for column, moment in enumerate(times.tolist()):
+                    if (sample := log.before(moment)) is None:
+                        continue
+                    if id(sample.pods) not in rows_of:
+                        rows_of[id(sample.pods)] = [
+                            row
+                            for row, pod in enumerate(sample.pods)
+                            if (named is None or pod in named) and (wanted is None or pod in wanted)
+                        ]
+                    for row in rows_of[id(sample.pods)]:
+                        pod = sample.pods[row]
+                        places[pod].add(node)
+                        if row >= sample.present or np.isnan(cells[pod][column, 0]):
+                            cells[pod][column] = _cell(sample, row, resource, moment)
+        use = self._grid(tuple(cells), np.array([*cells.values()]).reshape(len(cells), len(times), 2))
+        return Traces(times=times, use=use, nodes={pod: frozenset(nodes) for pod, nodes in places.items()})
+
+    def clusters(self, resources: Iterable[str], at: float) -> None:
+        """Return None, because kubelets never have data from other clusters."""
+
+    def workloads(self, resource: str, at: float) -> Grid:
+        """Return each workload's usage of one resource. It is unknown or stale if that of any of its pods is."""
+        names, sums, _, ages = self._by_workload(resource, at)
+        return self._grid(names, np.column_stack([sums, ages])[:, None, :])
+
+    def use_history(self, resource: str, at: float) -> UseHistory:
+        """Return the workloads' CPU usage per replica at the moments that have passed since the first call."""
+        if resource not in self._signals.with_history:
+            return UseHistory()
+        with self._lock:
+            self._past_use.advance(at)
+            return self._past_use.history
+
+    def failures(self) -> dict[str, str]:
+        """Return what keeps too many nodes from being measured."""
+        return dict(self._troubles.now())
+
+    def close(self) -> None:
+        """Release threads and connections, once a poll under way has ended."""
+        with self._lock:
+            self._closed = True
+            self._poller.close()
+
+    def _poll(self, at: float) -> None:
+        nodes = self._inventory().nodes
+        if self._closed or not nodes or 0 <= at - self._polled_at < self._signals.step / _POLLS_PER_STEP:
+            return
+        self._polled_at = at
+        if len(nodes) > MAX_NODES:
+            self._logs, self._windows = {}, {}
+            words = f"signals.source: kubelet serves up to {MAX_NODES} nodes, got {len(nodes):,}; use prometheus"
+            self._troubles.tell(KUBELETS, words)
+            return
+        for answer in self._poller.poll(nodes, at):
+            self._store(answer, nodes[answer.endpoint.node], now=at)
+        # As in Prometheus, a series that has ended is stale first and missing later.
+        keep_from = at - self._kept_for
+        self._logs = {name: log for name, log in self._logs.items() if name in nodes and log.newest >= keep_from}
+        self._windows = {name: self._windows[name] for name in self._logs}
+        self._record_use(at)
+        self._node_errors.replace({f"kubelet/{name}": words for name, words in self._poller.errors.items()})
+        self._troubles.tell(KUBELETS, self._trouble(nodes, at))
+
+    def _store(self, answer: Answer, node: Node, *, now: float) -> None:
+        rates = self._windows.setdefault(node.name, RateWindow(self._window)).add(answer.summary)
+        if rates is None:
+            return
+        log = self._logs.setdefault(node.name, SampleLog())
+        previous, pods = log.before(math.inf), rates.names[2:]
+        sample = _Sample(
+            at=min(answer.at, now),  # a sample that was taken during the poll belongs to this evaluation
+            node=_node_values(rates, answer, node),
+            pods=previous.pods if previous is not None and previous.pods == pods else pods,
+            values=rates.values[2:],
+            lags=rates.lags[2:],
+            present=rates.present - 2,
+        )
+        self._measured_since = min(self._measured_since, sample.at)
+        log.add(sample, at=sample.at, keep_from=now - self._kept_for)
+
+    def _record_use(self, at: float) -> None:
+        """Add the workloads' usage per replica to their history, once for each of its moments."""
+        moment = at // HISTORY_STEP * HISTORY_STEP
+        if moment == self._recorded_at or CPU not in self._signals.with_history:
+            return
+        self._recorded_at = moment
+        names, sums, replicas, ages = self._by_workload(CPU, moment)
+        means = np.where(ages <= self._signals.stale_after, sums / replicas, np.nan)
+        self._past_use.advance(at)
+        self._past_use.add(np.array([moment]), names, means[:, None])
+
+    def _trouble(self, nodes: Mapping[str, Node], at: float) -> str | None:
+        """Return why fewer than `minCoverage` of the Ready nodes are measured, or None."""
+        ready = sum(node.ready for node in nodes.values())
+        tolerated, errors = (1 - self._signals.min_coverage) * ready + 1e-9, self._poller.errors
+        if errors and (len(errors) > tolerated or len(errors) == ready):
+            return f"{len(errors)} of {ready} kubelets cannot be read; {min(errors)}: {errors[min(errors)]}"
+        resources = self._signals.resources
+        needed = [IO_PRESSURE] * ("io" in resources) + [CPU_PRESSURE for one in resources.values() if one.pressure]
+        newest = ((name, log.before(at)) for name, log in self._logs.items())
+        lacking = sorted(name for name, one in newest if one is not None and np.isnan(one.node[needed]).any())
+        return _NO_PSI.format(nodes=first_and_count(lacking)) if len(lacking) > tolerated else None
+
+    def _times(self, at: float, span: float) -> Floats:
+        return evaluation_times(at, span=min(span, max(0.0, at - self._measured_since)), step=self._signals.step)
+
+    def _samples(self, at: float) -> list[_Sample]:
+        with self._lock:
+            return [sample for log in self._logs.values() if (sample := log.before(at)) is not None]
+
+    def _rows(self, at: float) -> Iterator[tuple[_Sample, int]]:
+        return ((sample, row) for sample in self._samples(at) for row in range(len(sample.pods)))
+
+    def _by_workload(self, resource: str, at: float) -> tuple[tuple[str, ...], Floats, Floats, Floats]:
+        """Return the workloads with their total usage, their number of pods, and the age of their oldest sample."""
+        samples, row = self._samples(at), dict[str, int]()
+        rows = np.array([row.setdefault(_workload(pod), len(row)) for one in samples for pod in one.pods], np.intp)
+        used = np.concatenate([np.empty(0), *(one.values[:, _COLUMNS[resource]] for one in samples)])
+        ages = np.zeros(len(row))
+        np.maximum.at(ages, rows, np.concatenate([np.empty(0), *(at - one.at + one.lags for one in samples)]))
+        replicas = np.bincount(rows, minlength=len(row)).astype(np.float64)
+        return tuple(row), np.bincount(rows, used, len(row)).astype(np.float64), replicas, ages
+
+    def _grid(self, names: tuple[str, ...], cells: Floats) -> Grid:
+        return timed_grid(names, cells, stale_after=self._signals.stale_after)
+
+
+def _cell(sample: _Sample, row: int, resource: str, at: float) -> tuple[float, float]:
+    """Return a pod's value and its age."""
+    return sample.values.item(row, _COLUMNS[resource]), max(0.0, at - sample.at + sample.lags.item(row))
+
+
+def _node_values(rates: Rates, answer: Answer, node: Node) -> Floats:
+    """Return a node's pressures, and its CPU and memory usage as shares.
+
+    A node is full when its pods use all that is allocatable, or when the machine has nothing left.
+    """
+    machine, pods = rates.values[:2]
+    values: Floats = machine.copy()
+    cores = answer.endpoint.cores or math.nan
+    values[CPU_USAGE] = np.fmax(pods[CPU_USAGE] / capacity(node.allocatable, CPU), machine[CPU_USAGE] / cores)
+    memory, left = capacity(node.allocatable, MEMORY), answer.summary.available_memory - _HARD_THRESHOLD
+    values[WORKING_SET] = np.maximum(0.0, np.fmax(pods[WORKING_SET], memory - left)) / memory
+    return values
+
+
+@lru_cache(maxsize=2**15)
+def _workload(pod: str) -> str:
+    """Return a pod's `namespace/name` without its generated suffixes, as the presets' queries do."""
+    match = _WORKLOAD.fullmatch(pod)
+    return pod if match is None else match[1]
