@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 
 from bayplan.assess.assessment import PRESET, Assessment
 from bayplan.common import DEFAULT_NAMESPACE
+from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
 
@@ -39,21 +40,32 @@ def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> 
 
 def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
     url = assessment.prometheus_url
-    if url is None:
-        yield "preset: standalone  # no Prometheus was found, so nothing moves for load"
+    if not _moves_for_load(assessment):
+        yield f"preset: standalone  # above {MAX_NODES} nodes, moves for load need a Prometheus, and none was found"
     else:
         yield f"preset: {PRESET}"
-        yield "signals:"
-        yield "  prometheus:"
-        note = "  # change this to its address within the cluster" if _is_local(url) else ""
-        yield f"    url: {json.dumps(url)}{note}"
-        if prometheus is not None and prometheus.cloud_auth is not None:
-            yield f"    cloudAuth: {prometheus.cloud_auth}"
+        yield from _signal_lines(url, prometheus)
         if any(one.kind == "affinity" for one in assessment.misplaced):
             yield "rules: {podAffinity: {enabled: true}}  # some pods run apart from those that they need"
         if assessment.waiting:
             yield "plan: {trigger: scheduling-failure, mode: observe}  # some pods wait although there is room"
     yield "eviction: {mode: observe}  # review the records, then set enforce"
+
+
+def _moves_for_load(assessment: Assessment) -> bool:
+    return assessment.prometheus_url is not None or len(assessment.use.nodes) <= MAX_NODES
+
+
+def _signal_lines(url: str | None, prometheus: Prometheus | None) -> Iterator[str]:
+    if url is None:
+        yield "signals: {source: kubelet}  # no Prometheus was found"
+        return
+    yield "signals:"
+    yield "  prometheus:"
+    note = "  # change this to its address within the cluster" if _is_local(url) else ""
+    yield f"    url: {json.dumps(url)}{note}"
+    if prometheus is not None and prometheus.cloud_auth is not None:
+        yield f"    cloudAuth: {prometheus.cloud_auth}"
 
 
 def _is_local(url: str) -> bool:
@@ -68,14 +80,17 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     """Return the commands that install Bayplan to observe, beginning with the policy unless it has been written."""
     file = shlex.quote(str(written or _unused_file()))
     cluster, helm_cluster = given.cluster_options(), given.cluster_options(context_flag="--kube-context")
-    layout = "" if assessment.prometheus_url else " --set layout=descheduler"
+    layout = "" if _moves_for_load(assessment) else " --set layout=descheduler"
     again = shlex.join(["bayplan", "assess", *given.arguments])
     commands = [] if written else [f"{again}{cluster} --write-policy {file}"]
     commands += [
         f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{helm_cluster} \\",
         f"  --set image.registry=REGISTRY{layout} --set-file policyText={file}",
     ]
-    if assessment.prometheus_url:
+    if not layout and assessment.prometheus_url is None:
+        commands[-1] += " \\"
+        commands.append("  --set kubelets=verified  # or unverified, if their certificates are self-signed")
+    if not layout:
         commands.append(f"kubectl{cluster} label namespace {' '.join(_namespaces(assessment))} bayplan.dev/enroll=true")
     return commands
 

@@ -1,10 +1,12 @@
 """`signals.source: kubelet` in policies, in the descheduler's loop, and in the commands that cannot read kubelets."""
 
+import json
 from contextlib import closing
 
 import pytest
 from click.testing import CliRunner
 
+from bayplan.assess import advice
 from bayplan.cli import main
 from bayplan.common import Exit
 from policies.model.document import PolicyErrors
@@ -13,6 +15,7 @@ from sources.recordings.format import query_digests
 from sources.signals.opening import keeps_reader
 from tests.descheduler.site import Process, Site
 from tests.descheduler.site import policy as enforcing
+from tests.raw import raw_node, raw_workload
 from tests.released.running import Cluster
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
@@ -99,3 +102,16 @@ def test_command_says_why_it_has_no_signals(tmp_path, command, code, said):
         result = CliRunner().invoke(main, [*words, str(file), "--kubeconfig", str(kubeconfig(tmp_path, server.url))])
 
     assert (result.exit_code, said in " ".join(result.output.split())) == (code, True), result.output
+
+
+@pytest.mark.parametrize(("most", "source", "value"), [(2, "kubelet", "kubelets="), (1, "none", "layout=descheduler")])
+def test_assess_recommends_the_kubelets_up_to_their_limit(tmp_path, monkeypatch, most, source, value):
+    monkeypatch.setattr(advice, "MAX_NODES", most)
+    saved, written = tmp_path / "saved.json", tmp_path / "policy.yaml"
+    objects = [raw_node("n1"), raw_node("n2"), *raw_workload("web", nodes=("n1", "n2"))]
+    saved.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+
+    result = CliRunner().invoke(main, ["assess", str(saved), "--write-policy", str(written)])
+
+    assert f"--set {value}" in result.output
+    assert load(written.read_text(), file="p").policy.signals.source == source

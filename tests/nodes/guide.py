@@ -28,7 +28,17 @@ def section(heading):
 
 def commands(heading):
     """Return the commands in a section's indented blocks."""
-    text = re.sub(r"(?s)```.*?```|\\\n *", "", section(heading))
+    return _indented(section(heading))
+
+
+def quick_start():
+    """Return the commands in the first block of the README's quick start."""
+    text = (ROOT / "README.md").read_text().partition("quick start\n")[2]
+    return _indented(re.search(r"(?m)(^ {4}.*\n)+", text)[0].replace("REGISTRY", REGISTRY))
+
+
+def _indented(text):
+    text = re.sub(r"(?s)```.*?```|\\\n *", "", text)
     return re.findall(r"(?m)^ {4,}([^ #\n].*?)(?: +# .*)?$", text)
 
 

@@ -35,14 +35,16 @@ _PROMETHEUS = "10.96.0.90"
 def provided(cluster):
     """Add all that to three real nodes of `SHAPE` that have no scheduler."""
     version = cluster.plane.admin.get("/version")["gitVersion"]
-    _import_images(cluster, version)
+    import_images(cluster)
     _start_scheduler(cluster, version)
     with _dns(cluster), _node_exporter(cluster) as exporter:
         _start_prometheus(cluster, exporter)
         yield cluster
 
 
-def _import_images(cluster, version):
+def import_images(cluster):
+    """Give every node the images that an installation pulls."""
+    version = cluster.plane.admin.get("/version")["gitVersion"]
     for name, archive in guide.images().items():
         cluster.import_image(archive, name)
         for node in cluster.nodes.values():

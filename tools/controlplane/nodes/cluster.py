@@ -131,12 +131,16 @@ class NodeUsage:
 
 @contextlib.contextmanager
 def real_cluster(
-    count: int = 2, *, shape: RealNodeShape | None = None, options: ControlPlaneOptions | None = None
+    count: int = 2,
+    *,
+    shape: RealNodeShape | Sequence[RealNodeShape] | None = None,
+    options: ControlPlaneOptions | None = None,
 ) -> Iterator[RealCluster]:
     """Start a control plane with the real nodes `node-1` to `node-<count>`, and remove it all on exit.
 
     Within the block, the calling thread and what it starts are in the cluster's network namespace: they reach nodes,
     pods and ClusterIPs, and nothing else. The nodes that `options` asks for are KWOK's, named `kwok-1` and so on.
+    `shape` is that of all nodes, or a list with one for each.
 
     Raises:
         ProgramError: the machine cannot run real nodes, their programs are not built, or one of them failed.
@@ -148,10 +152,11 @@ def real_cluster(
         raise ProgramError("the node binaries are not built: run `make build-nodes`")
     options = options or ControlPlaneOptions(kwok=False, scheduler=configs.without_extender())
     numbers = range(1, count + 1)
+    shapes = shape if isinstance(shape, Sequence) else [shape or RealNodeShape()] * count
     with _network(), ControlPlane(binaries, _admitting(numbers, options)) as plane:
         cgroups = plane.run.cgroup(hierarchy)
         machine.delegate_controllers(cgroups)
-        nodes = [RealNode(number, plane, shape=shape or RealNodeShape(), cgroups=cgroups) for number in numbers]
+        nodes = [RealNode(number, plane, shape=shapes[number - 1], cgroups=cgroups) for number in numbers]
         for node in nodes:
             node.boot(programs, peers=nodes)
         cluster = RealCluster(plane, nodes)

@@ -1,0 +1,77 @@
+"""The README's quick start, run as written on real nodes that have no Prometheus.
+
+The kubelets check tokens and have self-signed certificates, as on kubeadm. The load and its measurement are real.
+"""
+
+import subprocess
+import time
+
+import pytest
+
+from controlplane import objects
+from controlplane.nodes.node import RealNodeShape
+from tests.manifests import NAMESPACE
+from tests.nodes import guide, prerequisites
+from tests.nodes.deployments import wait
+from tests.nodes.workloads import workload
+
+pytestmark = pytest.mark.timeout(1800)  # it may have to build the images
+
+HOT, OTHER = "node-1", "node-2"
+AS_ON_KUBEADM = ("--anonymous-auth=false", "--authentication-token-webhook", "--authorization-mode=Webhook")
+SMALL = RealNodeShape(cores=0.2, pinned=True, kubelet_flags=AS_ON_KUBEADM)  # as in test_contention.py
+LARGE = RealNodeShape(cores=2, kubelet_flags=AS_ON_KUBEADM)
+SHOP_ONLY = {"key": "example.com/shop", "effect": "NoSchedule"}  # Bayplan's own pods would fill the small node
+
+
+def open_shop(plane):
+    """Fill the small node to 116%: a single encoder takes 50%, and three other pods 22% each."""
+    plane.kubectl("create", "namespace", "shop")
+    plane.admin.patch(f"/api/v1/nodes/{HOT}", {"spec": {"taints": [SHOP_ONLY]}})
+    plane.kubectl("cordon", OTHER)
+    for app, replicas, share in (("encoder", 1, 0.5), ("search", 3, 0.22)):
+        shape = workload(f"-cores={share * SMALL.cores:g}", tolerations=[SHOP_ONLY])
+        plane.admin.create("/apis/apps/v1/namespaces/shop/deployments", objects.deployment(app, replicas, shape))
+    plane.kubectl("-n=shop", "wait", "deployment", "--all", "--for=condition=Available", "--timeout=3m")
+    plane.kubectl("uncordon", OTHER)
+
+
+def usage(node):
+    """Return the share of a node that its pods use in the next five seconds, by the kernel's own count."""
+
+    def counted():
+        counters = dict(line.split() for line in (node.cgroup / "kubepods/cpu.stat").read_text().splitlines())
+        return time.monotonic(), int(counters["usage_usec"]) / 1e6
+
+    began, before = counted()
+    time.sleep(5)
+    ended, after = counted()
+    return (after - before) / (ended - began) / node.shape.cores
+
+
+def test_quick_start_relieves_a_hot_node(start_cluster, tmp_path, record_property):
+    subprocess.run(["/usr/bin/env", "make", "install-prerequisites"], cwd=guide.ROOT, check=True)
+    cluster = start_cluster(2, [SMALL, LARGE])
+    plane, hot = cluster.plane, cluster.nodes[HOT]
+    open_shop(plane)  # first, so that its pods reach `minPodAge` sooner
+    prerequisites.import_images(cluster)
+    wait(lambda: usage(hot) > 1, "the node to be hot")
+
+    def custom(plural):
+        return plane.admin.items(f"/apis/bayplan.dev/v1alpha1/namespaces/{NAMESPACE}/{plural}")
+
+    def state():
+        return [one.get("status") for one in custom("deschedulerreports")]
+
+    def moved():
+        return [one["spec"] for one in custom("evictionrecords") if one.get("status", {}).get("landing") == "Moved"]
+
+    checkout = guide.Checkout(tmp_path, plane)
+    assert "--set kubelets=" in checkout.run(*guide.quick_start()), "assess should recommend the kubelets"
+
+    wait(lambda: "not enough history" in str(state()), "the descheduler to say that it is blind", seen=state)
+    (move,) = wait(moved, "a pod to be moved", timeout=600, seen=state)
+    assert (move["node"], move["destination"], move["pod"]["namespace"]) == (HOT, OTHER, "shop")
+    wait(lambda: usage(hot) < 1, "the node to be relieved", timeout=60)
+    assert "acting" in checkout.run("bayplan status")
+    record_property("move", f"{move['reason']}; then {usage(hot):.0%} in use")
