@@ -20,7 +20,7 @@ from launching.cluster_objects import OWN, install
 from launching.services import BAYPLAN
 from tests.e2e.installations import backfill
 from tests.e2e.isolated import Relay, own_network, serving
-from tests.e2e.scenes import node_of
+from tests.e2e.scenes import is_ready, node_of
 from tests.e2e.test_explain import add_pod
 
 HOUR = 3600
@@ -53,9 +53,14 @@ def samples(pods, nodes, hot):
 
 
 def plant_troubles(scene, pods, nodes):
-    """Taint a pod's node, and add a pod that fits only in the sum of two nodes. Return their names."""
+    """Add a pod that crashes and one that fits only in the sum of two nodes, taint a node, and name its pods."""
     for node in nodes:
         scene.pod(f"filler-{node}", PodShape(cpu="2", spec={"nodeName": node}))
+    filler = f"/api/v1/namespaces/{scene.namespace}/pods/filler-{nodes[0]}"
+    wait_until(lambda: is_ready(scene.api.get(filler)), "the pod to start before it crashes")
+    (container,) = scene.api.get(filler)["status"]["containerStatuses"]
+    crashing = container | {"restartCount": 9, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
+    scene.api.patch(f"{filler}/status", {"status": {"containerStatuses": [crashing]}})
     scene.pod("large", PodShape(cpu="3"))
     path = f"/api/v1/namespaces/{scene.namespace}/pods/large"
     wait_until(lambda: scene.api.get(path)["status"].get("conditions"), "the large pod to be refused")
@@ -99,6 +104,7 @@ def test_assess_finds_planted_troubles_and_none_in_a_healthy_cluster_and_never_w
     assert (overload["node"], overload["seconds"]) == (hot, pytest.approx(HOUR, abs=600))
     assert overload["causes"][0]["workload"] == f"{scene.namespace}/batch"
     assert {one["pod"].partition("/")[2] for one in troubled["misplaced"]} == misplaced
+    assert [one["pod"] for one in troubled["stuck"]] == [f"{scene.namespace}/filler-{hot}"]
     assert [one["pod"] for one in troubled["waiting"]] == [f"{scene.namespace}/large"]
     assert troubled["estimate"]["overloadWith"] < troubled["estimate"]["overloadWithout"] / 2
     assert plane.audit.writes(user=USER) == []

@@ -1,6 +1,7 @@
 """The shipped presets on a real Prometheus, however a cluster is scraped and whatever stands in front of it."""
 
 from contextlib import closing
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -12,10 +13,12 @@ from policies.model.loading import load
 from policies.values.resources import Resources
 from policies.values.signals import Undecided
 from sources.signals.narrowing import NarrowingReader
+from sources.signals.past_use import PrometheusUse
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.prometheus_reader import PrometheusReader
+from sources.signals.queries import with_matcher
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
-from tests.builders import make_node
+from tests.builders import make_cluster, make_node
 from tests.e2e.installations import (
     GI,
     NODE_USE,
@@ -167,3 +170,21 @@ def test_the_live_check_names_missing_metrics_and_mixed_clusters(url):
 
     assert "gave 0 series: nothing matches container_perf_events_total" in errors
     assert "match the label cluster in signals.prometheus.selector" in errors
+
+
+@pytest.mark.parametrize("installation", INSTALLATIONS, ids=str)
+def test_assess_finds_every_node_and_pod(url, installation):
+    only = f'cluster="{installation}"'
+    with closing(Direct(pointed(preset_text("kubelet-psi"), url, None).signals.prometheus)) as server:
+        source = SimpleNamespace(
+            instant=lambda query, at: server.instant(with_matcher(query, only), at),
+            range=lambda query, span: server.range(with_matcher(query, only), span),
+        )
+        use = PrometheusUse(source, make_cluster(INVENTORY.nodes.values(), now=NOW))
+        nodes = use.of_nodes(600, lambda _: None)
+        pods, on_one = use.of_pods("cpu", nodes.times), use.of_pods("cpu", nodes.times, node="n1")
+
+    assert nodes.shares["cpu"] == pytest.approx(np.full((2, len(NODES)), NODE_USE), rel=0.01)
+    assert np.isfinite(nodes.shares.get("memory", np.nan)).all() == (installation in WITH_MEMORY)
+    assert {one.pod: one.values[-1] for one in pods} == pytest.approx(CORES, rel=0.15)
+    assert {one.pod for one in on_one} == {f"default/{name}" for name, (node, _) in PODS.items() if node == "n1"}

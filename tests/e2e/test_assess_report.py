@@ -1,0 +1,38 @@
+"""The report of `bayplan assess` in headless Chromium: accessible, as wide as the window, and with markup as text."""
+
+from dataclasses import replace
+
+from bayplan.assess.pods import PodTrouble
+from bayplan.assess.report import render_report
+from launching.browser import chromium
+from tests.bayplan.test_assess import Recorded, assessed
+from tests.e2e.test_page import assert_accessible
+from tests.pages import MARKUP
+
+
+def marked(assessment):
+    """Return an assessment with markup in every name."""
+    (overload,) = assessment.overloads
+    causes = [replace(one, workload=MARKUP) for one in overload.causes]
+    return replace(
+        assessment,
+        prometheus_url=MARKUP,
+        use=replace(assessment.use, nodes=(MARKUP, *assessment.use.nodes[1:])),
+        overloads=[replace(overload, node=MARKUP, causes=causes)],
+        stuck=[PodTrouble(pod=MARKUP, kind="stuck", reason=MARKUP)] * 8,
+        unknown=[MARKUP],
+    )
+
+
+def test_the_report_is_readable_wide_and_narrow_and_light_and_dark():
+    report = render_report(marked(assessed(Recorded())), policy=MARKUP, commands=[MARKUP])
+
+    with chromium() as browser, browser.new_page() as page:
+        page.set_content(report, timeout=90_000)
+        for width, scheme in ((1280, "light"), (360, "dark")):
+            page.set_viewport_size({"width": width, "height": 800})
+            page.emulate_media(color_scheme=scheme)
+            assert page.evaluate("document.documentElement.scrollWidth") <= width
+            assert_accessible(page)
+        assert page.locator("img, script").count() == 0
+        assert page.locator(".map > span[title]").first.get_attribute("title") == MARKUP
