@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Iterator
+from datetime import UTC, datetime
 from html import escape
 from itertools import groupby
 from typing import Final
@@ -9,8 +10,8 @@ from typing import Final
 import numpy as np
 
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.wording import NEXT_STEPS, Detail, Section, describe_source, moment, sections
-from policies.values.formatting import format_duration, format_number, format_share, printable
+from bayplan.assess.wording import NEXT_STEPS, Detail, Section, describe_source, in_hours, moment, sections
+from policies.values.formatting import format_duration, format_share, printable
 from policies.values.resources import CPU
 from policies.values.signals import Floats
 from simulator.estimate.outcome import HOT
@@ -46,7 +47,8 @@ pre { white-space: pre-wrap; margin: 8px 0; padding: 10px; font-size: 13px; back
   font-size: 12px; margin-top: 8px; }
 .map svg { width: 100%; height: 14px; } .map > span { white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
 .axis { grid-column: 2; display: flex; justify-content: space-between; gap: 8px; }
-@media (max-width: 600px) { .axis span:not(:first-child, :last-child) { display: none; } }
+@media (max-width: 600px) { .axis span:not(:first-child, :last-child) { display: none; }
+  .map > span { white-space: normal; } }
 i { display: inline-block; width: 10px; height: 10px; margin-right: 4px; }
 p span { white-space: nowrap; margin-right: 10px; }
 .l0 { fill: var(--l0); background: var(--l0); } .l1 { fill: var(--l1); background: var(--l1); }
@@ -66,7 +68,7 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
         """<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">"""
         f"<style>{_STYLE}</style><main><h1>Bayplan assessment</h1>"
-        f"<p>{moment(assessment.at)} UTC. {_text(describe_source(assessment))}.</p>"
+        f"<p>{datetime.fromtimestamp(assessment.at, UTC):%Y-%m-%d %H:%M} UTC. {_text(describe_source(assessment))}.</p>"
         f"{_tiles(assessment)}{first}{''.join(_maps(assessment))}{''.join(others)}"
         f"<section><h2>{NEXT_STEPS}</h2><pre>{steps}</pre><p>The policy:</p><pre>{escape(policy)}</pre>"
         "</section></main></html>\n"
@@ -83,9 +85,9 @@ def _tiles(assessment: Assessment) -> str:
     full = "nodes over 90% requested" if assessment.basis == "requests" else "nodes overloaded"
     tiles = (
         (assessment.knows_nodes, nodes, f"{nodes:,} of {len(assessment.use.nodes):,}", full),
-        (assessment.has_nodes and assessment.pods, count := len(assessment.misplaced), f"{count:,}", "misplaced"),
-        (assessment.pods, count := len(assessment.stuck), f"{count:,}", "stuck"),
-        (assessment.has_nodes and assessment.pods, count := len(assessment.waiting), f"{count:,}", "waiting for room"),
+        (assessment.has_nodes and assessment.pods, count := len(assessment.misplaced), f"{count:,}", "pods misplaced"),
+        (assessment.pods, count := len(assessment.stuck), f"{count:,}", "pods stuck"),
+        (assessment.has_nodes and assessment.pods, count := len(assessment.waiting), f"{count:,}", "pods waiting"),
         (mobility.pods, 0, format_share(mobility.movable / max(1, mobility.pods)), "of the pods may move"),
     )
     shown = (
@@ -118,7 +120,7 @@ def _gain_bars(assessment: Assessment) -> str:
         return ""
     most = max(gain.overload_without, gain.overload_with, 1.0)
     bars = "".join(
-        f"<span>{name}</span>{_bar(seconds / most, level)}<span>{format_number(seconds / 3600)} node-hours</span>"
+        f"<span>{name}</span>{_bar(seconds / most, level)}<span>{in_hours(seconds)} node-hours</span>"
         for name, seconds, level in (
             ("without Bayplan", gain.overload_without, 3),
             ("with Bayplan", gain.overload_with, 2),

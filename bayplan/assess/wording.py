@@ -66,6 +66,11 @@ def moment(seconds: float) -> str:
     return datetime.fromtimestamp(seconds, UTC).strftime("%a %d %b %H:%M")
 
 
+def in_hours(seconds: float) -> str:
+    """Write seconds as a number of hours, with no more than one decimal."""
+    return format_number(round(seconds / 3600, 1))
+
+
 def _overloads(assessment: Assessment) -> Section:
     if not assessment.knows_nodes:
         return Section("Whether nodes are overloaded is not known")
@@ -139,7 +144,7 @@ def _estimate(gain: Gain, *, recorded: bool) -> str:
     if gain.overload_with >= _WORTHWHILE * gain.overload_without:
         why = "the whole cluster is full, so add capacity" if gain.cluster_full else "no allowed move helps enough"
         return f"Estimate for {when}: there is nothing to gain; {why}"
-    before, after = (format_number(one / 3600) for one in (gain.overload_without, gain.overload_with))
+    before, after = in_hours(gain.overload_without), in_hours(gain.overload_with)
     moves = format_count(gain.moves, "move")
     return f"Estimate for {when}: {moves} would cut CPU overload from {before} to {after} node-hours"
 

@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple, Protocol
 import numpy as np
 
 from policies.values.cluster import Cluster, Node
+from policies.values.formatting import format_count
 from policies.values.pods import live_pods
 from policies.values.resources import CPU, MEMORY, parse_quantity
 from policies.values.signals import Floats
@@ -150,10 +151,12 @@ class PrometheusUse:
             (name, slice(at, at + _STEPS_PER_QUERY)) for name in shares for at in range(0, len(times), _STEPS_PER_QUERY)
         ]
 
+        strangers: set[frozenset[tuple[str, str]]] = set()
+
         def read(job: tuple[str, slice]) -> str | None:
             resource, rows = job
             try:
-                shares[resource][rows] = self._node_shares(resource, nodes, times[rows])
+                shares[resource][rows] = self._node_shares(resource, nodes, times[rows], strangers)
             except QueryError as error:
                 return f"part of the nodes' {resource} use could not be read: {error}"
             return None
@@ -165,15 +168,25 @@ class PrometheusUse:
                 report(done / len(jobs))
         if MEMORY not in shares:
             problems.append("Prometheus has no memory use of the nodes")
-        return NodeUse(nodes=nodes, times=times, step=step, shares=shares, problems=tuple(filter(None, problems))[:1])
+        told = [*filter(None, problems)][:1]
+        if strangers:
+            told.append(
+                f"left out: {format_count(len(strangers), 'node')} that Prometheus knows but the cluster does not"
+            )
+        return NodeUse(nodes=nodes, times=times, step=step, shares=shares, problems=tuple(told))
 
-    def _node_shares(self, resource: str, nodes: Sequence[str], times: Floats) -> Floats:
+    def _node_shares(
+        self, resource: str, nodes: Sequence[str], times: Floats, strangers: set[frozenset[tuple[str, str]]]
+    ) -> Floats:
+        """Return the nodes' shares, and add the labels of CPU series that name none of them to `strangers`."""
         query, column = self._queries[resource], {name: at for at, name in enumerate(nodes)}
         shares = np.full((len(times), len(nodes)), np.nan)
         for labels, values in self._sample(query.text, times):
             if (node := self._resolver.known(labels)) in column:
                 full = 1.0 if query.is_share else capacity(self._cluster.nodes[str(node)], resource)
                 shares[:, column[str(node)]] = np.fmax(shares[:, column[str(node)]], values / full)
+            elif resource == CPU:
+                strangers.add(frozenset(labels.items()))
         return shares
 
     def of_pods(self, resource: str, times: Floats, *, node: str | None = None) -> list[PodUse]:

@@ -96,6 +96,8 @@ def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind) -> Iterator[tuple[str
         yield cluster.PODS, f"{_ABSENT}, so every node looks empty"
     if "Node" in guessed:
         yield cluster.NODES, f"{_ABSENT}, so no pod has a known destination"
+    elif absent := {pod["spec"].get("nodeName") for pod in objects.get("Pod", ())} - _node_names(objects) - {None, ""}:
+        yield cluster.NODES, f"some pods run on nodes that are {_ABSENT}, such as {min(absent)}"
     if controllers := [_KINDS[kind].name for kind in _CONTROLLERS.values() if kind in guessed]:
         yield (
             ", ".join(controllers),
@@ -103,6 +105,10 @@ def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind) -> Iterator[tuple[str
         )
     if "PodDisruptionBudget.policy" not in objects:
         yield cluster.PDBS, "none in the files, so none is assumed"
+
+
+def _node_names(objects: ObjectsByKind) -> set[str]:
+    return {raw["metadata"]["name"] for raw in objects.get("Node", ())}
 
 
 def _taken_at(objects: ObjectsByKind, saved_at: float) -> float:

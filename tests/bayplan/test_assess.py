@@ -277,6 +277,13 @@ def test_a_pod_and_its_replacements_take_their_room_once(web_cpu, moves):
     assert (gain.overload_without, gain.moves) == (3 * HOUR, moves)
 
 
+def test_a_node_that_is_left_out_is_mentioned(assess):
+    assert "nodes: some pods run on nodes that are not in the files, such as n1" in assess(HEALTHY[1:])
+    assert (
+        "left out: 1 node that Prometheus knows but the cluster does not" in assessed(Recorded(), HEALTHY[1:]).unknown
+    )
+
+
 def test_the_runs_of_a_cron_job_are_one_workload():
     assert Workloads(cluster_of(HEALTHY)).name_of("shop/backup-29012345-x2k4p") == "shop/backup"
 
