@@ -8,7 +8,7 @@ from descheduler.observing import CycleState
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.requests import PlanRequest
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import forecast_cluster
+from policies.eviction.forecast import forecast_cluster
 from policies.eviction.rules.analysis import build_candidate, with_pod_use
 from policies.eviction.swaps import Swap, find_swaps, stuck_proposals
 from policies.plans.purposes.swap import SwapPods

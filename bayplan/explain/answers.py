@@ -12,11 +12,12 @@ from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.load import in_shares, measured_scores, top_users
 from bayplan.explain.replacement import replacement_differences
 from policies.eviction.benefit import describe_benefit, verdict_of
+from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
 from policies.eviction.reservations import landed_on
 from policies.eviction.rule_reasons import why_not_proposed
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
-from policies.eviction.what_if import EvictionCase, EvictionVerdict, judge_eviction, nearest_changes
+from policies.eviction.what_if import nearest_changes
 from policies.scope import PodScope
 from policies.scoring.slack import slacks_of
 from policies.values.cluster import RECORDS

@@ -16,7 +16,7 @@ from numpy.typing import NDArray
 
 from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import awaiting_replacement, representative_pod
+from policies.eviction.forecast import awaiting_replacement, representative_pod
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import (

@@ -13,7 +13,7 @@ from itertools import dropwhile
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import ClusterForecast
+from policies.eviction.forecast import ClusterForecast
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.limits import evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rules.analysis import is_evictable_kind

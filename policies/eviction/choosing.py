@@ -11,14 +11,8 @@ from typing import Final, TypeAlias
 
 from policies.eviction.bystanders import ReliefCheck
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import (
-    NO_DESTINATION,
-    NO_USEFUL_MOVE,
-    ClusterForecast,
-    Destination,
-    forecast_cluster,
-    search_destinations,
-)
+from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, Destination, search_destinations
+from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.gains import UNSAFE_LANDING, ForecastGain, check_landing, check_needed, with_advice
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS

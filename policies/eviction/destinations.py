@@ -9,274 +9,36 @@ An `OverloadGain` is the exception: it comes on top of all tests for load.
 """
 
 from collections import Counter
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
-from functools import cached_property
-from itertools import compress
-from typing import Any, Final, TypeVar, cast
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Final
 
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.gains import ForecastGain
 from policies.eviction.overload_gain import OverloadGain
-from policies.eviction.placeholders import find_placeholders
-from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rules import buoyancy
 from policies.eviction.rules.departures import pod_scores_in
-from policies.feasibility.node_filters import RejectedNodes, ignored_resources
+from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
-from policies.feasibility.replacement import Replacements, beside_original
+from policies.feasibility.replacement import beside_original
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
-from policies.scope import steered_nodes, workload_of
-from policies.scoring.assumed_load import full_capacity, with_load
+from policies.scope import steered_nodes
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
-from policies.scoring.node_scores import Standings
-from policies.scoring.resource_scores import Anchors, amount, below, capacity
-from policies.values.cluster import newly_ready
-from policies.values.evictions import Action, Candidate, EvictionRecord, PlacementGain, RecordState, Refusal, Victim
+from policies.scoring.resource_scores import below
+from policies.values.evictions import Candidate, PlacementGain, Refusal
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY
-from policies.values.signals import Confidence, Floats, NodeStanding
+from policies.values.signals import Floats, NodeStanding
 
 NO_DESTINATION: Final = "no-destination"
 NO_USEFUL_MOVE: Final = "no-useful-move"
 _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
-
-_Value = TypeVar("_Value")
-
-
-@dataclass(kw_only=True)
-class ClusterForecast:
-    """The expected requests and scores of all nodes once the chosen and in-flight moves are complete.
-
-    This is a mutable working copy for one cycle, built by `forecast_cluster`. `troubled` names the overloaded nodes.
-    `unsized` names the nodes that expect a pod of unknown size, and `expecting` the nodes that expect a pod whose load
-    is not in their samples yet. `giving` names the nodes that lose a pod in this cycle.
-
-    `shifted` lists the pods that will come to (1) or leave (-1) a node.
-    """
-
-    context: EvictionContext
-    standings: Mapping[str, NodeStanding]
-    troubled: Collection[str]
-    occupancy: Occupancy
-    unsized: set[str] = field(default_factory=set)
-    expecting: set[str] = field(default_factory=set)
-    giving: set[str] = field(default_factory=set)
-    shifted: list[tuple[Pod, str, int]] = field(default_factory=list)
-    _memos: dict[Hashable, Any] = field(default_factory=dict)
-
-    @cached_property
-    def replacements(self) -> Replacements:
-        """Predicts the pod that would replace an evicted pod. It is that new pod which must fit on a destination."""
-        return Replacements(self.context.cluster, self.context.policy.scheduler)
-
-    @cached_property
-    def placeholders(self) -> tuple[Pod, ...]:
-        """The pods that a replacement may preempt."""
-        idle = self.context.idle
-        return find_placeholders(self.context, is_idle=lambda pod: workload_of(pod) in idle)
-
-    @cached_property
-    def vacated(self) -> Occupancy:
-        """The nodes' occupancy with all placeholder pods removed. It is cached until `expect` is next called."""
-        return self.occupancy.vacated_by(self.placeholders)
-
-    @cached_property
-    def measured(self) -> Mapping[str, NodeStanding]:
-        """The scores of the nodes that have a fresh value for every resource, and at least one value of known age."""
-        standings = ((name, self.standings[name]) for name in self.occupancy.rows.row if name in self.standings)
-        return {name: each for name, each in standings if _counts_as_measured(each)}
-
-    @cached_property
-    def whole(self) -> Mask:
-        """A boolean mask that selects the fully measured nodes."""
-        if isinstance(table := self.standings, Standings):  # its arrays save building an object for each node
-            measured = table.full & ~np.isnan(table.filter_buoyancy)
-            return self.occupancy.rows.named(compress(table.nodes, measured.tolist()))
-        return self.occupancy.rows.named(self.measured)
-
-    @cached_property
-    def departing(self) -> frozenset[str]:
-        """The UIDs of the pods whose eviction or surge is in flight. While observing, also those already observed."""
-        context = self.context
-        return frozenset(
-            record.pod_uid
-            for record in context.records
-            if is_in_flight(record, context) or (record.state is RecordState.OBSERVED and context.counts(record))
-        )
-
-    def stays(self, pod: Pod) -> bool:
-        """Return whether a pod will still be on its node after the moves that are chosen or in flight."""
-        return self.occupancy.stays(pod) and pod.detached is None and pod.uid not in self.departing
-
-    def standing_of(self, node: str) -> NodeStanding | None:
-        """Return the scores of a measured node, or None for any other node."""
-        row = self.occupancy.rows.row.get(node)
-        return self.standings[node] if row is not None and self.whole[row] else None
-
-    @cached_property
-    def young(self) -> Mask:
-        """The mask of the nodes that have been Ready for less than `minPodAge`."""
-        return self.occupancy.rows.named(newly_ready(self.context.cluster, self.context.policy.eviction.min_pod_age))
-
-    @cached_property
-    def slack(self) -> Floats:
-        """The lowest slack among each node's pods; infinity if unknown."""
-        slacks = (self.measured[name].slack if name in self.measured else None for name in self.occupancy.rows.row)
-        return np.array([np.inf if slack is None else slack for slack in slacks], np.float64)
-
-    @cached_property
-    def scores(self) -> Mapping[str, Floats]:
-        """The nodes' scores by resource, with NaN for unmeasured nodes. `expect` updates them in place."""
-        if isinstance(table := self.standings, Standings) and self.whole.any():
-            rows = [table.row.get(name, 0) for name in self.occupancy.rows.row]
-            scores = np.where(self.whole, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
-            return dict(zip(table.resources, scores, strict=True))
-        names = {name for standing in self.measured.values() for name in standing.scores}
-        return {name: self._column(name) for name in sorted(names)}
-
-    @cached_property
-    def additive(self) -> frozenset[str]:
-        """The resources whose usage can be summed across pods."""
-        resources = self.context.policy.signals.resources
-        return frozenset(name for name, signal in resources.items() if signal.additive)
-
-    def moves(self, candidate: Candidate) -> BatchMoveScores:
-        """Return the scores needed to evaluate moving the candidate to each node."""
-        row = self.occupancy.rows.row.get(candidate.node)
-        source = {} if row is None else {name: float(column[row]) for name, column in self.scores.items()}
-        standing = self.standing_of(candidate.node)
-        pod = {name: score for name, score in candidate.scores.items() if name in self.additive}
-        return BatchMoveScores(
-            source={name: score for name, score in source.items() if np.isfinite(score)},
-            pod=pod,
-            contested="" if standing is None or standing.contested is None else standing.contested,
-            destinations=self.scores,
-            ratios={name: self._ratios(candidate.node, name) for name in pod},
-        )
-
-    def memo(self, key: Hashable, compute: Callable[[], _Value]) -> _Value:
-        """Compute a value once for as long as no further victim is expected."""
-        if key not in self._memos:
-            self._memos[key] = compute()
-        return cast("_Value", self._memos[key])
-
-    def expect(self, victim: Victim) -> None:
-        """Mark a victim as leaving, shift its load to the destination and reserve its requests there."""
-        candidate = victim.candidate
-        if victim.destination is None and candidate.action is not Action.MOVE:
-            return  # the pod has ended, or its replacement may take its place
-        self.__dict__.pop("vacated", None)
-        self.occupancy.leave(candidate.pod)
-        self.giving.add(candidate.node)
-        self._memos.clear()
-        self.shifted.append((candidate.pod, candidate.node, -1))
-        scores = {name: score for name, score in candidate.scores.items() if name in self.additive}
-        # A surging pod keeps its memory until the replacement is Ready.
-        self._unload(candidate.node, scores | {MEMORY: 0.0} if candidate.surge else scores)
-        if victim.destination is not None and victim.destination in self.occupancy.rows.row:
-            self.occupancy.place(self.replacements.of(candidate.pod), victim.destination)
-            self.shifted.append((candidate.pod, victim.destination, 1))
-            self._load(victim.destination, self._rescaled(scores, source=candidate.node, node=victim.destination))
-
-    def expect_in_flight(self, record: EvictionRecord) -> None:
-        """Add to the forecast a move from an earlier cycle whose replacement is not bound yet."""
-        node = record.destination
-        if node is None or node not in self.occupancy.rows.row:
-            return
-        pod = representative_pod(record, self.context)
-        if pod is None:
-            self.unsized.add(node)
-            return
-        pod = self.replacements.of(pod)
-        self.occupancy.place(pod, node)
-        self.shifted.append((pod, node, 1))
-        scores = {name: score for name, score in pod_scores_in(record.evidence).items() if name in self.additive}
-        self._load(node, self._requested(pod, node) | self._rescaled(scores, source=record.node, node=node))
-
-    def _column(self, resource: str) -> Floats:
-        scores = (
-            self.measured[name].scores.get(resource, np.nan) if name in self.measured else np.nan
-            for name in self.occupancy.rows.row
-        )
-        return np.fromiter(scores, np.float64, count=len(self.occupancy.rows.nodes))
-
-    @cached_property
-    def _capacities(self) -> Mapping[str, Floats]:
-        nodes = self.occupancy.rows.nodes
-        return {name: np.array([capacity(node.allocatable, name) for node in nodes]) for name in self.additive}
-
-    def _ratios(self, source: str, resource: str) -> Floats:
-        """Return the source node's capacity divided by each node's capacity, or 1 where either is unknown."""
-        node = self.context.cluster.nodes.get(source)
-        mine = np.nan if node is None else capacity(node.allocatable, resource)
-        ratios = mine / self._capacities[resource]
-        return np.where(np.isfinite(ratios), ratios, 1.0)
-
-    def _rescaled(self, scores: Mapping[str, float], *, source: str, node: str) -> dict[str, float]:
-        """Return a pod's scores, scaled to the destination's capacity."""
-        row = self.occupancy.rows.row[node]
-        return {name: score * float(self._ratios(source, name)[row]) for name, score in scores.items()}
-
-    def _requested(self, pod: Pod, node: str) -> dict[str, float]:
-        """Return a pod's requests as fractions of a node's capacity, skipping resources whose capacity is unknown."""
-        there, signals = self.context.cluster.nodes[node], self.context.policy.signals.resources
-        full = {
-            name: full_capacity(there, name, Anchors(signals[name].zero, signals[name].full)) for name in self.additive
-        }
-        return {name: amount(pod.requests, name) / room for name, room in full.items() if room > 0}
-
-    def _load(self, node: str, scores: Mapping[str, float]) -> None:
-        self.expecting.add(node)
-        for name in scores.keys() & self.scores.keys():
-            self.scores[name][self.occupancy.rows.row[node]] += scores[name]
-
-    def _unload(self, node: str, scores: Mapping[str, float]) -> None:
-        row = self.occupancy.rows.row.get(node)
-        for name in scores.keys() & self.scores.keys() if row is not None else ():
-            column = self.scores[name]
-            column[row] = np.maximum(0.0, column[row] - scores[name])
-
-
-def _counts_as_measured(standing: NodeStanding) -> bool:
-    return standing.confidence is Confidence.FULL and standing.refusable and bool(standing.scores)
-
-
-def forecast_cluster(
-    context: EvictionContext, standings: Mapping[str, NodeStanding], troubled: Collection[str]
-) -> ClusterForecast:
-    """Return the forecast for a context, including its moves in flight and its victims."""
-    occupancy = Occupancy(context.view, ignored=ignored_resources(context.cluster, context.policy.scheduler))
-    forecast = ClusterForecast(context=context, standings=standings, troubled=troubled, occupancy=occupancy)
-    for record in awaiting_replacement(context):
-        forecast.expect_in_flight(record)
-    for victim in context.unrecorded_victims():
-        forecast.expect(victim)
-    return forecast
-
-
-def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
-    """Yield the in-flight evictions whose replacement is not yet bound to a node in the snapshot."""
-    for record in context.records:
-        if not is_in_flight(record, context) or record.verification.node is not None:
-            continue
-        replacement = context.cluster.pods.get(record.verification.replacement_uid or "")
-        if replacement is None or replacement.node is None:
-            yield record
-
-
-def representative_pod(record: EvictionRecord, context: EvictionContext) -> Pod | None:
-    """Return a pod of the same size as an evicted pod: its replacement, the pod itself, or a sibling."""
-    pods = context.cluster.pods
-    siblings = context.view.pods_in(record.workload) if record.workload is not None else ()
-    known = (pods.get(record.verification.replacement_uid or ""), pods.get(record.pod_uid), *siblings)
-    return next((pod for pod in known if pod is not None), None)
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.signals import Floats
 
 if TYPE_CHECKING:
-    from policies.eviction.destinations import ClusterForecast
+    from policies.eviction.forecast import ClusterForecast
 
 RESOLVED: Final = "resolved"
 UNSAFE_LANDING: Final = "unsafe-landing"

@@ -13,7 +13,8 @@ from typing import Final, TypeAlias
 import numpy as np
 
 from policies.enrolment import next_scheduler
-from policies.eviction.destinations import ClusterForecast, search_destinations
+from policies.eviction.destinations import search_destinations
+from policies.eviction.forecast import ClusterForecast
 from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
 from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
 from policies.eviction.rules.analysis import is_evictable_kind

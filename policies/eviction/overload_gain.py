@@ -1,6 +1,5 @@
 """Weighs the move of a pod by the expected overload that it removes from both nodes, against the price of a move."""
 
-from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -22,7 +21,7 @@ from policies.values.formatting import format_share
 from policies.values.signals import Floats
 
 if TYPE_CHECKING:
-    from policies.eviction.destinations import ClusterForecast
+    from policies.eviction.forecast import ClusterForecast
 
 NOT_WORTH_MOVING: Final = "not-worth-moving"
 GAIN: Final = "overload.gain"  # evidence keys
@@ -86,10 +85,7 @@ class OverloadGain:
         A node that has as many of the workload's pods as the source costs one more move's price, because the
         reservation of a destination overrides kube-scheduler's spreading.
         """
-        replicas = Counter(pod.node or "" for pod in forecast.context.siblings(candidate))
-        crowded = forecast.occupancy.rows.named(
-            node for node, count in replicas.items() if count > replicas[candidate.node]
-        )
+        crowded = forecast.occupancy.rows.named(forecast.context.crowded_nodes(candidate))
         gains = self._gains(candidate, forecast)
         return np.asarray(gains - self.price(candidate, forecast) - crowded * self._unit_price(candidate, forecast))
 

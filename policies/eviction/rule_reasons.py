@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
+from policies.eviction.obstacles import EvictionCase, EvictionVerdict
 from policies.eviction.rules.registry import RuleInput, rules_for
-from policies.eviction.what_if import EvictionCase, EvictionVerdict
 from policies.values.pods import Pod
 
 

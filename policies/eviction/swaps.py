@@ -3,14 +3,14 @@
 Both pods must pass the rails of single moves together, and the gain must pay for both. A swap is carried out as a plan.
 """
 
-from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
 import numpy as np
 
-from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, ClusterForecast, nodes_that_cause_repairs
+from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, nodes_that_cause_repairs
+from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_history import moves_that_led_to
 from policies.eviction.overload_gain import GAIN, PRICE, OverloadGain
 from policies.eviction.rails.order import first_plan_refusal
@@ -172,11 +172,9 @@ class _SwapSearch:
         """Return the nodes that could take a pod if they had room, without putting more of its replicas together."""
         if candidate.pod.uid not in self._allowed:
             forecast, context = self._forecast, self._forecast.context
-            replicas = Counter(pod.node or "" for pod in context.siblings(candidate))
-            crowded = (node for node, count in replicas.items() if count > replicas[candidate.node])
             records = context.view.records_of.get(context.ref(candidate), ())
             steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
-            among = ~self._rows.named([candidate.node, *crowded, *steered])
+            among = ~self._rows.named([candidate.node, *context.crowded_nodes(candidate), *steered])
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
             for rejected in nodes_that_cause_repairs(candidate.pod, forecast):
                 among &= ~rejected.rows

@@ -1,187 +1,30 @@
-"""Finds everything that prevents a pod's eviction, and the smallest changes that would alter the verdict.
+"""Finds the smallest changes that would alter the verdict on a pod's eviction.
 
 The effect of a change is not predicted. Each change is applied to a copy of the inputs, and the rules and rails are
 evaluated again.
 """
 
 from bisect import bisect_left
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from functools import cached_property, partial, reduce
-from itertools import chain
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial, reduce
 from typing import Any, Final
 
 from pydantic.alias_generators import to_snake
 
-from policies.eviction.bystanders import check_relief
-from policies.eviction.choosing import choose
-from policies.eviction.context import EvictionContext
-from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, check_failed_replacement
-from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
+from policies.eviction.obstacles import EvictionCase, judge_eviction, unproposed_candidate
+from policies.eviction.rails.failed_starts import check_failed_replacement
 from policies.eviction.rails.limits import evictions_in_window, sized_limit
-from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
-from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
-from policies.eviction.rules.analysis import (
-    SignalAnalysis,
-    analyse_signals,
-    is_evictable_kind,
-    pods_to_size,
-    with_memory,
-    with_pod_use,
-)
-from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
-from policies.eviction.surge import explain_no_surge, why_no_surge
+from policies.eviction.rules.registry import rules_for
 from policies.model.fields import duration_text
 from policies.model.scratch import MountMatch
-from policies.scoring.assumed_load import full_capacity
-from policies.scoring.resource_scores import Anchors
-from policies.values.evictions import Candidate, Proposal, Refusal, Victim
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
-from policies.values.resources import MEMORY
-from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
+from policies.values.signals import Grid
 
-NOT_PROPOSED: Final = "not-proposed"
-_SIBLING_RAILS: Final = (READY_FLOOR, STARTING, FAILED_REPLACEMENT)
-_WORKLOAD_RAILS: Final = (*_SIBLING_RAILS, ROLLOUT, IN_FLIGHT, COOL_DOWN)
 _LONGEST_WAIT: Final = 7 * 86_400
 _USABLE: Final = {"ready": True, "cordoned": False, "taints": ()}
 _MOST: Final = 100  # replicas or evictions that a change may add
-
-
-@dataclass(frozen=True, kw_only=True, eq=False)
-class EvictionCase:
-    """The inputs for evaluating the eviction of one pod.
-
-    `history` and `pod_use` cover only the nodes in `measured`. `standings` (node scores) and `use` (usage by resource
-    and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
-    `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
-    are reused instead of running the rule again.
-    """
-
-    context: EvictionContext
-    history: SignalHistory | None = None
-    pod_use: Mapping[str, Grid] = field(default_factory=dict)
-    measured: tuple[str, ...] = ()
-    standings: Mapping[str, NodeStanding] | None = None
-    use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
-    siblings_unknown: frozenset[str] = frozenset()
-    past_memory: Traces | None = None
-    settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
-
-    @cached_property
-    def analysis(self) -> SignalAnalysis | None:
-        """The signal analysis of the measured nodes; None without history."""
-        if self.history is None:
-            return None
-        cluster = self.context.cluster
-        cluster = replace(cluster, nodes={name: cluster.nodes[name] for name in self.measured})
-        # Coverage is a property of all nodes, which a few of them do not show.
-        policy = _updated(self.context.policy, "signals.minCoverage", 0.0)
-        seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
-        if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
-            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
-        return with_pod_use(seen, self.pod_use)
-
-    @cached_property
-    def proposals(self) -> tuple[Proposal, ...]:
-        """The proposals of all rules."""
-        given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
-        rules = rules_for(given.policy)
-        found = (self.settled[rule.name] if rule.name in self.settled else rule.proposals(given) for rule in rules)
-        return tuple(chain.from_iterable(found))
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class EvictionVerdict:
-    """The result of evaluating one pod against every rule and rail.
-
-    `wanted` has one entry for each proposal that names the pod: the `Candidate` and its rank in that proposal.
-    `proposed` is None if no rule proposes the pod but some rules could not be evaluated. `declined` holds the proposals
-    in which a rule found a problem with the pod's node or workload, but refused to evict anything.
-    """
-
-    proposed: bool | None
-    wanted: tuple[tuple[Candidate, int], ...]
-    declined: tuple[Proposal, ...]
-    refusals: tuple[Refusal, ...]
-    destination: str | None
-    no_surge: str | None = None  # why its replacement would not start first
-
-    @property
-    def obstacles(self) -> frozenset[str]:
-        """The names of all known obstacles to evicting the pod."""
-        return frozenset([one.rail for one in self.refusals] + ([NOT_PROPOSED] if self.proposed is False else []))
-
-
-def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
-    """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
-    ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
-    context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked))
-    wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
-    candidate = replace(wanted[0][0], pod=context.cluster.pods[uid]) if wanted else _candidate(case, uid)
-    ref, destination = context.ref(candidate), None
-    refusals = tuple(_refusals(case, context, candidate))
-    overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
-    if not refusals and case.standings is not None:
-        alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
-        (outcome,) = choose([alone], context, case.standings, ())
-        refusals = tuple(refusal for _, refusal in outcome.refused)
-        destination = None if outcome.victim is None else outcome.victim.destination
-    elif not refusals and overload is not None:
-        check = partial(_by_rails, case, context)
-        answer = check_relief(
-            Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
-        )
-        refusals = (answer,) if isinstance(answer, Refusal) else ()
-    near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
-    measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
-    return EvictionVerdict(
-        proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
-        wanted=wanted,
-        declined=() if wanted else tuple(one for one in near if one.refusal is not None),
-        refusals=refusals,
-        destination=destination,
-        no_surge=_why_no_surge(candidate, context),
-    )
-
-
-def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
-    """Yield the refusals of all rails, skipping rails whose input data was not read."""
-    unknown = candidate.pod.uid in case.siblings_unknown
-    skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
-    enabled, why = context.policy.eviction.surge.enabled, _why_no_surge(candidate, context)
-    candidate = replace(candidate, surge=why is None)
-    refusals = filter(
-        None, (rail.check(candidate, context) for rail in rails_for(candidate) if rail.name not in skipped)
-    )
-    return (explain_no_surge(refusal, why) if enabled and why else refusal for refusal in refusals)
-
-
-def _why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
-    return why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod)
-
-
-def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
-    """Check another pod on the same node against the rails, without searching for a destination.
-
-    If the pod's workload was not read, only veto annotations are checked.
-    """
-    unread = is_evictable_kind(candidate.pod) and context.workload(candidate) is None
-    refusal = check_vetoes(candidate, context) if unread else next(_refusals(case, context, candidate), None)
-    return refusal or Victim(candidate=candidate, destination=None)
-
-
-def _candidate(case: EvictionCase, uid: str) -> Candidate:
-    """Build a candidate for a pod that no rule proposes, with scores from its recorded usage."""
-    cluster, scores = case.context.cluster, {}
-    pod = cluster.pods[uid]
-    for name, signal in case.context.policy.signals.resources.items():
-        if uid in case.use.get(name, {}) and pod.node is not None and pod.node in cluster.nodes:
-            full = full_capacity(cluster.nodes[pod.node], name, Anchors(signal.zero, signal.full))
-            if full > 0:
-                scores[name] = case.use[name][uid] / full
-    return replace(typical_candidate(pod, case.context), scores=scores)
 
 
 @dataclass(frozen=True, slots=True)
@@ -308,7 +151,7 @@ def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
         yield _Variation(text, lambda case, edit: _edit(case, edit[0], edit[1], **edit[2]), (edit,))
     if ref is not None:
         yield _Variation(f"{ref} has {{}} more Ready replica(s)", partial(_scale_up, pod), range(1, _MOST))
-    if check_failed_replacement(_candidate(case, pod.uid), case.context):
+    if check_failed_replacement(unproposed_candidate(case, pod.uid), case.context):
         yield _Variation(f"a new pod of {ref} is Ready", partial(_start_new_pod, pod))
     for pdb in case.context.view.pdbs_of(pod):
         for allowed in (0, 1):
@@ -334,7 +177,7 @@ def _without_vetoes(case: EvictionCase, pod: Pod) -> _Variation:
         return case
 
     alone = ((one, without(case, [other for other in present if other != one])) for one in present)
-    vetoes = [one for one, left in alone if check_vetoes(_candidate(left, pod.uid), left.context)]
+    vetoes = [one for one, left in alone if check_vetoes(unproposed_candidate(left, pod.uid), left.context)]
     return _Variation(" and ".join(f"{name} is removed from {where}" for name, where, *_ in vetoes), without, (vetoes,))
 
 
@@ -440,7 +283,7 @@ def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
 
 
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
-    limits, candidate = case.context.policy.eviction.limits, _candidate(case, pod.uid)
+    limits, candidate = case.context.policy.eviction.limits, unproposed_candidate(case, pod.uid)
     needed = [(one, len(evictions_in_window(candidate, one, case.context)) + 1) for one in limits]
     raised = tuple(
         one if count <= sized_limit(one, candidate, case.context).max else _updated(one, "max", count)

@@ -1,8 +1,9 @@
 """Well-known taints that are no reason to move a pod."""
 
+from collections.abc import Collection
 from typing import Final
 
-from policies.values.cluster import REMOVAL_TAINTS
+from policies.values.cluster import REMOVAL_TAINTS, Taint
 
 DRAIN_TAINTS: Final = REMOVAL_TAINTS | {
     "DeletionCandidateOfClusterAutoscaler",
@@ -37,3 +38,11 @@ def is_temporary(key: str) -> bool:
     """Return whether a taint only holds back new pods for a while, as during disk pressure or an agent's start."""
     prefix, _, name = key.rpartition("/")
     return prefix in TEMPORARY_PREFIXES or name in TEMPORARY_NAMES
+
+
+def is_selected(taint: Taint, *, included: Collection[str], excluded: Collection[str]) -> bool:
+    """Return whether a rule's lists of `key` or `key=value` select a taint. They never select a drain's."""
+    names = {taint.key, f"{taint.key}={taint.value}"}
+    if belongs_to_drain(taint.key) or not names.isdisjoint(excluded):
+        return False
+    return not included or not names.isdisjoint(included)

@@ -11,7 +11,8 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.cost import move_cost
-from policies.eviction.destinations import NO_USEFUL_MOVE, ClusterForecast
+from policies.eviction.destinations import NO_USEFUL_MOVE
+from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_moves import gain_in_evenness, may_propose, optional_candidate
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.feasibility import preferences

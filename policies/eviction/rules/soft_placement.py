@@ -26,11 +26,10 @@ from policies.model.rules.soft import (
     PreferredPodAffinityRule,
     SoftTopologySpreadRule,
 )
-from policies.values.cluster import Taint
 from policies.values.evictions import Proposal
 from policies.values.formatting import format_count
 from policies.values.pods import Pod, PodTerm, SpreadConstraint
-from policies.values.taints import belongs_to_drain
+from policies.values.taints import is_selected
 
 # Only one pod of a workload moves at a time. The cap keeps the cost linear if none of a large workload can move.
 _MOST_CANDIDATES: Final = 20
@@ -83,7 +82,8 @@ def _on_tainted_nodes(given: RuleInput) -> Iterator[_Finding]:
     settings, occupancy = given.settings, given.occupancy
     assert isinstance(settings, PreferNoScheduleRule)  # noqa: S101  # narrows the type
     for taint, rows in occupancy.rows.tainted.items():
-        if taint.effect != preferences.PREFER_NO_SCHEDULE or not _counts(taint, settings):
+        selected = is_selected(taint, included=settings.included_taints, excluded=settings.excluded_taints)
+        if taint.effect != preferences.PREFER_NO_SCHEDULE or not selected:
             continue
         nodes = (occupancy.rows.nodes[row].name for row in np.flatnonzero(rows))
         for pods in _by_template(pod for node in nodes for pod in occupancy.on(node)):
@@ -94,13 +94,6 @@ def _on_tainted_nodes(given: RuleInput) -> Iterator[_Finding]:
             for pod in pods:
                 if (more := counts[occupancy.row_of(pod)] - fewest) > 0:
                     yield pod, more, f"{pod} does not tolerate the taint {taint.key}:{taint.effect} of {pod.node}"
-
-
-def _counts(taint: Taint, settings: PreferNoScheduleRule) -> bool:
-    names = {taint.key, f"{taint.key}={taint.value}"}
-    if belongs_to_drain(taint.key) or not names.isdisjoint(settings.excluded_taints):
-        return False
-    return not settings.included_taints or not names.isdisjoint(settings.included_taints)
 
 
 def _off_preferred_nodes(given: RuleInput) -> Iterator[_Finding]:

@@ -29,7 +29,7 @@ from policies.values.formatting import format_count
 from policies.values.signals import Floats
 
 if TYPE_CHECKING:
-    from policies.eviction.destinations import ClusterForecast
+    from policies.eviction.forecast import ClusterForecast
 
 _PER_POD: Final = 10_000  # more than any total of kube-scheduler's scores
 

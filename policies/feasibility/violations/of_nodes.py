@@ -12,7 +12,7 @@ from policies.model.rules.violations import NamedCondition
 from policies.values.cluster import Node, NodeCondition, Taint
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod
-from policies.values.taints import belongs_to_drain, is_temporary
+from policies.values.taints import is_selected, is_temporary
 
 _NO_SCHEDULE: Final = "NoSchedule"
 
@@ -73,10 +73,9 @@ class TaintCheck(_NodeCheck):
         return None
 
     def _counts(self, taint: Taint) -> bool:
-        names = {taint.key, _written(taint)}
-        if taint.effect != _NO_SCHEDULE or belongs_to_drain(taint.key) or not names.isdisjoint(self.excluded):
+        if taint.effect != _NO_SCHEDULE or (not self.included and is_temporary(taint.key)):
             return False
-        return not names.isdisjoint(self.included) if self.included else not is_temporary(taint.key)
+        return is_selected(taint, included=self.included, excluded=self.excluded)
 
 
 def _written(taint: Taint) -> str:

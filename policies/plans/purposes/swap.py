@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import awaiting_replacement
+from policies.eviction.forecast import awaiting_replacement
 from policies.eviction.swaps import Swap, swapping_rules
 from policies.model.policy import Policy
 from policies.plans.purposes.base import PlanPurpose

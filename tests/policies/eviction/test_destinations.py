@@ -4,7 +4,8 @@ from typing import Any
 
 import pytest
 
-from policies.eviction.destinations import ClusterForecast, DestinationSearch, destinations, forecast_cluster
+from policies.eviction.destinations import DestinationSearch, destinations
+from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rules.departures import evidence
 from policies.model.buoyancy import Buoyancy
 from policies.model.signals import ResourceSignal

@@ -9,9 +9,9 @@ from descheduler import observing
 from descheduler.ledger import Ledger
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
+from policies.eviction.obstacles import EvictionCase, judge_eviction
 from policies.eviction.rules import analysis
 from policies.eviction.rules.registry import rules_for
-from policies.eviction.what_if import EvictionCase, judge_eviction
 from policies.values.evictions import Landing
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, SignalHistory, Traces

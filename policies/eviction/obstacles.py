@@ -1,0 +1,171 @@
+"""Evaluates every rule and rail for one pod, to find everything that prevents its eviction."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
+from itertools import chain
+from typing import Final
+
+from policies.eviction.bystanders import check_relief
+from policies.eviction.choosing import choose
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT
+from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
+from policies.eviction.rails.order import rails_for
+from policies.eviction.rails.pod import check_vetoes
+from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
+from policies.eviction.rules.analysis import (
+    SignalAnalysis,
+    analyse_signals,
+    is_evictable_kind,
+    pods_to_size,
+    with_memory,
+    with_pod_use,
+)
+from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
+from policies.eviction.surge import explain_no_surge, why_no_surge
+from policies.scoring.assumed_load import full_capacity
+from policies.scoring.resource_scores import Anchors
+from policies.values.evictions import Candidate, Proposal, Refusal, Victim
+from policies.values.resources import MEMORY
+from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
+
+NOT_PROPOSED: Final = "not-proposed"
+_SIBLING_RAILS: Final = (READY_FLOOR, STARTING, FAILED_REPLACEMENT)
+_WORKLOAD_RAILS: Final = (*_SIBLING_RAILS, ROLLOUT, IN_FLIGHT, COOL_DOWN)
+
+
+@dataclass(frozen=True, kw_only=True, eq=False)
+class EvictionCase:
+    """The inputs for evaluating the eviction of one pod.
+
+    `history` and `pod_use` cover only the nodes in `measured`. `standings` (node scores) and `use` (usage by resource
+    and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
+    `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
+    are reused instead of running the rule again.
+    """
+
+    context: EvictionContext
+    history: SignalHistory | None = None
+    pod_use: Mapping[str, Grid] = field(default_factory=dict)
+    measured: tuple[str, ...] = ()
+    standings: Mapping[str, NodeStanding] | None = None
+    use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
+    siblings_unknown: frozenset[str] = frozenset()
+    past_memory: Traces | None = None
+    settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
+
+    @cached_property
+    def analysis(self) -> SignalAnalysis | None:
+        """The signal analysis of the measured nodes; None without history."""
+        if self.history is None:
+            return None
+        cluster = self.context.cluster
+        cluster = replace(cluster, nodes={name: cluster.nodes[name] for name in self.measured})
+        # Coverage is a property of all nodes, which a few of them do not show.
+        signals = self.context.policy.signals.model_copy(update={"min_coverage": 0.0})
+        policy = self.context.policy.model_copy(update={"signals": signals})
+        seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
+        if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
+            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
+        return with_pod_use(seen, self.pod_use)
+
+    @cached_property
+    def proposals(self) -> tuple[Proposal, ...]:
+        """The proposals of all rules."""
+        given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
+        rules = rules_for(given.policy)
+        found = (self.settled[rule.name] if rule.name in self.settled else rule.proposals(given) for rule in rules)
+        return tuple(chain.from_iterable(found))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EvictionVerdict:
+    """The result of evaluating one pod against every rule and rail.
+
+    `wanted` has one entry for each proposal that names the pod: the `Candidate` and its rank in that proposal.
+    `proposed` is None if no rule proposes the pod but some rules could not be evaluated. `declined` holds the proposals
+    in which a rule found a problem with the pod's node or workload, but refused to evict anything.
+    """
+
+    proposed: bool | None
+    wanted: tuple[tuple[Candidate, int], ...]
+    declined: tuple[Proposal, ...]
+    refusals: tuple[Refusal, ...]
+    destination: str | None
+    no_surge: str | None = None  # why its replacement would not start first
+
+    @property
+    def obstacles(self) -> frozenset[str]:
+        """The names of all known obstacles to evicting the pod."""
+        return frozenset([one.rail for one in self.refusals] + ([NOT_PROPOSED] if self.proposed is False else []))
+
+
+def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
+    """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
+    ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
+    context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked))
+    wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
+    candidate = replace(wanted[0][0], pod=context.cluster.pods[uid]) if wanted else unproposed_candidate(case, uid)
+    ref, destination = context.ref(candidate), None
+    refusals = tuple(_refusals(case, context, candidate))
+    overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
+    if not refusals and case.standings is not None:
+        alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
+        (outcome,) = choose([alone], context, case.standings, ())
+        refusals = tuple(refusal for _, refusal in outcome.refused)
+        destination = None if outcome.victim is None else outcome.victim.destination
+    elif not refusals and overload is not None:
+        check = partial(_by_rails, case, context)
+        answer = check_relief(
+            Victim(candidate=candidate, destination=None), overload, context, check=check, forecast=None
+        )
+        refusals = (answer,) if isinstance(answer, Refusal) else ()
+    near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
+    measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
+    return EvictionVerdict(
+        proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
+        wanted=wanted,
+        declined=() if wanted else tuple(one for one in near if one.refusal is not None),
+        refusals=refusals,
+        destination=destination,
+        no_surge=_why_no_surge(candidate, context),
+    )
+
+
+def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
+    """Yield the refusals of all rails, skipping rails whose input data was not read."""
+    unknown = candidate.pod.uid in case.siblings_unknown
+    skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
+    enabled, why = context.policy.eviction.surge.enabled, _why_no_surge(candidate, context)
+    candidate = replace(candidate, surge=why is None)
+    refusals = filter(
+        None, (rail.check(candidate, context) for rail in rails_for(candidate) if rail.name not in skipped)
+    )
+    return (explain_no_surge(refusal, why) if enabled and why else refusal for refusal in refusals)
+
+
+def _why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
+    return why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod)
+
+
+def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:
+    """Check another pod on the same node against the rails, without searching for a destination.
+
+    If the pod's workload was not read, only veto annotations are checked.
+    """
+    unread = is_evictable_kind(candidate.pod) and context.workload(candidate) is None
+    refusal = check_vetoes(candidate, context) if unread else next(_refusals(case, context, candidate), None)
+    return refusal or Victim(candidate=candidate, destination=None)
+
+
+def unproposed_candidate(case: EvictionCase, uid: str) -> Candidate:
+    """Build a candidate for a pod that no rule proposes, with scores from its recorded usage."""
+    cluster, scores = case.context.cluster, {}
+    pod = cluster.pods[uid]
+    for name, signal in case.context.policy.signals.resources.items():
+        if uid in case.use.get(name, {}) and pod.node is not None and pod.node in cluster.nodes:
+            full = full_capacity(cluster.nodes[pod.node], name, Anchors(signal.zero, signal.full))
+            if full > 0:
+                scores[name] = case.use[name][uid] / full
+    return replace(typical_candidate(pod, case.context), scores=scores)
