@@ -43,8 +43,8 @@ _SETTLE_EVERY: Final = 5.0
 _ATTEMPT_FIELDS: Final = frozenset({"state", "answer", "endedAt"})
 _LANDING_FIELDS: Final = frozenset({"landing", "replacement", "node", "readyAt", "after"})
 # A backlog is deleted over several cycles, to keep each cycle short. The number is arbitrary.
-_KEEP_CLEAN_UPS: Final = 3600.0  # seconds; arbitrary: long enough to look one up
 _FORGET_AT_ONCE: Final = 100
+_KEEP_CLEAN_UPS: Final = 3600.0  # seconds; arbitrary: long enough to look one up
 
 
 def name_for(pod_uid: str, records: Iterable[EvictionRecord], *, observing: bool) -> str | Refusal:

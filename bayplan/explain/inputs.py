@@ -24,10 +24,10 @@ from descheduler.plans.store import PlanStore
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.memory import memory_rules
+from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rails.failed_starts import overdue_records
 from policies.eviction.rules import violations
 from policies.eviction.rules.registry import rules_for
-from policies.eviction.what_if import EvictionCase
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
