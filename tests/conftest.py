@@ -1,5 +1,6 @@
-"""What holds for every test: how wide it prints, how Hypothesis searches. Fixtures live beside their tests."""
+"""What holds for every test: how wide it prints, how it logs, how Hypothesis searches."""
 
+import logging
 import os
 
 import pytest
@@ -15,6 +16,19 @@ settings.register_profile("quick", _ALWAYS, max_examples=8, derandomize=True, da
 # `make test-deep`: each run searches anew, and remembers what failed.
 settings.register_profile("deep", _ALWAYS, max_examples=300)
 settings.load_profile("quick")
+
+
+@pytest.fixture(autouse=True)
+def _root_logger_as_found():
+    """Undo what a command did to logging, which would hide later tests' messages or send them to a closed stream."""
+    root = logging.getLogger()
+    level, handlers = root.level, set(root.handlers)
+    yield
+    for added in set(root.handlers) - handlers:
+        if not type(added).__module__.startswith("_pytest"):
+            root.removeHandler(added)
+    if root.level != level:
+        root.setLevel(level)
 
 
 def pytest_configure(config: pytest.Config) -> None:

@@ -23,7 +23,7 @@ def replicas(monkeypatch):
             raise found[replica.name]
         return AdminPage(found[replica.name], f"{replica.name} {path}".encode())
 
-    monkeypatch.setattr(page, "connect", lambda _: None)
+    monkeypatch.setattr(page, "connect", lambda *_, **__: None)
     monkeypatch.setattr(page, "get_page", get_page)
     monkeypatch.setattr(
         page, "find_replicas", lambda *_: [ExtenderPod(namespace="ours", name=one, port=1) for one in found]
