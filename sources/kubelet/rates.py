@@ -64,22 +64,25 @@ class RateWindow:
         usable = (seconds >= _SHORTEST) & (increase >= 0)
         rates = np.where(usable, increase / np.maximum(seconds, _SHORTEST), new.averages)
         # A young pod counts in the node's rate only for the time that it has run. Assumed load makes up the rest.
+        # The minimum matters if only its sandbox is new, which gives old counters a new start time.
         young = new.times - new.started < self._window
-        young[:2] = False  # a restarted kubelet may report new start times for the node's old counters
-        rates[young] = new.counters[young] / self._window
+        young[:2] = False  # the node's own rows
+        rates[young] = np.fmin(new.counters[young] / self._window, rates[young])
         return rates
 
     def _departed(self) -> Iterator[tuple[str, Floats]]:
         """Yield each pod that has left, with the part that it still has in the node's rates."""
-        old, *between, new = self._summaries if len(self._summaries) > 1 else [*self._summaries] * 2
-        names, seconds = set(new.names), new.at - old.at
-        if seconds < _SHORTEST:
+        old, new = self._summaries[0], self._summaries[-1]
+        seconds = new.at - old.at
+        if seconds < _SHORTEST or all(one.names == new.names for one in self._summaries):
             return
-        first = dict(zip(old.uids, old.counters, strict=True))
-        for summary in reversed([old, *between]):
-            if summary.names == new.names:
-                continue
+        first: dict[str, Floats] = {}
+        for summary in self._summaries:
+            for uid, counters in zip(summary.uids, summary.counters, strict=True):
+                first.setdefault(uid, counters)
+        names = set(new.names)
+        for summary in reversed(self._summaries):
             for name, uid, last in zip(summary.names, summary.uids, summary.counters, strict=True):
                 if name not in names:
                     names.add(name)
-                    yield name, np.clip((last - first.get(uid, 0.0)) / seconds, 0.0, None)
+                    yield name, np.clip((last - first[uid]) / seconds, 0.0, None)

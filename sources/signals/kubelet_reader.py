@@ -7,7 +7,7 @@ import math
 import re
 import threading
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final
@@ -114,10 +114,10 @@ class KubeletReader:
     def pods(self, resource: str, at: float) -> Grid:
         """Return live pods' usage of one resource, in cores, bytes or as a share of time."""
         live, cells = self._inventory().pods, dict[str, tuple[float, float]]()
-        # A name that was reused on another node is there twice; the later entry counts.
-        for sample, row in sorted(self._rows(at), key=lambda found: (found[1] < found[0].present, found[0].at)):
-            if live is None or sample.pods[row] in live:
-                cells[sample.pods[row]] = _cell(sample, row, resource, at)
+        for sample in sorted(self._samples(at), key=lambda one: one.at):  # a name may be reused on another node
+            for row, pod in enumerate(sample.pods[: sample.present]):
+                if live is None or pod in live:
+                    cells[pod] = _cell(sample, row, resource, at)
         return self._grid(tuple(cells), np.array([*cells.values()]).reshape(len(cells), 1, 2))
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces:
@@ -239,9 +239,6 @@ class KubeletReader:
     def _samples(self, at: float) -> list[_Sample]:
         with self._lock:
             return [sample for log in self._logs.values() if (sample := log.before(at)) is not None]
-
-    def _rows(self, at: float) -> Iterator[tuple[_Sample, int]]:
-        return ((sample, row) for sample in self._samples(at) for row in range(len(sample.pods)))
 
     def _by_workload(self, resource: str, at: float) -> tuple[tuple[str, ...], Floats, Floats, Floats]:
         """Return the workloads with their total usage, their number of pods, and the age of their oldest sample."""

@@ -145,6 +145,14 @@ def test_new_pod_counts_for_the_time_that_it_has_run(site):
     assert (site.after(30).resources["cpu"].node.newest("n2"), site.pod("new")) == pytest.approx((0.5, 1))
 
 
+def test_restarted_sandbox_does_not_make_a_pods_whole_past_its_rate(site):
+    site.after(60)
+    site.n1.pods[WEB].started = site.kubelets.now
+    site.after(30)
+
+    assert site.pod(WEB) == pytest.approx(2)
+
+
 def test_usage_per_replica_is_kept_for_each_moment_that_has_passed(site):
     site.after(330)
     site.n1.pods[WEB].cores = 3.0
