@@ -18,6 +18,8 @@ _DEFERRED: Final = {
     "oauthlib": ("oauthlib", "oauthlib.oauth2"),
     "requests_oauthlib": ("requests_oauthlib",),
 }
+# The parts of the client that Bayplan never uses. `stream` would bring the websocket library.
+_UNUSED: Final = ("kubernetes.dynamic", "kubernetes.stream", "kubernetes.informer", "kubernetes.watch")
 
 
 class _DeferredModule(ModuleType):
@@ -48,9 +50,10 @@ def _is_installed(package: str) -> bool:
 
 
 @contextmanager
-def _deferring_logins() -> Iterator[None]:
-    """Let the imports in this block find placeholders for the login libraries that are installed but not loaded."""
+def _deferring_imports() -> Iterator[None]:
+    """Let the imports in this block find placeholders for the modules above that are not loaded yet."""
     packages = [names for package, names in _DEFERRED.items() if package not in sys.modules and _is_installed(package)]
+    packages += [(name,) for name in _UNUSED if name not in sys.modules]
     placeholders = {name: _DeferredModule(name, names) for names in packages for name in names}
     loaded = {name: sys.modules[name] for name in placeholders if name in sys.modules}
     sys.modules.update(placeholders)
@@ -62,7 +65,7 @@ def _deferring_logins() -> Iterator[None]:
         sys.modules.update(loaded)
 
 
-with _deferring_logins():
+with _deferring_imports():
     from kubernetes.client import Configuration
     from kubernetes.config import ConfigException, load_incluster_config
     from kubernetes.config.kube_config import ConfigNode, KubeConfigLoader, KubeConfigMerger

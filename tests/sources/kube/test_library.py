@@ -8,12 +8,15 @@ import sys
 import sources.kube.client
 from kubernetes.config import kube_config
 
-assert not {"google.auth", "oauthlib", "requests_oauthlib", "cryptography"} & sys.modules.keys()
+assert not {"google.auth", "oauthlib", "requests_oauthlib", "cryptography", "websocket"} & sys.modules.keys()
 
 session = kube_config.OAuth2Session(client_id="me")
 import oauthlib.oauth2, requests_oauthlib
 assert type(session) is requests_oauthlib.OAuth2Session and session.client_id == "me"
 assert kube_config.oauthlib.oauth2 is oauthlib.oauth2
+
+from kubernetes import stream, watch
+assert callable(stream.stream) and watch.Watch
 
 if hasattr(kube_config, "google"):
     request = kube_config.google.auth.transport.requests.Request
