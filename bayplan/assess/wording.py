@@ -51,7 +51,7 @@ def describe_source(assessment: Assessment) -> str:
 def sections(assessment: Assessment) -> list[Section]:
     """Return what there is to say, with all details."""
     mobility = assessment.mobility
-    movable = f"{mobility.movable:,} of {format_count(mobility.pods, 'Ready pod')} may move under the preset {PRESET}"
+    movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move under the preset {PRESET}"
     return [
         _overloads(assessment),
         *_pods(assessment),
@@ -151,5 +151,5 @@ def _estimate(gain: Gain, *, recorded: bool) -> str:
 
 def _hold(hold: Hold) -> Detail:
     return Detail(
-        f"{hold.pods:,} held by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
+        f"{hold.pods} held by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
     )
