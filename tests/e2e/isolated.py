@@ -139,7 +139,8 @@ class Kubelet(BaseHTTPRequestHandler):
         """Upgrade the connection, and pass on the first frame."""
         key = self.headers["Sec-WebSocket-Key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
         accept = base64.b64encode(hashlib.sha1(key.encode(), usedforsecurity=False).digest())
-        head = b"HTTP/1.1 101 -\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %b\r\n\r\n"
+        head = b"HTTP/1.1 101 -\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %b\r\n"
+        head += b"Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n\r\n"
         port = int(self.path.rpartition("port=")[2])
         self.wfile.write(
             head % accept + b"".join(b"\x82\x03%c%b" % (one, port.to_bytes(2, "little")) for one in (0, 1))
