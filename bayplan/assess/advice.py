@@ -58,7 +58,8 @@ def _moves_for_load(assessment: Assessment) -> bool:
 
 def _signal_lines(url: str | None, prometheus: Prometheus | None) -> Iterator[str]:
     if url is None:
-        yield "signals: {source: kubelet}  # no Prometheus was found"
+        yield "# No Prometheus was found. For self-signed kubelets, install with kubelets=unverified."
+        yield "signals: {source: kubelet}"
         return
     yield "signals:"
     yield "  prometheus:"
@@ -89,7 +90,7 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     ]
     if not layout and assessment.prometheus_url is None:
         commands[-1] += " \\"
-        commands.append("  --set kubelets=verified  # or unverified, if their certificates are self-signed")
+        commands.append("  --set kubelets=verified")
     if not layout:
         commands.append(f"kubectl{cluster} label namespace {' '.join(_namespaces(assessment))} bayplan.dev/enroll=true")
     return commands

@@ -92,7 +92,7 @@ class OverloadStrategy(ExtenderStrategy):
         gains = overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
         replicas = cluster.siblings[cluster.history.workload[pods]]
         crowded = replicas >= replicas[:, [source]]
-        choice = overload.best_choice(gains, prices=price * (1 + crowded), allowed=cluster.fits(pods))
+        choice = overload.best_choice(gains, prices=np.where(crowded, 2 * price, price), allowed=cluster.fits(pods))
         if choice is not None:
             cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
         return choice is not None
