@@ -88,6 +88,13 @@ def test_headline_figures_are_those_of_their_page(item):
     assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == [*found.groups()]
 
 
+def test_the_gain_on_recorded_load_is_that_of_the_evaluation():
+    page = (ROOT / "docs" / "evaluation.md").read_text()
+    before, after = (re.search(f"<!-- recorded-{name} -->(.+?)<!--", page)[1] for name in ("stock", "hot"))
+
+    assert f"from {before}% to {after}%" in " ".join(README.split())
+
+
 def test_readme_is_short():
     assert README.count("\n") <= 130
 

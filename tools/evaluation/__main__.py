@@ -13,8 +13,10 @@ from evaluation import pages, runner
 from evaluation.contention import plots, runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
 from evaluation.placement import report as placement
+from evaluation.recorded import report as recorded
 
 STUDIES: Final[Sequence[pages.Study]] = (
+    recorded.STUDY,
     placement.STUDY,
     pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
 )

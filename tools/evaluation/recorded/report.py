@@ -5,6 +5,7 @@ from typing import Final
 
 import matplotlib as mpl
 from matplotlib.figure import Figure
+from matplotlib.ticker import LogLocator
 
 from evaluation import pages
 from evaluation.experiments import ResultSet
@@ -74,10 +75,17 @@ def curve(results: ResultSet) -> Figure:
             axes.plot(*points, color=_BLUE, marker=".", linewidth=1, label="at other prices")
             for name, settings, colour, marker in series:
                 points = [[mean(runs, setting, one) for setting in settings] for one in ("moves", what)]
-                axes.plot(*points, color=colour, marker=marker, linestyle="", label=name)
+                axes.plot(
+                    *points,
+                    color=colour,
+                    marker=marker,
+                    linestyle="",
+                    label=name if any(runs.where(strategy=one) for one in settings) else None,
+                )
             axes.set_xscale("symlog", linthresh=1)
             axes.set(yscale="log", title=title if what == "hot_pod_time" else "")
             axes.xaxis.set_major_formatter("{x:g}")
+            axes.yaxis.set_major_locator(LogLocator(subs=(1, 2, 5)))
             axes.yaxis.set_major_formatter("{x:g}")
             axes.tick_params(which="minor", labelleft=False)
             axes.grid(alpha=0.3)

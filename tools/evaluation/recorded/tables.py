@@ -1,7 +1,7 @@
 """The tables on recorded load."""
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from evaluation import pages
@@ -16,8 +16,13 @@ TOOLS: Final = tuple(dict.fromkeys(name.split()[0] for name in PEERS))
 
 
 def results_of(results: pages.ResultsByName, name: str) -> ResultSet:
-    """Return the runs of `recorded-model` or `recorded-services`, with those of the preset `recommended`."""
-    return ResultSet([*results[name], *results[f"{name}-rule"]])
+    """Return the runs of `recorded-model` or `recorded-services`, with those of the preset `recommended`.
+
+    Settings of which a seed is missing are left out, so that all means are over the same clusters.
+    """
+    parts = results[name], results[f"{name}-rule"]
+    unfinished = {run.key[:-1] for part in parts for run in part.remaining}
+    return ResultSet([one for part in parts for one in part if one.run.key[:-1] not in unfinished])
 
 
 def mean(results: ResultSet, strategy: str, figure: str) -> float:
@@ -44,14 +49,14 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     main, titles = model.where(cluster=MAIN, hours=0), [*TRACES.values()]
     names = (STOCK, *TOOLS, BASELINE, RECOMMENDED, CLAIRVOYANT)
     return {
-        "recorded-strategies": pages.table(["", *titles], ([_label(name), *_cells(main, name)] for name in names)),
+        "recorded-strategies": pages.table(["", *titles], _rows(main, names)),
         "recorded-ratios": pages.table(["cluster", "ratio of", "to", *titles], _ratios(model.where(hours=0))),
         "recorded-days": pages.table(["cluster", "", *titles], _days(model, services)),
         "recorded-stock": _means(main, STOCK, "hot_pod_time"),
         "recorded-hot": _means(main, RECOMMENDED, "hot_pod_time"),
         "recorded-moves": _means(main, RECOMMENDED, "moves"),
-        "recorded-landed": f"{_landed(services, RECOMMENDED):.0f}",
-        "recorded-landed-before": f"{_landed(services, BASELINE):.0f}",
+        "recorded-landed": _landed(services, RECOMMENDED),
+        "recorded-landed-before": _landed(services, BASELINE),
     }
 
 
@@ -62,6 +67,12 @@ def _label(name: str) -> str:
 def _means(results: ResultSet, strategy: str, figure: str) -> str:
     texts = [rounded(mean(results.where(trace=trace), strategy, figure)) for trace in TRACES]
     return f"{', '.join(texts[:-1])} and {texts[-1]}"
+
+
+def _rows(results: ResultSet, names: Iterable[str], *, prefix: str = "") -> list[list[str]]:
+    """Return a row for each strategy that has run."""
+    found = (name for name in names if results.where(strategy=best_setting(results, name)))
+    return [[prefix + _label(name), *_cells(results, name)] for name in found]
 
 
 def _cells(results: ResultSet, name: str) -> Iterator[str]:
@@ -79,21 +90,21 @@ def _ratios(results: ResultSet) -> Iterator[list[str]]:
     rows = [(MAIN, figure, BASELINE) for figure in FIGURES]
     rows += [(kind, "hot_pod_time", baseline) for kind, baseline in OTHER_KINDS.items()]
     for kind, figure, baseline in rows:
-        ratios = (paired_ratio(*_pair(results.where(cluster=kind), trace, baseline), figure) for trace in TRACES)
-        yield [kind, FIGURES[figure], _label(baseline), *(f"{ratio:.2f}" for ratio in ratios)]
+        ratios = [paired_ratio(*_pair(results.where(cluster=kind), trace, baseline), figure) for trace in TRACES]
+        if any(ratio.count for ratio in ratios):
+            yield [kind, FIGURES[figure], _label(baseline), *(f"{ratio:.2f}" for ratio in ratios)]
 
 
 def _days(model: ResultSet, services: ResultSet) -> Iterator[list[str]]:
     for at, (kind, hours) in enumerate(DAYS):
         played, modelled = (one.where(cluster=kind, hours=hours) for one in (services, model))
-        names = (STOCK, BASELINE, RECOMMENDED)
-        rows = [[_label(name), *_cells(played, name)] for name in names if played.where(strategy=name)]
-        beside = (RECOMMENDED, *TOOLS, CLAIRVOYANT) if at == 0 else (RECOMMENDED,)
-        rows += [[f"model: {_label(name)}", *_cells(modelled, name)] for name in beside]
+        rows = _rows(played, (STOCK, BASELINE, RECOMMENDED))
+        beside = (BASELINE, RECOMMENDED, *TOOLS, CLAIRVOYANT) if at == 0 else (RECOMMENDED,)
+        rows += _rows(modelled, beside, prefix="model: ") if rows else []
         yield from ([f"{kind}, {hours} h" if row is rows[0] else "", *row] for row in rows)
 
 
-def _landed(services: ResultSet, strategy: str) -> float:
-    """Return the percentage of all replacements that landed on the node that was checked."""
+def _landed(services: ResultSet, strategy: str) -> str:
+    """Return how many of all replacements landed on the node that was checked."""
     runs = services.where(strategy=strategy)
-    return 100 * sum(runs.values("on_checked_node")) / max(sum(runs.values("replacements")), 1)
+    return f"{sum(runs.values('on_checked_node')):.0f} of {sum(runs.values('replacements')):.0f}"
