@@ -308,7 +308,7 @@ class Signals(Section):
     resources: dict[Name, ResourceSignal] = Field(
         default_factory=dict,
         description="The resources to watch for contention. You choose the names; cpu, memory and ephemeral-storage "
-        "mean the Kubernetes resources. Default none: copy them from the preset for your exporters.",
+        "mean the Kubernetes resources. Default none: name a `preset` that suits your exporters.",
     )
 
     @field_validator("resources")
