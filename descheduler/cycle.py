@@ -221,6 +221,7 @@ class Cycle:
             moves=ended,
             judged=judged,
             troubles=state.troubles,
+            top_users=state.top_users,
             status=self._status(state, outcomes, acted=bool(attempts)),
         )
         with self._timed("tell"):

@@ -3,16 +3,17 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `observing.py`.
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
-from typing import Final
+from typing import Any, Final
 
 from descheduler import observing
 from descheduler.ledger import Ledger
 from descheduler.observing import CycleState, inventory_of
+from descheduler.top_users import hottest_nodes, in_shares, top_users
 from policies.eviction.memory import GROWTH_SPAN, memory_rules, short_of_memory
-from policies.eviction.rules.analysis import pods_to_size, with_memory
+from policies.eviction.rules.analysis import pods_to_size, troubled_source_nodes, with_memory
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
@@ -63,7 +64,7 @@ class CycleSignals:
             )
             state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
         with self._timed("evaluate"):
-            return state.with_pod_use(use)
+            return replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
 
     def score_destinations(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Score the nodes as destinations."""
@@ -150,6 +151,26 @@ class CycleSignals:
         if short and past is None:  # a leak could not be told from a large pod
             return replace(state, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
         return replace(state, analysis=with_memory(seen, wanted, sizes, past)), {**use, MEMORY: sizes}
+
+    def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:
+        """Yield the top users of the hottest nodes, as far as their usage is known without another query.
+
+        The kubelets' samples are all in memory. Other sources were asked only about the nodes that pods may leave.
+        """
+        seen, policy = state.analysis, state.policy
+        if seen is None or not (hot := hottest_nodes(seen.saturation, policy)):
+            return
+        if policy.signals.source == "kubelet":
+            names = {str(pod) for node in hot for pod in seen.bound_pods.on(node)}
+            reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=names))
+            use = {name: reader.pods(name, state.cluster.now) for name in set(hot.values())}
+        else:
+            asked = troubled_source_nodes(seen)
+            hot = {node: name for node, name in hot.items() if node in asked and name in use}
+        for node, name in hot.items():
+            pods = seen.bound_pods.on(node)
+            used = {pod.uid: one for pod in pods if (one := use[name].newest(str(pod))) is not None}
+            yield from ({"node": node} | one for one in top_users(pods, used, name, shares=in_shares(policy, name)))
 
     def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Check whether the signals behind a possible eviction include series of other clusters."""

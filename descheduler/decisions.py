@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Final
+from typing import Any, Final
 
 from descheduler import events
 from descheduler.events import Notice
@@ -98,6 +98,7 @@ class CycleResult:
     status: Status | None = None
     moves: tuple[EvictionRecord, ...] = ()  # the surges that have ended since the last cycle
     judged: tuple[tuple[EvictionRecord, Verification], ...] = ()  # each record as it was, and with one more sample
+    top_users: tuple[Mapping[str, Any], ...] = ()  # of the hottest nodes
 
     def verdicts(self) -> Iterator[tuple[EvictionRecord, Benefit]]:
         """Yield the moves that got their final verdict in this cycle."""

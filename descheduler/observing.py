@@ -7,7 +7,7 @@ import itertools
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Final, TypeAlias
+from typing import Any, Final, TypeAlias
 
 import numpy as np
 
@@ -47,6 +47,7 @@ class CycleState:
 
     `analysis` is None if the signal history is empty. `troubles` has a message for each input that could not be read.
     `mixed` is an error message if the signals include series of other clusters, and otherwise None.
+    `top_users` is only reported; no decision depends on it.
     """
 
     cluster: Cluster
@@ -61,6 +62,7 @@ class CycleState:
     idle: frozenset[str] = frozenset()
     expected: ExpectedUse = field(default_factory=ExpectedUse)
     controls: Controls = field(default_factory=Controls)
+    top_users: tuple[Mapping[str, Any], ...] = ()
 
     @property
     def observing(self) -> bool:

@@ -2,8 +2,8 @@
 
 The report keeps the results of a short-lived run available after its process has exited.
 
-Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, and totals over fixed sets of
-keys.
+Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, a few top users, and totals
+over fixed sets of keys.
 """
 
 import logging
@@ -190,7 +190,7 @@ def last_run(result: CycleResult) -> dict[str, Any]:
         "refusals": dict(result.refusals()),
         "rules": dict(Counter(line.rule for line in result.decisions)),
         "troubles": {step: text[:_LONGEST_TEXT] for step, text in result.troubles.items()},
-    }
+    } | ({"topUsers": [*result.top_users]} if result.top_users else {})
 
 
 def _line(line: EvictionDecision) -> dict[str, Any]:

@@ -9,8 +9,9 @@ import click
 
 from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
-from bayplan.explain.load import in_shares, measured_scores, top_users
+from bayplan.explain.load import measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
+from descheduler.top_users import in_shares, top_users
 from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
 from policies.eviction.reservations import landed_on
@@ -74,6 +75,9 @@ def explain_node(inputs: Inputs, name: str) -> Json:
     users = []
     if resource in policy.signals.resources:
         users = top_users(pods, inputs.pod_use(case, pods, resource), resource, shares=in_shares(policy, resource))
+        users = users or reported_users(inputs.report, name, resource, pods=pods, policy=policy, now=case.context.now)
+        if users:
+            inputs.missing.pop("usage of pods", None)
     return _policy(inputs) | {
         "load": load,
         "loadWithoutEvicted": _scores_without_evicted(case, name),
@@ -276,8 +280,8 @@ def _last_run(inputs: Inputs, field: str, name: str, *, around: Collection[str] 
     def concerns(one: Json) -> bool:
         return one.get(field) == name or ("pod" not in one and one.get("workload", one.get("node")) in around)
 
-    run: Json | None = inputs.report.get("lastRun")
-    return run and run | {"decisions": list(filter(concerns, run.get("decisions", ())))}
+    run = {key: value for key, value in (inputs.report.get("lastRun") or {}).items() if key != "topUsers"}
+    return run | {"decisions": list(filter(concerns, run.get("decisions", ())))} if run else None
 
 
 def _plan_step(inputs: Inputs, pod: Pod, placement: Json | None) -> Json | None:

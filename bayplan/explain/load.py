@@ -3,22 +3,21 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import closing
-from typing import Any, Final
+from typing import Any
 
 from policies.model.policy import Policy
-from policies.scoring.resource_scores import amount, compute_saturation, per_unit
+from policies.scoring.resource_scores import compute_saturation, per_unit
 from policies.values.cluster import Node
-from policies.values.formatting import format_number, format_quantity, format_share
+from policies.values.formatting import format_duration, format_number, format_quantity, format_share
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from sources.kube.api import KubeApi
+from sources.kube.decode_fields import unix_seconds_or_none
 from sources.signals.metrics_server import read_pod_usage
 from sources.signals.narrowing import NarrowedQueryRunner
 from sources.signals.opening import open_signals
 from sources.signals.prometheus_reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, OpenReader
-
-_TOP_USERS: Final = 3
 
 
 class LoadUnreadableError(Exception):
@@ -86,26 +85,30 @@ def describe_load(scores: Mapping[str, float]) -> str:
     return ", ".join(f"{name} {format_share(scores[name])}" for name in sorted(scores, key=lambda one: -scores[one]))
 
 
-def top_users(pods: Iterable[Pod], use: Mapping[str, float], resource: str, *, shares: bool) -> list[dict[str, Any]]:
-    """Return the pods that use most of a resource, with their usage and requests in cores or base units.
+def reported_users(
+    report: Mapping[str, Any], node: str, resource: str, *, pods: Iterable[Pod] | None, policy: Policy, now: float
+) -> list[dict[str, Any]]:
+    """Return a node's top users according to the descheduler's last cycle, with their `age` in seconds.
 
-    `use` is keyed by pod UID. With `shares`, it holds shares of the node, which cannot be compared with requests.
+    If the node's present `pods` are known, users that have left since are omitted.
     """
-    measured = sorted((pod for pod in pods if pod.uid in use), key=lambda pod: (-use[pod.uid], str(pod)))
+    run = report.get("lastRun") or {}
+    age = max(0, round(now - (unix_seconds_or_none(run.get("at")) or now)))
+    present = None if pods is None else {*map(str, pods)}
     return [
-        {"pod": str(pod), "resource": resource}
-        | ({"share": use[pod.uid]} if shares else {"use": use[pod.uid], "requests": amount(pod.requests, resource)})
-        for pod in measured[:_TOP_USERS]
+        {key: value for key, value in one.items() if key != "node"}
+        | {"age": age, "stale": age > policy.signals.stale_after}
+        for one in run.get("topUsers") or ()
+        if (one["node"], one["resource"]) == (node, resource) and (present is None or one["pod"] in present)
     ]
 
 
-def in_shares(policy: Policy, resource: str) -> bool:
-    """Return whether pods' usage of a resource is measured as a share of the node instead of in cores or bytes."""
-    return policy.signals.source == "prometheus" and policy.signals.resources[resource].pod_per != "allocatable"
-
-
 def describe_user(user: Mapping[str, Any]) -> str:
-    """Describe one of the `top_users`: `uses 3.2 CPU, requests 0.5`."""
+    """Describe a top user, with the age of a stale measurement: `uses 3.2 CPU, requests 0.5 (as of 5 min ago)`."""
+    return _describe_use(user) + (f" (as of {format_duration(user['age'])} ago)" if user.get("stale") else "")
+
+
+def _describe_use(user: Mapping[str, Any]) -> str:
     resource = user["resource"]
     if "share" in user:
         return f"uses {format_share(user['share'])} of {resource}"

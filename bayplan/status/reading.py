@@ -13,11 +13,12 @@ import click
 
 from bayplan.doctor.installation import InstallationReader, InstalledContainer
 from bayplan.explain.inputs import Json, LiveInputs
-from bayplan.explain.load import LoadUnreadableError, in_shares, measured_scores, top_users
+from bayplan.explain.load import LoadUnreadableError, measured_scores, reported_users
 from bayplan.status.moves import describe_moves, describe_plan
 from descheduler import reporting
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
+from descheduler.top_users import in_shares, top_users
 from extender.page.timeline import describe_budgets, describe_rule_budgets
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
@@ -69,7 +70,7 @@ class StatusReader:
             "at": rfc3339(now),
             **state,
             "services": services,
-            "load": policy and self._part("hot nodes", lambda: self._load(policy)),
+            "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
             "noPlan": (report or {}).get("noPlan"),
@@ -127,7 +128,7 @@ class StatusReader:
             "lastRun": run and {key: run.get(key) for key in ("at", "mode", "policyHash", "summary", "troubles")},
         }
 
-    def _load(self, policy: Policy) -> Json:
+    def _load(self, policy: Policy, report: Json) -> Json:
         """Return the nodes that are too loaded for new pods, the hottest first, and the busiest of the others."""
         limit = 1 - policy.buoyancy.filter_below
         scores = self._node_scores(policy) if policy.signals.resources else {}
@@ -138,7 +139,9 @@ class StatusReader:
         ]
         rows.sort(key=lambda row: -row["scores"][row["resource"]])
         hot = [row for row in rows if above(row["scores"][row["resource"]], limit)]
-        self._part("top users", lambda: self._add_users(hot[:_NODES_WITH_USERS], policy))
+        first = hot[:_NODES_WITH_USERS]
+        self._part("top users", lambda: self._add_users(first, policy))
+        self._add_reported_users(first, policy, report)
         return {
             "source": policy.signals.source if policy.signals.resources else None,
             "hotAbove": limit,
@@ -171,6 +174,16 @@ class StatusReader:
                 nodes = {name: node for name, node in cluster.nodes.items() if name == row["node"]}
                 use = self._inputs.load.pod_use(pods, nodes, resource, at=cluster.now) if pods else {}
                 row["topUsers"] = top_users(pods, use, resource, shares=in_shares(policy, resource))
+
+    def _add_reported_users(self, rows: Sequence[Json], policy: Policy, report: Json) -> None:
+        """Take the top users that could not be measured from here out of the descheduler's report."""
+        cluster, now = self._objects.cluster(), self._installation.clock.now()
+        for row in (row for row in rows if not row["topUsers"]):
+            pods = [pod for pod in cluster.pods.values() if pod.node == row["node"] and not pod.ended]
+            users = reported_users(report, row["node"], row["resource"], pods=pods or None, policy=policy, now=now)
+            row["topUsers"] = users or row["topUsers"]
+        if all(row["topUsers"] for row in rows):
+            self._missing.pop("top users", None)
 
     def _cluster(self, needed: str = "nodes") -> Cluster:
         cluster = self._objects.cluster()

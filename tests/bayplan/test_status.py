@@ -10,6 +10,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.common import Exit
 from bayplan.explain.inputs import LiveInputs
+from bayplan.explain.load import LoadReader
 from bayplan.status.printing import MOST_LINES
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
@@ -91,6 +92,8 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
     with closing(trial.cluster):
         list(trial.steps())
         text = status()
+        monkeypatch.setattr(LoadReader, "pod_use", lambda *_, **__: {})
+        assert "n1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
 
     assert text.startswith("State: acting")
     assert "Hot nodes: 1 of 3 above 90%\nn1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in text

@@ -97,6 +97,19 @@ spec:
                     type: object
                     description: Errors of the run by step.
                     additionalProperties: {type: string}
+                  topUsers:
+                    type: array
+                    description: The pods that use most of the hottest nodes.
+                    items:
+                      type: object
+                      required: [node, pod, resource]
+                      properties:
+                        node: {type: string, description: The hot node.}
+                        pod: {type: string, description: "The pod, namespace/name."}
+                        resource: {type: string, description: The node's most loaded resource.}
+                        use: {type: number, description: "The pod's usage, in cores or bytes."}
+                        requests: {type: number, description: "The pod's requests, in the same unit."}
+                        share: {type: number, description: "The usage as a share, for resources such as io."}
               lastPlan:
                 type: object
                 description: The last placement plan of the leader.
