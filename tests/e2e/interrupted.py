@@ -27,8 +27,8 @@ _TAKES_EFFECT = 0.1
 class Interrupted(KubeClient):
     """The API client, with a signal to ourselves before or after the first call of one kind."""
 
-    def __init__(self, kubeconfig: Path | None, moment: str, *, trim: bool) -> None:
-        super().__init__(kubeconfig, trim=trim)
+    def __init__(self, kubeconfig: Path | None, moment: str, *, trim: bool, context: str | None) -> None:
+        super().__init__(kubeconfig, trim=trim, context=context)
         words, _, what = moment.partition(":")
         self._how, _, self._when = words.partition("-")
         self._what, _, number = ("", "", what) if what.isdigit() else what.partition("-")
