@@ -64,7 +64,9 @@ def _beside(app: str) -> dict[str, Any]:
     if not app:
         return {}
     term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": app}}}
-    return {"affinity": {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+    # Only preferred: Bayplan would not move the other pod away from one that requires it.
+    preferred = [{"weight": 100, "podAffinityTerm": term}]
+    return {"affinity": {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": preferred}}}
 
 
 FRONTEND: Final = ScenarioWorkload(name="frontend", replicas=4, request=2.0, profile=Profile(cores=1.6, latency=0.03))
