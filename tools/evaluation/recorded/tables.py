@@ -7,7 +7,7 @@ from typing import Final
 from evaluation import pages
 from evaluation.experiments import ResultSet
 from evaluation.intervals import mean_interval, paired_ratio
-from evaluation.recorded.runs import DAYS, MAIN, OTHER_KINDS
+from evaluation.recorded.runs import DAYS, EXPERIMENTS, MAIN, OTHER_KINDS
 from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, PEERS, RECOMMENDED, STOCK
 from evaluation.recorded.traces import TRACES
 
@@ -48,6 +48,7 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     model, services = results_of(results, "recorded-model"), results_of(results, "recorded-services")
     main, titles = model.where(cluster=MAIN, hours=0), [*TRACES.values()]
     names = (STOCK, *TOOLS, BASELINE, RECOMMENDED, CLAIRVOYANT)
+    missing = sum(len(results[experiment.name].remaining) for experiment in EXPERIMENTS)
     return {
         "recorded-strategies": pages.table(["", *titles], _rows(main, names)),
         "recorded-ratios": pages.table(["cluster", "ratio of", "to", *titles], _ratios(model.where(hours=0))),
@@ -55,8 +56,8 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         "recorded-stock": _means(main, STOCK, "hot_pod_time"),
         "recorded-hot": _means(main, RECOMMENDED, "hot_pod_time"),
         "recorded-moves": _means(main, RECOMMENDED, "moves"),
-        "recorded-landed": _landed(services, RECOMMENDED),
-        "recorded-landed-before": _landed(services, BASELINE),
+        "recorded-landed": " and ".join(_landed(services)),
+        "recorded-missing": f" {missing} runs have not been made yet, and their rows are left out." if missing else "",
     }
 
 
@@ -104,7 +105,9 @@ def _days(model: ResultSet, services: ResultSet) -> Iterator[list[str]]:
         yield from ([f"{kind}, {hours} h" if row is rows[0] else "", *row] for row in rows)
 
 
-def _landed(services: ResultSet, strategy: str) -> str:
-    """Return how many of all replacements landed on the node that was checked."""
-    runs = services.where(strategy=strategy)
-    return f"{sum(runs.values('on_checked_node')):.0f} of {sum(runs.values('replacements')):.0f}"
+def _landed(services: ResultSet) -> Iterator[str]:
+    """Yield for each preset how many of all replacements landed on the node that was checked."""
+    for name in (RECOMMENDED, BASELINE):
+        if runs := services.where(strategy=name):
+            landed, total = (sum(runs.values(figure)) for figure in ("on_checked_node", "replacements"))
+            yield f"{landed:.0f} of {total:.0f} times under `{name}`"
