@@ -35,10 +35,13 @@ def section_at_annotation(annotation: object) -> type[Section] | None:
     return annotation if isinstance(annotation, type) and issubclass(annotation, Section) else None
 
 
-@pytest.mark.parametrize("kind", ALL, ids=lambda kind: kind.__name__)
-def test_every_setting_stands_on_the_page(kind: type[Section]) -> None:
-    page = render() + render_rules()
+@pytest.fixture(scope="module")
+def page():
+    return render() + render_rules()
 
+
+@pytest.mark.parametrize("kind", ALL, ids=lambda kind: kind.__name__)
+def test_every_setting_stands_on_the_page(kind: type[Section], page: str) -> None:
     assert all(f"* **`{key}`** (" in page for key in fields_by_yaml_key(kind))
 
 
