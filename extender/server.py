@@ -18,7 +18,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from email.utils import formatdate
 from functools import lru_cache, partial
-from ipaddress import ip_address
 from pathlib import Path
 from types import FrameType
 from typing import Any, Final, Protocol, cast, runtime_checkable
@@ -29,6 +28,7 @@ from gunicorn.glogging import Logger
 from gunicorn.workers.gthread import TConn, ThreadWorker
 
 from sources.connections import verify_like_go
+from sources.loopback import is_loopback_host
 from sources.text_files import reject_bom
 
 _LOG = logging.getLogger("extender.serving")
@@ -105,7 +105,7 @@ class ListenerConfig:
     threads: int = 4
 
     def __post_init__(self) -> None:
-        if self.certificate is None and not _is_loopback(self.host):
+        if self.certificate is None and not is_loopback_host(self.host):
             raise ValueError(
                 f"cannot listen on {self.host} without a certificate: use a loopback address or --tls-certificate"
             )
@@ -146,13 +146,6 @@ def _load_tls(certificate: Path, key: Path, client_ca: Path | None) -> None:
             context.load_verify_locations(client_ca)
     except OSError as problem:
         raise ValueError(f"{client_ca}: {problem}; expected PEM certificates") from problem
-
-
-def _is_loopback(host: str) -> bool:
-    try:
-        return ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"
 
 
 class _Log(Logger):

@@ -1,9 +1,7 @@
-"""Tell port-forwarded requests from requests sent by other pods, to protect the routes that reveal pod names.
-
-A port-forwarded request arrives on the loopback interface, after the API server has checked the caller's permissions.
-"""
+"""Recognises loopback hosts, and requests that were port-forwarded rather than sent by another pod."""
 
 import re
+from ipaddress import ip_address
 from typing import Final
 
 # What `/readyz` returns to other pods instead of its remarks.
@@ -13,9 +11,18 @@ _PEERS: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
 _HOST: Final = re.compile(r"(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", re.IGNORECASE)
 
 
+def is_loopback_host(host: str) -> bool:
+    """Return whether a host name or address is this machine's loopback."""
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
 def is_loopback_request(peer: str | None, host: str) -> bool:
     """Return whether both the peer's address and the `Host` header are loopback.
 
+    A port-forwarded request arrives on loopback, after the API server has checked the caller's permissions.
     Checking the header keeps a web site from reading a forwarded port through a DNS name that resolves to 127.0.0.1.
     """
     return peer in _PEERS and _HOST.fullmatch(host) is not None

@@ -1,6 +1,5 @@
 """The policy for an assessed cluster, and the commands that install it."""
 
-import ipaddress
 import json
 import shlex
 from collections.abc import Iterator, Sequence
@@ -15,6 +14,7 @@ from bayplan.common import DEFAULT_NAMESPACE
 from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
+from sources.loopback import is_loopback_host
 
 _MOST_NAMESPACES: Final = 5
 
@@ -70,11 +70,7 @@ def _signal_lines(url: str | None, prometheus: Prometheus | None) -> Iterator[st
 
 
 def _is_local(url: str) -> bool:
-    host = urlsplit(url if "://" in url else f"http://{url}").hostname or ""
-    try:
-        return ipaddress.ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"
+    return is_loopback_host(urlsplit(url if "://" in url else f"http://{url}").hostname or "")
 
 
 def next_commands(assessment: Assessment, written: Path | None, given: Invocation) -> list[str]:

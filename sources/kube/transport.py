@@ -3,7 +3,6 @@
 The kubernetes client has pools of its own, but what they make of proxies differs from one release to the next.
 """
 
-import ipaddress
 import socket
 from typing import Any, Final
 from urllib.parse import unquote, urlsplit
@@ -15,6 +14,7 @@ from policies.model.fields import without_login
 from sources.connections import accept_like_go
 from sources.kube.api import Misconfigured
 from sources.kube.library import Configuration
+from sources.loopback import is_loopback_host
 
 _CONNECTIONS: Final = 32  # kept open; more are made when needed and closed again
 # TCP keep-alive finds a dead watch before its idle timeout does. Go's values; macOS lacks the first option.
@@ -33,16 +33,9 @@ _SOCKET_OPTIONS: Final = [
 def proxy_from_environment(url: str) -> str | None:
     """Return the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY choose for a URL. Loopback is never proxied."""
     parts = urlsplit(url)
-    if _is_loopback(parts.hostname or ""):
+    if is_loopback_host(parts.hostname or ""):
         return None
     return get_environ_proxies(url).get(parts.scheme)
-
-
-def _is_loopback(host: str) -> bool:
-    try:
-        return ipaddress.ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"
 
 
 def open_pools(configuration: Configuration, *, proxy: str | None) -> urllib3.PoolManager:
