@@ -15,8 +15,10 @@ from policies.scope import PodScope, workload_of
 from policies.scoring.assumed_load import PodTransition, WorkloadPod
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.evictions import EvictionRecord
+from policies.values.handover import ConsolidationReport
 from policies.values.pods import Pod
 from policies.values.status import STALE
+from sources.kube.consolidation_report import decode_consolidation
 from sources.kube.decode_fields import unix_seconds_or_none
 
 
@@ -233,6 +235,7 @@ class ReportStatus:
     state: str | None = None
     cause: str = ""
     stale_at: float | None = None
+    consolidation: ConsolidationReport | None = None
 
     def state_at(self, now: float) -> str | None:
         """Return the descheduler's reported state, or None if there is none. An overdue report gives `stale`."""
@@ -274,6 +277,7 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
         state=status.get("state"),
         cause=status.get("cause") or "",
         stale_at=unix_seconds_or_none(status.get("staleAt")),
+        consolidation=decode_consolidation(status),
     )
 
 

@@ -18,6 +18,7 @@ RELIEF: Final = "relief"  # the trigger of a relief plan, and the rule in its ev
 VIOLATIONS: Final = "violations"  # the trigger of a plan for misplaced pods
 KEEP_ROOM: Final = "keep-room"  # the trigger of a plan for room alone, and the rule in its eviction records
 SWAP: Final = "swap"  # the trigger of a plan in which two pods trade places
+CONSOLIDATION: Final = "consolidation"  # the trigger of a plan that empties nodes, and the rule in its records
 BLOCKS_FOR: Final = 2.0  # default of plan.blockFor, in seconds
 
 

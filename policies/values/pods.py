@@ -33,7 +33,13 @@ VETOES: Final = (
 )
 # Set by the Deployment controller with each new template; scaling leaves it alone.
 REVISION: Final = "deployment.kubernetes.io/revision"
-RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, REVISION, SURGE, MOVE_FOR_LOAD})
+# On the nodes that consolidation has closed or opened again; see `handover.py`.
+CLOSED_BY: Final = "bayplan.dev/closed-by"
+CLOSED_UNTIL: Final = "bayplan.dev/closed-until"
+OPENED_AT: Final = "bayplan.dev/opened-at"
+OPENED_BECAUSE: Final = "bayplan.dev/opened-because"
+HANDOVER_MARKS: Final = (CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE)
+RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, *HANDOVER_MARKS, REVISION, SURGE, MOVE_FOR_LOAD})
 _VOLUME_NAME: Final = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION_PART: Final = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]+)?)({'|'.join(_UNITS)})")

@@ -21,6 +21,7 @@ from policies.model.scratch import MountMatch
 from policies.node_scope import KIND_MARKS
 from policies.values.cluster import SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
+from policies.values.handover import CLOSED_TAINT
 from policies.values.health import STANDARD_CONDITIONS
 from policies.values.pods import MOVE_FOR_LOAD, POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
 from policies.values.resources import RequestParts
@@ -77,6 +78,7 @@ _WORDS: Final = frozenset(
         ENROLL,
         ENROLLED,
         *KIND_MARKS,
+        CLOSED_TAINT.key,
         *DRAIN_TAINTS,
         *DRAIN_PREFIXES,
         *TEMPORARY_PREFIXES,

@@ -130,6 +130,46 @@ spec:
                   at: {type: string, format: date-time, description: "When that was found, by the API server's clock."}
                   trigger: {type: string, description: What triggered the attempt.}
                   reason: {type: string, description: "The setting that prevents a plan, and a value that would allow one."}
+              consolidation:
+                type: object
+                description: Which nodes could be emptied, and which are closed. Each list has at most 100 nodes.
+                properties:
+                  at: {type: string, format: date-time, description: "When the answer was found, by the API server's clock."}
+                  mode: {type: string, description: observe or enforce.}
+                  nodeCount: {type: integer, description: How many nodes could be emptied.}
+                  moves: {type: integer, description: How many moves that takes.}
+                  bound: {type: integer, description: The most nodes that any answer could empty.}
+                  waiting: {type: string, description: Why no further node is closed at the moment.}
+                  removable:
+                    type: array
+                    description: "The nodes that could be emptied, cheapest first."
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string, description: The node.}
+                        moves: {type: integer, description: The pods to move off it.}
+                  staying:
+                    type: array
+                    description: The nodes that cannot be emptied.
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string, description: The node.}
+                        reason: {type: string, description: The rail or other reason.}
+                        message: {type: string, description: The reason in words.}
+                        pod: {type: string, description: "A pod that pins the node, namespace/name."}
+                  stayingByReason:
+                    <<: *counts
+                    description: The number of nodes that stay for each reason.
+                  closed:
+                    type: array
+                    description: The nodes that are being emptied or wait for the autoscaler.
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string, description: The node.}
+                        deadline: {type: string, format: date-time, description: When it is opened again.}
+                        pods: {type: integer, description: The pods that have yet to leave.}
               totals:
                 <<: *counts
                 description: Running totals since the report was created, such as refusals/<rail>; the extender exports them.

@@ -1,0 +1,128 @@
+"""The marks on a node that consolidation has closed or opened again, and the report of what it does.
+
+A closed node has a taint, so that no new pod is placed there, and annotations that say who closed it and until when.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from enum import StrEnum
+from typing import Final
+
+from policies.values.cluster import REMOVAL_TAINTS, Node, Taint
+from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
+
+# Cluster Autoscaler leaves taints with this prefix out of its templates, so it still grows the node's group.
+CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/bayplan", "", "NoSchedule")
+# Cluster Autoscaler's soft taint, on a node that it will remove if the node stays unneeded.
+DELETION_CANDIDATE: Final = "DeletionCandidateOfClusterAutoscaler"
+
+NODE_REST: Final = 48 * 3600.0  # seconds; longer than `CLUSTER_REST`, so that another node is tried first
+CLUSTER_REST: Final = 12 * 3600.0  # seconds; a node group that is at its minimum tonight is tried again tomorrow
+
+
+class OpenCause(StrEnum):
+    """Why a closed node was opened again."""
+
+    NOT_REMOVED = "not-removed"
+    NOT_EMPTIED = "not-emptied"
+    CANNOT_EMPTY = "cannot-empty"
+    POD_PENDING = "pod-pending"
+    HOT_NODE = "hot-node"
+    PAUSED = "paused"
+    SWITCHED_OFF = "switched-off"
+    POLICY_REJECTED = "policy-rejected"
+    SHUTDOWN = "shutdown"
+    ABANDONED = "abandoned"
+    GIVEN_BACK = "given-back"
+
+
+_FAILURES: Final = frozenset({OpenCause.NOT_REMOVED, OpenCause.NOT_EMPTIED, OpenCause.CANNOT_EMPTY})
+
+
+def is_closed(node: Node) -> bool:
+    """Return whether a node has Bayplan's taint."""
+    return any(taint.key == CLOSED_TAINT.key for taint in node.taints)
+
+
+def is_being_removed(node: Node) -> bool:
+    """Return whether an autoscaler has begun to remove a node."""
+    return node.terminating or any(taint.key in REMOVAL_TAINTS for taint in node.taints)
+
+
+def is_deletion_candidate(node: Node) -> bool:
+    """Return whether Cluster Autoscaler has marked a node as unneeded."""
+    return any(taint.key == DELETION_CANDIDATE for taint in node.taints)
+
+
+def closed_by(node: Node) -> str:
+    """Return the `namespace/holder` of the descheduler that closed a node, or "" if that is unknown."""
+    return node.annotations.get(CLOSED_BY, "")
+
+
+def closed_until(node: Node) -> float | None:
+    """Return the deadline of a closed node in Unix seconds, or None if it has no valid one."""
+    return _parse_time(node.annotations.get(CLOSED_UNTIL))
+
+
+def opened_at(node: Node) -> float | None:
+    """Return when a node was last opened, in Unix seconds, or None."""
+    return _parse_time(node.annotations.get(OPENED_AT))
+
+
+def rests_until(node: Node) -> float | None:
+    """Return the time until which a node is not closed again because its hand-over failed, or None."""
+    at = opened_at(node)
+    return at + NODE_REST if at is not None and node.annotations.get(OPENED_BECAUSE) in _FAILURES else None
+
+
+def format_time(seconds: float) -> str:
+    """Return Unix seconds as they are written in the annotations."""
+    return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def _parse_time(text: str | None) -> float | None:
+    try:
+        return datetime.strptime(text, "%Y-%m-%dT%H:%M:%S%z").timestamp() if text else None
+    except ValueError:
+        return None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ClosedNode:
+    """A closed node, its deadline, and the number of pods that have yet to leave it."""
+
+    name: str
+    deadline: float
+    pods: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StayingNode:
+    """A node that cannot be emptied. If a pod pins it, `pod` is that pod's `namespace/name` and `reason` the rail."""
+
+    name: str
+    reason: str
+    message: str = ""
+    pod: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ConsolidationReport:
+    """What the descheduler last found, and what it is doing about it.
+
+    `removable` has the nodes that could go, cheapest first, each with its number of moves. That mapping and `staying`
+    may be cut short, while `node_count`, `moves` and `staying_by_reason` count everything. `bound` is the most nodes
+    that any answer could empty, if known. `waiting` says why no further node is closed at the moment.
+    """
+
+    at: float
+    mode: str
+    node_count: int = 0
+    moves: int = 0
+    bound: int | None = None
+    removable: Mapping[str, int] = field(default_factory=dict)
+    staying: tuple[StayingNode, ...] = ()
+    staying_by_reason: Mapping[str, int] = field(default_factory=dict)
+    closed: tuple[ClosedNode, ...] = ()
+    waiting: str = ""
