@@ -68,6 +68,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "rest_after"),
     ("eviction", "stateful_sets_for_load"),
     ("eviction", "surge"),
+    ("plan", "consolidation"),
     ("plan", "for_negative_priority"),
     ("plan", "repairs"),
     ("plan", "violations"),

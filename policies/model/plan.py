@@ -6,6 +6,7 @@ from typing import Final, Literal
 
 from pydantic import Field
 
+from policies.model.consolidation import ConsolidationSettings
 from policies.model.eviction import CoolDown, Limit, duplicate_limits, limit_warnings
 from policies.model.fields import (
     Count,
@@ -311,6 +312,9 @@ class Plan(Section):
         "while the cluster is quiet; this needs no `trigger`. Default none.",
     )
     room: RoomLimits = Field(default_factory=RoomLimits, description="Limits for `keepRoom`.")
+    consolidation: ConsolidationSettings = Field(
+        default=ConsolidationSettings.model_construct(), description="Empties nodes for an autoscaler to remove."
+    )
     eviction: PlanEviction = Field(
         default_factory=PlanEviction, description="Safeguards for a plan's moves and evictions."
     )
@@ -333,7 +337,8 @@ class Plan(Section):
     @property
     def active(self) -> bool:
         """Whether plans are computed at all."""
-        return self.trigger != "off" or self.relief or self.violations or bool(self.keep_room)
+        wanted = self.trigger != "off" or self.relief or self.violations or bool(self.keep_room)
+        return wanted or self.consolidation.enabled
 
     def serves(self, priority: int) -> bool:
         """Return whether pending pods of this priority are eligible for a plan."""

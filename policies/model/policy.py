@@ -16,7 +16,7 @@ from policies.model.fields import Location, Remark, Section, duration_text, seco
 from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
 from policies.model.rules.catalog import Rules, name_conflicts
-from policies.model.scope import Scheduler, Scope
+from policies.model.scope import Scheduler, Scope, Selector
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, window_text
 from policies.model.slos import Slo, samples_wanted
 
@@ -25,6 +25,7 @@ MOST_STEPS: Final = 11_000
 _FOUR_SLOW_SCRAPES: Final = 240.0  # one a minute, as some charts have it
 DEFAULT_SCHEDULER: Final = "default-scheduler"
 _MOST_NAMED: Final = 3
+_EVENS_OUT: Final = "lowNodeUtilization"
 _JITTER: Final = 3.0  # how much the gaps between samples may vary; cAdvisor's timestamps are uneven
 _HYSTERESIS_LOOKBACK: Final = 600.0  # so that the hysteresis sees how a breach began
 
@@ -97,6 +98,7 @@ class Policy(Section):
     def conflicts(self) -> Iterator[Remark]:
         """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""
         yield from name_conflicts(self.rules)
+        yield from self._packed_and_evened_out()
         seen: dict[str, int] = {}
         for index, slo in enumerate(self.slos):
             first = seen.setdefault(slo.name, index)
@@ -122,6 +124,24 @@ class Policy(Section):
                 about=(("signals", "step"), ("buoyancy", "descheduleAfter"), ("eviction", "consecutive"), ("slos",)),
             )
 
+    @property
+    def evening_out(self) -> dict[str, Selector]:
+        """The node selector of each enabled `lowNodeUtilization` rule, by the rule's name."""
+        rules = self.rules.items()
+        return {name: one.scope.node_selector for name, one in rules if one.enabled and one.type == _EVENS_OUT}
+
+    def _packed_and_evened_out(self) -> Iterator[Remark]:
+        """Reject a rule that evens out the very nodes that consolidation is to pack."""
+        settings = self.plan.consolidation
+        for name, selector in self.evening_out.items() if settings.enabled else ():
+            if selector == settings.node_selector:
+                yield Remark(
+                    at=("plan", "consolidation", "mode"),
+                    message=f"rules.{name} evens out the same nodes: disable it, or give it and plan.consolidation "
+                    "different node selectors",
+                    about=(("rules", name), ("plan", "consolidation", "nodeSelector")),
+                )
+
     def warnings(self) -> Iterator[Remark]:
         """Warn about settings whose effect is cancelled or amplified by another section."""
         yield from self._hard_limits()
@@ -131,6 +151,16 @@ class Policy(Section):
             yield from self._placeholders()
         if self.plan.active:
             yield from self._plans_undone()
+        if self.plan.consolidation.enabled:
+            yield from self._nothing_emptied()
+
+    def _nothing_emptied(self) -> Iterator[Remark]:
+        at = ("plan", "consolidation", "mode")
+        if self.plan.consolidation.mode == "enforce" and self.eviction.mode == "observe":
+            yield Remark(at=at, message="no node is emptied while eviction.mode is observe")
+        for name, selector in self.evening_out.items():
+            if not selector.compiled().requirements:
+                yield Remark(at=at, message=f"no node is emptied: rules.{name} evens out all nodes")
 
     def _placeholders(self) -> Iterator[Remark]:
         """Warn about unknown placeholders, short fixed ranges, and queries that lack `$selector`."""
@@ -226,6 +256,7 @@ class Policy(Section):
     def _plans_undone(self) -> Iterator[Remark]:
         """Warn about settings that undermine plans. For example, pods outside the scope ignore reservations."""
         asking = {"trigger": self.plan.trigger != "off", "relief": self.plan.relief, "violations": self.plan.violations}
+        asking["consolidation"] = self.plan.consolidation.enabled
         at = ("plan", next((key for key, asks in asking.items() if asks), "keepRoom"))
         end = "may take reserved capacity, which aborts the plan"
         if DEFAULT_SCHEDULER not in self.scope.scheduler_names:

@@ -1,0 +1,102 @@
+"""The answer to "which nodes could go": the nodes, the moves that empty them, and why the others stay."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+from policies.values.cluster import WorkloadRef
+
+
+class StayReason(StrEnum):
+    """Why a node is not emptied. If several reasons hold, the first in this order is reported."""
+
+    CONTROL_PLANE = "control-plane"
+    NOT_SELECTED = "not-selected"  # by plan.consolidation.nodeSelector, or left out by the policy's scope
+    UNUSABLE = "unusable"  # not Ready, cordoned or being drained
+    PROTECTED = "protected"  # by an annotation on the node
+    EVENED_OUT = "evened-out"  # a lowNodeUtilization rule covers it
+    PINNED = "pinned"
+    KEPT_ROOM = "kept-room"
+    NEW = "new"  # it became Ready a moment ago
+    MARGIN = "margin"  # without it, too little would stay free
+    NO_ROOM = "no-room"  # its pods fit on no remaining node
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Pin:
+    """A pod that keeps its node from being emptied. `pod` is `namespace/name`.
+
+    `lasting` is False if the rail's refusal passes by itself, as for a young pod or a cool-down.
+    """
+
+    uid: str
+    pod: str
+    rail: str
+    message: str
+    lasting: bool = True
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Stay:
+    """Why a node stays. `pins` is empty unless the reason is `PINNED`, and lists the lasting pins first."""
+
+    reason: StayReason
+    message: str
+    pins: tuple[Pin, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Move:
+    """One pod's move. With `surge_only`, a PDB or its workload's floor of Ready pods forbids a plain eviction."""
+
+    uid: str
+    pod: str
+    workload: WorkloadRef | None
+    source: str
+    target: str
+    surge_only: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EmptiedNode:
+    """A node that could go, with its price and the number of pods that must leave it."""
+
+    name: str
+    price: float = 1.0
+    moves: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Consolidation:
+    """The nodes that could be emptied together, however long the limits on evictions make that take.
+
+    `nodes` has those with the fewest moves for their price first. In the order of `moves`, each pod finds room on its
+    target. Some moves may leave a node that stays, to make room there. `stays` has every other node, by name.
+
+    No answer frees more than `bound`, which is a price like `saving`. `proven` means that none frees more than this
+    one. `margin` is the policy's, and `free` the share of each resource that stays unrequested on the nodes that
+    remain. `by_load` is False if only requests were considered. `duration` is the least time in seconds that the limits
+    need for all moves, or None if a limit of 0 forbids them. `notes` are sentences for the user.
+    """
+
+    at: float = 0.0
+    nodes: tuple[EmptiedNode, ...] = ()
+    moves: tuple[Move, ...] = ()
+    stays: Mapping[str, Stay] = field(default_factory=dict)
+    bound: float = 0.0
+    proven: bool = False
+    margin: float = 0.0
+    free: Mapping[str, float] = field(default_factory=dict)
+    by_load: bool = False
+    duration: float | None = 0.0
+    notes: tuple[str, ...] = ()
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The names of the nodes that could go."""
+        return tuple(node.name for node in self.nodes)
+
+    @property
+    def saving(self) -> float:
+        """The total price of the nodes that could go, which is their number if no prices are set."""
+        return sum(node.price for node in self.nodes)
