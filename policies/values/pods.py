@@ -18,6 +18,7 @@ EVICT: Final = "descheduler.alpha.kubernetes.io/evict"
 PREFER_NO_EVICTION: Final = "descheduler.alpha.kubernetes.io/prefer-no-eviction"
 SAFE_TO_EVICT: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 SAFE_VOLUMES: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+SCALE_DOWN_DISABLED: Final = "cluster-autoscaler.kubernetes.io/scale-down-disabled"  # on nodes
 NODE_VETOES: Final = (
     NO_EVICT,
     DO_NOT_DISRUPT,
@@ -39,7 +40,7 @@ CLOSED_UNTIL: Final = "bayplan.dev/closed-until"
 OPENED_AT: Final = "bayplan.dev/opened-at"
 OPENED_BECAUSE: Final = "bayplan.dev/opened-because"
 HANDOVER_MARKS: Final = (CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE)
-RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, *HANDOVER_MARKS, REVISION, SURGE, MOVE_FOR_LOAD})
+RELEVANT_ANNOTATIONS: Final = frozenset({*VETOES, *HANDOVER_MARKS, REVISION, SURGE, MOVE_FOR_LOAD, SCALE_DOWN_DISABLED})
 _VOLUME_NAME: Final = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 _DURATION_PART: Final = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]+)?)({'|'.join(_UNITS)})")

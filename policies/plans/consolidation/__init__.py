@@ -1,0 +1,1 @@
+"""Consolidation: which nodes may be emptied, and what must still hold without them."""

@@ -1,0 +1,55 @@
+"""Recognises the pods that no plan will ever move, from the pod and the policy alone."""
+
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails import storage
+from policies.eviction.rails.order import check_max_grace
+from policies.model.policy import Policy
+from policies.scope import owners
+from policies.values.cluster import Cluster
+from policies.values.evictions import Candidate
+from policies.values.plans import RULE
+from policies.values.pods import Pod
+
+_CHECKS: Final = (
+    pod_rails.check_critical,
+    pod_rails.check_protected,
+    pod_rails.check_scope,
+    pod_rails.check_job,
+    pod_rails.check_vetoes,
+    storage.check_local_storage,
+    storage.check_device_claims,
+    check_max_grace,
+)
+
+
+def goes_with_node(pod: Pod) -> bool:
+    """Return whether a pod needs no other node when its own is removed: it is a DaemonSet's, static, or has ended."""
+    return pod.static or pod.ended or (pod.owner is not None and pod.owner.kind == "DaemonSet")
+
+
+class ImmovablePods:
+    """Tells whether a pod would pin any node that it runs on. It is cheap, and works for pending pods too.
+
+    Rails that need other objects, such as PDBs or volumes, are not asked. A pod that passes may still pin its node.
+    """
+
+    def __init__(self, policy: Policy, own_namespace: str) -> None:
+        self._context = EvictionContext(
+            cluster=Cluster(now=0.0), policy=policy, observing=False, own_namespace=own_namespace
+        )
+
+    def rail_of(self, pod: Pod) -> str | None:
+        """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""
+        if goes_with_node(pod):
+            return None
+        found = owners(pod)
+        if not found:
+            return pod_rails.BARE
+        if pod.claims and not self._context.policy.eviction.evict_pods_with_claims:
+            return storage.CLAIMS
+        candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
+        refusal = next(filter(None, (check(candidate, self._context) for check in _CHECKS)), None)
+        return None if refusal is None else refusal.rail
