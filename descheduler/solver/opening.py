@@ -121,6 +121,11 @@ class GuardedSolver:
         """Return the name of the wrapped solver."""
         return self._solver.name
 
+    @property
+    def unchecked(self) -> Solver:
+        """Return the wrapped solver."""
+        return self._solver
+
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
         """Return the solver's plan if it passes the checker, otherwise the empty plan."""
         unsound = validation.all_faults(problem, options)

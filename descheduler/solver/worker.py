@@ -6,12 +6,15 @@ import, and keeps a search from stalling the parent's threads.
 
 import threading
 from dataclasses import dataclass
-from typing import Final
+from typing import Final, cast
 
 from descheduler.solver import solution
+from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Solution, SolverReport, Stop, doing_nothing
 from sources.workers import Worker, WorkerError, WorkerTimeoutError
+
+Answer = Solution | Consolidation
 
 _POLL: Final = 0.01
 # A search was measured to stop in 52 ms. A slower worker is killed, so cancelling takes at most 0.1 s.
@@ -35,7 +38,7 @@ class Task:
     """A numbered solve request to the worker."""
 
     number: int
-    problem: Problem
+    problem: Problem | ConsolidationProblem
     options: Options
 
 
@@ -73,15 +76,20 @@ class ResidentSolver:
 
     def solve(self, problem: Problem, options: Options, stop: Stop) -> Solution:
         """Return the worker's answer, or the empty plan if it crashed, was late or ignored a cancellation."""
-        with self._solving:
-            self._number += 1
-            answer = self._ask(Task(self._number, problem, options), stop)
-        if isinstance(answer, Solution):
-            return answer
+        answer = self._ask_in_turn(problem, options, stop)
+        if not isinstance(answer, str):
+            return cast("Solution", answer)
         findings = SolverReport(
             solver=self._name, counts={answer: 1}, troubles=(f"the worker {_FAILURE_MESSAGES[answer]}",)
         )
         return solution.conclude(problem, doing_nothing(problem), options, findings)
+
+    def consolidate(self, consolidation: ConsolidationProblem, options: Options, stop: Stop) -> Consolidation:
+        """Return the worker's unchecked consolidation, or one that empties no node if the worker failed."""
+        answer = self._ask_in_turn(consolidation, options, stop)
+        if not isinstance(answer, str):
+            return cast("Consolidation", answer)
+        return Consolidation(troubles=(f"the worker {_FAILURE_MESSAGES[answer]}",))
 
     @property
     def pid(self) -> int | None:
@@ -97,7 +105,12 @@ class ResidentSolver:
     def _start_worker(self) -> Worker:
         return Worker("descheduler.solver.worker_main", self._name, stop_interval=_POLL)
 
-    def _ask(self, task: Task, stop: Stop) -> Solution | str:
+    def _ask_in_turn(self, problem: Problem | ConsolidationProblem, options: Options, stop: Stop) -> Answer | str:
+        with self._solving:
+            self._number += 1
+            return self._ask(Task(self._number, problem, options), stop)
+
+    def _ask(self, task: Task, stop: Stop) -> Answer | str:
         """Return the answer or the kind of failure. A failed worker is replaced, unless it is still starting."""
         worker = self._worker = self._worker or self._start_worker()
         failure = "stuck"  # what a timeout means at this stage
@@ -107,11 +120,11 @@ class ResidentSolver:
                 return "starting"
             self._ready_worker, failure = worker, "late"
             timeout = _longest(task.options) + self._late_after
-            answer: Solution | None = worker.request([task], timeout=timeout, stop=stop)
+            answer: Answer | None = worker.request([task], timeout=timeout, stop=stop)
             if answer is not None:
                 return answer
             failure = "killed"
-            cancelled: Solution = worker.request([Cancel(task.number)], timeout=_CANCELLED_WITHIN)
+            cancelled: Answer = worker.request([Cancel(task.number)], timeout=_CANCELLED_WITHIN)
         except WorkerError as error:
             worker.close()
             if self._worker is worker:

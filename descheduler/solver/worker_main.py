@@ -9,9 +9,10 @@ import threading
 from multiprocessing.connection import Connection
 from typing import Final
 
+from descheduler.solver.consolidation.problem import ConsolidationProblem
 from descheduler.solver.opening import in_process
-from descheduler.solver.solution import Solution, Solver
-from descheduler.solver.worker import Cancel, Ready, Task
+from descheduler.solver.solution import Solver
+from descheduler.solver.worker import Answer, Cancel, Ready, Task
 from sources.workers import parent_connection
 
 _POLL: Final = 0.005
@@ -33,13 +34,18 @@ def serve(line: Connection, solver: Solver) -> None:
         return
 
 
-def _solve(task: Task, line: Connection, solver: Solver) -> Solution | None:
+def _solve(task: Task, line: Connection, solver: Solver) -> Answer | None:
     """Solve in a thread while watching the pipe for a cancellation; return None if the solver raised."""
     stop = threading.Event()
-    answers: list[Solution] = []
+    answers: list[Answer] = []
 
     def work() -> None:
-        answers.append(solver.solve(task.problem, task.options, stop))
+        if isinstance(task.problem, ConsolidationProblem):
+            from descheduler.solver.consolidation.stages import search  # noqa: PLC0415 - only where it is used
+
+            answers.append(search(task.problem, task.options, stop))
+        else:
+            answers.append(solver.solve(task.problem, task.options, stop))
 
     worker = threading.Thread(target=work, name="solve", daemon=True)
     worker.start()

@@ -25,6 +25,8 @@ class ViolationKind(StrEnum):
     VECTOR = "vector"
     USAGE = "usage"
     STEP = "step"
+    NODE = "node"
+    MARGIN = "margin"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
