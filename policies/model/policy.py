@@ -81,6 +81,11 @@ class Policy(Section):
         return self.eviction.mode == self.plan.mode == "enforce"
 
     @property
+    def consolidates(self) -> bool:
+        """Whether nodes are emptied, which needs `enforce` in both `eviction.mode` and `plan.consolidation.mode`."""
+        return self.eviction.mode == self.plan.consolidation.mode == "enforce"
+
+    @property
     def needs_extender(self) -> bool:
         """Whether anything in the policy needs the extender: measured load, or plans."""
         return self.signals.source != "none" or self.plan.active
