@@ -71,6 +71,13 @@ def deployment(
     }
 
 
+def daemon_set(name: str, *, namespace: str, cores: float) -> Raw:
+    """Return a DaemonSet whose pods tolerate every taint. They run only with the controller `DaemonSets`."""
+    raw = deployment(name, namespace=namespace, replicas=0, cores=cores, spec={"tolerations": [{"operator": "Exists"}]})
+    del raw["spec"]["replicas"]
+    return raw | {"kind": "DaemonSet"}
+
+
 def budget(name: str, *, namespace: str, unavailable: int = 1) -> Raw:
     """Return the PodDisruptionBudget of a Deployment."""
     return {
@@ -103,6 +110,7 @@ class SimulatedCluster:
     preemption: bool = True
     solve_pace: SolvePace = field(default_factory=SolvePace)
     memory: MemoryModel = field(default_factory=MemoryModel)
+    packs: bool = False  # whether kube-scheduler prefers the fullest node
 
     def __post_init__(self) -> None:
         """Assemble the components; the clock does not move until `run`."""
@@ -112,7 +120,7 @@ class SimulatedCluster:
         self.scraper = Scraper(
             server=self.server, loads=self.loads, machine=self.machine, memory=self.memory, seed=self.seed
         )
-        self.kube_scheduler = KubeScheduler(self.server, preemption=self.preemption, seed=self.seed)
+        self.kube_scheduler = KubeScheduler(self.server, preemption=self.preemption, seed=self.seed, packs=self.packs)
         self.webhooks: WsgiExtender | None = None
         self.extender: SimulatedExtender | None = None
         self.descheduler: SimulatedDescheduler | None = None
@@ -147,6 +155,7 @@ class SimulatedCluster:
             preemption=self.preemption,
             seed=self.seed,
             other_names=(SECOND_SCHEDULER,) if running else (),
+            packs=self.packs,
         )
         self._renewal_due = self.clock.monotonic() if running else math.inf
 

@@ -50,6 +50,10 @@ _TOTALS: Final = {
     "kubeletEvictions": "pods evicted by the kubelet",
     "oomKills": "containers killed for lack of memory",
     "misplacedPodSeconds": "pod-minutes on an unsuitable node",
+    "nodeSeconds": "node-hours",
+    "nodesAdded": "nodes added by the autoscaler",
+    "nodesRemoved": "nodes removed by the autoscaler",
+    "autoscalerEvictions": "pods evicted by the autoscaler",
     "belowWantedWorkloadSeconds": "workload-seconds short of Ready pods",
 }
 
@@ -164,6 +168,8 @@ def total_rows(outcomes: Sequence[TrialOutcome]) -> Iterator[tuple[str, ...]]:
 def _total_text(key: str, value: float | None) -> str:
     if value is None:
         return "unknown"
+    if "hours" in _TOTALS[key]:
+        return f"{value / 3600:.2f}"
     return f"{value / 60:.1f}" if "minutes" in _TOTALS[key] else str(math.ceil(value))
 
 

@@ -19,6 +19,7 @@ from policies.model.fields import (
     Remark,
     Seconds,
     Section,
+    Share,
     duration_text,
 )
 from policies.model.loading import validate_document
@@ -44,6 +45,21 @@ class NodePool(Section):
     def names(self) -> list[str]:
         """The names of the nodes."""
         return [f"node-{number}" for number in range(1, self.count + 1)]
+
+
+class AutoscalerSpec(Section):
+    """A model of Cluster Autoscaler, which adds and removes nodes of the pool."""
+
+    min_nodes: Count = Field(default=1, le=MAX_NODES)
+    max_nodes: Count = Field(default=MAX_NODES, gt=0, le=MAX_NODES)
+    boot_time: Seconds = Field(default=120.0, le=MAX_DURATION)
+    threshold: Share = 0.5
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Reject a minimum above the maximum."""
+        if self.min_nodes > self.max_nodes:
+            message = f"expected at most maxNodes ({self.max_nodes}), got {self.min_nodes}"
+            yield Remark(at=("minNodes",), message=message, about=(("minNodes",), ("maxNodes",)))
 
 
 class PodRequests(Section):
@@ -165,6 +181,7 @@ class ScenarioSpec(Section):
     description: str = ""
     duration: Seconds = Field(default=900.0, gt=0, le=MAX_DURATION)
     nodes: NodePool = Field(examples=[{"count": 1}])
+    autoscaler: AutoscalerSpec | None = None
     workloads: tuple[WorkloadSpec, ...] = Field(min_length=1, examples=[[{"name": "web", "replicas": 1}]])
     events: tuple[ScenarioEvent, ...] = ()
 

@@ -44,7 +44,9 @@ class NodeChanges:
         """Write the parts of a node that a change touches."""
         key, changes = ("", change.node), [one for one in self._active if one.node == change.node]
         with self._server.writing() as writer:
-            node = writer.require(NODES, key)
+            node = writer.store.get(NODES, key)
+            if node is None:  # the autoscaler has removed it
+                return
             original = self._original_labels.setdefault(change.node, node["metadata"]["labels"])
             labels = original | {name: value for one in changes for name, value in one.labels.items()}
             taints = [one for one in node.get("spec", {}).get("taints", ()) if one["key"] != change.taint]

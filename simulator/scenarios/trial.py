@@ -16,6 +16,7 @@ from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import Pod
 from policies.values.resources import milli, whole
 from simulator import cluster, loads
+from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.controllers.standard import DisruptionController, Kubelets
 from simulator.controllers.workloads import DEPLOYMENTS, Deployments, ReplicaSets, active
 from simulator.kube.encoding import manifest
@@ -104,6 +105,7 @@ class ScenarioTrial:
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
         self._enforcer = MemoryEnforcer(self.cluster.server, self.cluster.memory) if scenario.uses_memory else None
+        self._autoscaler = _start_autoscaler(self.cluster, scenario)
         if installed:
             for workload in scenario.workloads if self.policy.scope.enrolment else ():
                 self.cluster.enrol(workload.namespace)
@@ -151,7 +153,8 @@ class ScenarioTrial:
             self._assign_surges()
             text = f"demand surges in {event.surge.pods} pod(s) of {event.surge.workload}"
         elif event.lose_node is not None:
-            self.cluster.lose_node(event.lose_node)
+            if self.cluster.server.find("nodes", event.lose_node):  # the autoscaler may have removed it
+                self.cluster.lose_node(event.lose_node)
             self._lost.add(event.lose_node)
             text = f"{event.lose_node} is lost"
         elif event.lose_scrapes is not None:
@@ -210,6 +213,10 @@ class ScenarioTrial:
         self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
         if self._enforcer is not None:
             self.measures |= {"kubeletEvictions": len(self._enforcer.evicted), "oomKills": len(self._enforcer.killed)}
+        if self._autoscaler is not None:
+            log = self._autoscaler.log
+            self.measures |= {"nodeSeconds": log.node_seconds, "nodesAdded": len(log.ordered)}
+            self.measures |= {"nodesRemoved": len(log.deleted), "autoscalerEvictions": len(log.evicted)}
         if "misplacedPodSeconds" in self.measures:
             self.measures["misplacedPodSeconds"] += seconds * self._nodes.count_misplaced()
         for pod in pods:
@@ -242,12 +249,28 @@ def _memory_model(scenario: ScenarioSpec) -> MemoryModel:
     return MemoryModel(profiles=profiles if scenario.uses_memory else {}, system=whole(scenario.nodes.system_memory))
 
 
+def _start_autoscaler(simulated: cluster.SimulatedCluster, scenario: ScenarioSpec) -> ClusterAutoscaler | None:
+    if (spec := scenario.autoscaler) is None:
+        return None
+    group = NodeGroup(
+        template=partial(_node, scenario),
+        min_size=spec.min_nodes,
+        max_size=spec.max_nodes,
+        boot_time=spec.boot_time,
+        threshold=spec.threshold,
+    )
+    return ClusterAutoscaler(simulated.server, group)
+
+
+def _node(scenario: ScenarioSpec, name: str) -> Raw:
+    node = cluster.node(name)
+    node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
+    node["metadata"]["labels"].update(scenario.nodes.labels)
+    return node
+
+
 def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
-    for name in scenario.nodes.names:
-        node = cluster.node(name)
-        node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
-        node["metadata"]["labels"].update(scenario.nodes.labels)
-        yield node
+    yield from (_node(scenario, name) for name in scenario.nodes.names)
     for one in scenario.workloads:
         container: Raw = {"name": "main", "resources": {"requests": one.requests.model_dump()}}
         if one.readiness.probe:

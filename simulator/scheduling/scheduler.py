@@ -27,13 +27,13 @@ _ERROR: Final = "SchedulerError"
 class KubeScheduler:
     """A simulated kube-scheduler that runs on the API server's clock.
 
-    It has one profile, `name`, and its `percentageOfNodesToScore` is 100.
+    It has one profile, `name`, and its `percentageOfNodesToScore` is 100. With `packs`, it scores by `MostAllocated`.
 
     It tracks changes by itself but schedules only in `step`: call that after any change, and when the clock reaches
     `next_at`. Only extender calls take virtual time. All randomness comes from `seed`.
     """
 
-    def __init__(
+    def __init__(  # noqa: PLR0913  # its configuration
         self,
         server: ApiServer,
         *,
@@ -42,11 +42,12 @@ class KubeScheduler:
         preemption: bool = True,
         seed: int = 0,
         other_names: Sequence[str] = (),
+        packs: bool = False,
     ) -> None:
         self.name = name
         self.scheduler_names = {name, *other_names}  # a replay adds those of the recorded pods
         self._server = server
-        self._preemption = preemption
+        self._preemption, self._packs = preemption, packs
         self._random = random.Random(seed)  # noqa: S311  # it breaks ties
         self._cache = Cache.empty()
         self._extenders = ExtenderChain(extenders, self._cache)
@@ -54,7 +55,7 @@ class KubeScheduler:
         self._nominations = Nominations()
         self._free_at = 0.0
         with server.writing() as writer:
-            for change in _present(writer):
+            for change in existing_objects(writer):
                 self.react(change, writer)
             server.join(self)
 
@@ -196,7 +197,7 @@ class KubeScheduler:
         found = self._filter(info, np.ones(len(rows.nodes), np.bool_))
         chosen = np.flatnonzero(found.open)
         if len(chosen) > 1:
-            scores = score(info, self._cache.standing, chosen, self._cache.siblings(info))
+            scores = score(info, self._cache.standing, chosen, self._cache.siblings(info), packs=self._packs)
             scores += self._extenders.scores(info, chosen)
             chosen = chosen[scores == scores.max()]
         return chosen, found
@@ -284,7 +285,7 @@ def _nominated(status: Raw, node: str | None) -> Raw:
     return rest | {"nominatedNodeName": node} if node else rest
 
 
-def _present(writer: Writer) -> Iterator[StoreChange]:
+def existing_objects(writer: Writer) -> Iterator[StoreChange]:
     """Yield an ADDED change for each existing object, nodes and pods last."""
     kinds = sorted(KINDS, key=lambda kind: (kind is PODS, kind.plural == "nodes"))
     for kind in kinds:

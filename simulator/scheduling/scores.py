@@ -104,12 +104,21 @@ def _shared(pods: Scores, term: PodTerm, standing: SchedulerOccupancy, chosen: F
     return sums[codes[chosen] + 1]
 
 
-def score(info: PodInfo, standing: SchedulerOccupancy, chosen: FeasibleRows, siblings: LabelSelector | None) -> Scores:
+def score(
+    info: PodInfo,
+    standing: SchedulerOccupancy,
+    chosen: FeasibleRows,
+    siblings: LabelSelector | None,
+    *,
+    packs: bool = False,
+) -> Scores:
     """Return the weighted sum of all plugins' scores for each node in `chosen`, with weights from `getDefaultPlugins`.
 
-    `siblings` is the default spread selector, used if the pod has no spread constraints.
+    `siblings` is the default spread selector, used if the pod has no spread constraints. With `packs`, the fullest
+    node scores highest (`MostAllocated`).
     """
-    total = least_allocated(info, standing, chosen) + balanced_allocation(info, standing, chosen)
+    free = least_allocated(info, standing, chosen)
+    total = (BEST - free if packs else free) + balanced_allocation(info, standing, chosen)
     total += 3 * taint_scores(info, standing, chosen)
     total += 2 * node_affinity_scores(info, standing, chosen)
     total += 2 * spread_scores(info, standing, chosen, siblings)

@@ -141,6 +141,16 @@ def test_changes_of_a_node_overlap_and_end():
     assert trial.measures["misplacedPodSeconds"] == 2 * 30
 
 
+def test_the_autoscaler_removes_a_node_and_later_events_on_it_do_nothing():
+    events = [{"at": "11m", "loseNode": "node-1"}, {"at": "11m", "changeNode": {"node": "node-1", "taint": "repair"}}]
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "12m", "events": events}
+    objects = {"nodes": {"count": 2}, "autoscaler": {}, "workloads": [{"name": "web", "replicas": 0}]}
+
+    outcome = run(ScenarioTrial(ScenarioSpec.model_validate(head | objects), _default_policy(), installed=False))
+
+    assert (outcome.measures["nodesRemoved"], outcome.measures["nodeSeconds"]) == (1, 720 + 620)
+
+
 def test_resources_without_a_model_are_named():
     outcome = run(shipped("hot-node", load_preset("metrics-server").policy, duration=15))
 

@@ -1,0 +1,1 @@
+"""Models of Cluster Autoscaler and the HorizontalPodAutoscaler. They restate the upstream algorithms."""
