@@ -65,12 +65,15 @@ def _filter(call: VerbCall) -> bytes:
 
 
 def _prioritize(call: VerbCall) -> bytes:
-    request = codec.read_nodes_request(call.body)
+    request = codec.read_nodes_request(call.body, call.handler.decode_pod)
     _note_whole(call, "prioritize", whole=request.items is not None)
     if request.pod is None:
         _note_pod(call, "prioritize")
         return codec.prioritize_reply(request.names, [0] * len(request.names))
     names = request.names
+    if (gathered := call.handler.gather(request.pod, names)) is not None:
+        call.metrics.immovable.labels("gathered" if gathered.node else "no-pinned-node").inc()
+        return codec.prioritize_reply(names, gathered.scores)
     if isinstance(names, IndexedNames) and (scores := call.handler.packed_scores(request.pod, names)) is not None:
         return codec.packed_reply(names, scores)
     lines = call.handler.lines(request.pod, request.names)

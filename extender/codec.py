@@ -14,6 +14,7 @@ import numpy as np
 import orjson
 
 from extender.packed_names import IndexedNames, PackedNames, Scores
+from extender.state import PodDecoder
 from policies.placement.filter import TEXTS, FilterDecision
 from policies.values.pods import Pod
 from sources.kube.decode_fields import MalformedObject, decode_checked
@@ -68,13 +69,13 @@ class PreemptRequest:
     whole: bool = False
 
 
-def read_nodes_request(body: bytes) -> NodesRequest:
+def read_nodes_request(body: bytes, decode: PodDecoder = decode_lean_pod) -> NodesRequest:
     """Read a filter or prioritize request."""
-    if (packed := _read_packed(body)) is not None:
+    if (packed := _read_packed(body, decode)) is not None:
         return packed
     args = _object(body)
     names, whole = args.get("NodeNames"), args.get("Nodes")
-    pod = _pod(args.get("Pod"))
+    pod = _pod(args.get("Pod"), decode)
     if names is not None:
         return NodesRequest(pod, _names(names))
     if whole is None:
@@ -83,7 +84,7 @@ def read_nodes_request(body: bytes) -> NodesRequest:
     return NodesRequest(pod, [*items], items)
 
 
-def _read_packed(body: bytes) -> NodesRequest | None:
+def _read_packed(body: bytes, decode: PodDecoder) -> NodesRequest | None:
     """Read a large request without decoding its node names, or return None if that is not possible.
 
     The body must end with a long list of unescaped names, as kube-scheduler writes it.
@@ -96,7 +97,7 @@ def _read_packed(body: bytes) -> NodesRequest | None:
     except orjson.JSONDecodeError:
         return None
     names = IndexedNames.read(body[at + len(_NAMES_BEGIN) : -len(_NAMES_END)]) if args else None
-    return None if names is None else NodesRequest(_pod(args.get("Pod")), names)
+    return None if names is None else NodesRequest(_pod(args.get("Pod"), decode), names)
 
 
 def read_preempt_request(body: bytes) -> PreemptRequest:
@@ -263,9 +264,9 @@ def _object(body: bytes) -> dict[str, Any]:
     return args
 
 
-def _pod(raw: object) -> Pod | None:
+def _pod(raw: object, decode: PodDecoder = decode_lean_pod) -> Pod | None:
     try:
-        return decode_checked(decode_lean_pod, raw)
+        return decode_checked(decode, raw)
     except MalformedObject:
         return None
 

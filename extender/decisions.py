@@ -11,18 +11,20 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from itertools import starmap
 from operator import itemgetter
-from typing import Any, Final, Protocol
+from typing import Any, Final, NamedTuple, Protocol
 
 from extender.codec import Victims
 from extender.holds import BuoyancyHolds
 from extender.node_scores import NodeScoreCache
 from extender.packed_calls import filter_packed, score_packed
 from extender.packed_names import IndexedNames, NodeTable, Scores
+from extender.pinning import PinTracker
 from extender.plans import PlanTracker
 from extender.reservations import ReservationTracker
-from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache
+from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache, PodDecoder
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
+from policies.placement.gathering import CHOSEN_SCORE, Gathering
 from policies.placement.placeholders import expected_preemption
 from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
 from policies.placement.prioritize import decide_prioritize
@@ -91,6 +93,14 @@ class HandlerState:
     refused_at: Callable[[str], float | None] = lambda _uid: None
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
+    pins: PinTracker | None = None
+
+
+class Gathered(NamedTuple):
+    """The scores for a pod that can never move, and the pinned node that they favour, if any."""
+
+    scores: list[int]
+    node: str | None
 
 
 class ExtenderHandler:
@@ -125,6 +135,30 @@ class ExtenderHandler:
                 "filter %s: %d of %d pass (%s)", pod, len(decision.passed), len(names), decision.exempt or refused
             )
         return decision
+
+    @property
+    def decode_pod(self) -> PodDecoder:
+        """The decoder that reads as much of a pod as the policy needs for scoring."""
+        return self._state.compiled_policies.current.decode_pod
+
+    def gather(self, pod: Pod, names: Collection[str]) -> Gathered | None:
+        """Score the nodes for a pod that can never move. Return None for other pods, or without consolidation."""
+        pins = self._state.pins
+        if pins is None or pins.index is None or self._state.compiled_policies.current.scope.exemption(pod):
+            return None
+        if (gathering := pins.gathering(pod)) is None:
+            return None
+        with self.lock:
+            scores = decide_prioritize(pod, names, replace(self.view(pod), gathering=gathering))
+        if CHOSEN_SCORE not in scores:
+            return Gathered(scores, None)
+        node = [*names][scores.index(CHOSEN_SCORE)]
+        pins.chose(pod, node, now=self._state.clock.monotonic())
+        return Gathered(scores, node)
+
+    def gathering(self, pod: Pod) -> Gathering | None:
+        """Return what is known about pinned nodes if the pod can never move, without recording anything."""
+        return None if self._state.pins is None else self._state.pins.gathering(pod)
 
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
@@ -272,7 +306,7 @@ def explain(
     """Return the filter and prioritize results for the named nodes, with reasons, without recording anything."""
     standings = {name: nodes.standing(name) for name in names}  # before the lock, which filter calls wait for
     with handler.lock:
-        view = handler.view(pod)
+        view = replace(handler.view(pod), gathering=handler.gathering(pod))
         answer = ask_filter(pod, names, view, standings.get)
         plan, promises = _plan(view.plan), _promises(view.plan)
     described = describe_placement(answer, objects or {name: Node(name=name) for name in names}, standings.get)

@@ -34,6 +34,7 @@ class Gauges(Collector):
         yield from self._objectives()
         yield from self._plans()
         yield from self._room()
+        yield self._pinned_nodes()
         yield from self._ledger()
         yield self._descheduler_state()
         changes = CounterMetricFamily("bayplan_extender_policies", "Policy changes by result.", labels=["result"])
@@ -186,6 +187,10 @@ class Gauges(Collector):
             places.add_metric([str(index), entry.size, "wanted"], entry.count)
             places.add_metric([str(index), entry.size, "kept"], count)
         yield places
+
+    def _pinned_nodes(self) -> Metric:
+        index, text = self._memory.pins.index, "Pinned nodes that are preferred for pods that can never move."
+        return GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=index and len(index.weights))
 
     def _descheduler_state(self) -> Metric:
         states = GaugeMetricFamily(

@@ -7,6 +7,7 @@ from typing import Any, Final
 from extender.holds import BuoyancyHolds
 from extender.metrics import RequestMetrics
 from extender.node_scores import NodeScoreCache
+from extender.pinning import PinTracker
 from extender.plans import PlanTracker
 from extender.reservations import ReservationTracker
 from extender.room import RoomTracker
@@ -24,7 +25,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from sources.kube.custom_resources import reports_path
 from sources.kube.informers import ObjectChange
-from sources.kube.listing import WatchedKind, by_name, extender_kinds
+from sources.kube.listing import LEAN_PODS, WatchedKind, by_name, extender_kinds
 from sources.runtime import Clock
 
 REPORTS: Final = "deschedulerreports"
@@ -48,10 +49,12 @@ class ReplicaState:
     metrics: RequestMetrics = field(default_factory=RequestMetrics)
     room: RoomTracker = field(init=False)
     reservations: ReservationTracker = field(init=False)
+    pins: PinTracker = field(init=False)
 
     def __post_init__(self) -> None:
-        """Create the trackers of kept room and of reservations, which read this replica's caches."""
+        """Create the trackers of kept room, reservations and pinned nodes, which read this replica's caches."""
         object.__setattr__(self, "reservations", ReservationTracker(self.cache))
+        object.__setattr__(self, "pins", PinTracker(self.cache, self.compiled_policies))
         object.__setattr__(
             self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
         )
@@ -64,10 +67,10 @@ class ReplicaState:
         return ReplicaState(compiled_policies=compiled_policies, cache=cache, board=board, plans=plans, nudged=nudged)
 
 
-def watched_kinds(namespace: str) -> tuple[WatchedKind[Any], ...]:
+def watched_kinds(namespace: str, pods: WatchedKind[Pod] = LEAN_PODS) -> tuple[WatchedKind[Any], ...]:
     """Return the kinds of object that the extender watches: nodes, pods, and Bayplan's own in `namespace`."""
     reports = WatchedKind(name=REPORTS, path=reports_path(namespace), decode=decode_report, key=by_name)
-    return *extender_kinds(namespace), reports
+    return *(pods if kind is LEAN_PODS else kind for kind in extender_kinds(namespace)), reports
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -104,6 +107,7 @@ class WatchDispatcher:
         self.memory.plans.pod(before, after)
         if (pod := after or before) is not None:
             self.memory.room.pod_changed(pod.uid)
+            self.memory.pins.pod_changed(pod.uid)
         if node is not None:
             self.memory.board.turn(node)
         settled = before if after is None else after if after.node is not None else None
@@ -117,10 +121,12 @@ class WatchDispatcher:
             self.memory.cache.nodes[after.name] = after
             self.memory.plans.node(after.name, after)
             self.memory.room.node_changed(after.name)
+            self.memory.pins.node_changed(after.name)
         elif before is not None:
             self.memory.cache.nodes.pop(before.name, None)
             self.memory.plans.node(before.name, None)
             self.memory.room.node_changed(before.name)
+            self.memory.pins.node_changed(before.name)
 
     def _record(self, before: EvictionRecord | None, after: EvictionRecord | None) -> None:
         if after is not None:

@@ -54,6 +54,9 @@ class RequestMetrics:
             "Calls that sent full objects instead of names because nodeCacheCapable is not enabled.",
             "verb",
         )
+        self.immovable = self._counter(
+            "immovable_pods", "Prioritize calls for pods that can never move, by whether a pinned node won.", "result"
+        )
         self.wakes = self._counter("wakes", "Attempts to make kube-scheduler retry waiting pods, by result.", "result")
 
     def _counter(self, name: str, text: str, *labels: str) -> Counter:

@@ -26,10 +26,11 @@ from extender.waking import OwnPod, Waker
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.verdicts import describe_nodes
+from policies.values.pods import Pod
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
 from sources.kube.decode_fields import MalformedObject, decode_checked
-from sources.kube.decode_pods import decode_lean_pod
 from sources.kube.informers import ClusterWatch, WatchSettings
+from sources.kube.listing import LEAN_PODS, WatchedKind
 from sources.policy_file import PolicyFile
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 from sources.signals.opening import keeps_reader
@@ -47,6 +48,7 @@ _COLLECT: Final = (50_000, 20, 1_000_000)
 _SETTLE_EVERY: Final = 60.0
 _SETTLE_WHILE_LISTING: Final = 0.5  # one collection of all pods would stall the first requests
 _PLANS_EVERY: Final = 0.1
+_PINS_EVERY: Final = 0.5
 # A Lease that acknowledges no plan aborts the running one, so a restarted replica waits this long to sync first.
 _KNOWS_WITHIN: Final = 1.0
 _LOOKS_EVERY: Final = 0.02
@@ -143,6 +145,7 @@ class ExtenderService:
         self._ager.step()
         self.memory.plans.step(self._clock.monotonic())
         self.memory.room.step(synced=self._knows_cluster())
+        self.memory.pins.step(synced=self._knows_cluster(), now=self._clock.monotonic())
         self._lease.step()
         self._waker.step()
 
@@ -167,7 +170,7 @@ class ExtenderService:
         """
         path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         try:
-            pod = decode_checked(decode_lean_pod, self._api.request("GET", path, timeout=5.0).body)
+            pod = decode_checked(self._handler.decode_pod, self._api.request("GET", path, timeout=5.0).body)
         except (ApiError, MalformedObject):
             return None
         pod = replace(pod, scheduler_name=scheduler or pod.scheduler_name)
@@ -187,6 +190,8 @@ class ExtenderService:
         if not keeps_reader(before, loaded.policy):
             self._poller.sources = self._open(loaded)
         self.memory.compiled_policies.current = self._compile(loaded)
+        if before.consolidates != loaded.policy.consolidates:
+            self._watch.decode_again(self._pod_kind())
         self._poller.hurry()
         self.memory.board.follow(before.signals, now=self._clock.now())
         self.memory.nudged.set()
@@ -198,6 +203,7 @@ class ExtenderService:
         return serving | {
             "age": self._ager.run,
             "lease": self._keep_lease,
+            "pins": self._step_pins,
             "plans": self._step_plans,
             "poll": self._poll,
             "policy": self._around.policy_file.run,
@@ -235,6 +241,11 @@ class ExtenderService:
         while not stop.wait(_PLANS_EVERY):
             self.memory.plans.step(self._clock.monotonic())
             self.memory.room.step(synced=self._knows_cluster())
+
+    def _step_pins(self, stop: threading.Event) -> None:
+        """Track the pinned nodes. Indexing all pods takes seconds, for which an active plan must not wait."""
+        while not stop.wait(_PINS_EVERY):
+            self.memory.pins.step(synced=self._knows_cluster(), now=self._clock.monotonic())
 
     def _knows_cluster(self) -> bool:
         return self._watch.synced and self._watch.stale_for() < _SILENT_FOR
@@ -277,9 +288,12 @@ class ExtenderService:
         cache = self.memory.cache
         return Targets.of(policy, nodes=dict(cache.nodes), pods=cache.pods(), at=self._clock.latest())
 
+    def _pod_kind(self) -> WatchedKind[Pod]:
+        return replace(LEAN_PODS, decode=self.memory.compiled_policies.current.decode_pod)
+
     def _follow(self) -> ClusterWatch:
         settings = WatchSettings(
-            kinds=watched_kinds(self._around.namespace),
+            kinds=watched_kinds(self._around.namespace, self._pod_kind()),
             server_time=self._clock,
             health=self.health,
             clock=self._around.clock,
@@ -319,6 +333,7 @@ class ExtenderService:
                 refused_at=memory.cache.refused_at,
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
                 reservations=memory.reservations,
+                pins=memory.pins,
             )
         )
 

@@ -20,6 +20,9 @@ from policies.values.pods import Pod
 from policies.values.status import STALE
 from sources.kube.consolidation_report import decode_consolidation
 from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections
+
+PodDecoder: TypeAlias = Callable[[Mapping[str, Any]], Pod]
 
 
 class PodAndNodeCache:
@@ -293,16 +296,18 @@ def decode_totals(raw: Mapping[str, Any]) -> Mapping[str, int]:
 
 @dataclass(frozen=True, slots=True)
 class CompiledPolicy:
-    """A policy with the hash of its text and its compiled scope."""
+    """A policy with the hash of its text, its compiled scope, and the decoder for as much of a pod as it needs."""
 
     policy: Policy
     digest: str
     scope: PodScope
+    decode_pod: PodDecoder = decode_lean_pod
 
     @staticmethod
     def of(policy: Policy, *, digest: str, own_namespace: str) -> "CompiledPolicy":
         """Compile a policy."""
-        return CompiledPolicy(policy, digest, PodScope.of(policy.scope, own_namespace))
+        decode = decode_lean_pod_with_protections if policy.consolidates else decode_lean_pod
+        return CompiledPolicy(policy, digest, PodScope.of(policy.scope, own_namespace), decode)
 
 
 class CompiledPolicyCache:

@@ -220,6 +220,10 @@ def _sparklines(series: Iterable[_Json]) -> list[str]:
 def _nodes(placement: _Json, own: str | None, most: int | None) -> Iterator[str]:
     if placement["exempt"]:
         yield f"every node passes: {placement['exempt']}"
+    if immovable := placement.get("immovable"):
+        node = immovable["pinnedNode"]
+        result = f"so it prefers {node}, which is pinned already" if node else "but no pinned node is fit for it"
+        yield f"the pod can never move (rail {immovable['rail']}), {result}"
     groups: dict[tuple[int, str], list[_Json]] = {}
     for row in placement["nodes"]:
         rank, text = _group(row)

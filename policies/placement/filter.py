@@ -13,6 +13,7 @@ from typing import Final, TypeAlias
 
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.model.buoyancy import Buoyancy
+from policies.placement.gathering import Gathering
 from policies.placement.placeholders import ExpectedPreemption
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
@@ -80,7 +81,8 @@ class PlacementView:
     `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
     `preemption` is set if the pod is a replacement that is expected to preempt placeholder pods. `confined_to` are the
     nodes where the replacement of a surge keeps its topology spread once the old pod is gone. `reserved` holds the
-    destinations that wait for the replacements of single moves.
+    destinations that wait for the replacements of single moves. `gathering` is set for a pod that can never move,
+    while consolidation is enforced.
     """
 
     scope: PodScope
@@ -96,6 +98,7 @@ class PlacementView:
     preemption: ExpectedPreemption | None = None
     confined_to: frozenset[str] = frozenset()
     reserved: ReservedNodes = NOTHING_RESERVED
+    gathering: Gathering | None = None
 
     @property
     def planned(self) -> bool:

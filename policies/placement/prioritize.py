@@ -1,14 +1,16 @@
 """The prioritize decision: a measured node gets its buoyancy score or its rank, any other a neutral score.
 
 The neutral score is the median score of the fully measured nodes in the request, or 0 if there are none, so that
-missing metrics neither favour nor penalise a node.
+missing metrics neither favour nor penalise a node. While consolidation is enforced, a pod that can never move gets the
+best score on a node that is pinned anyway.
 """
 
 from collections import Counter
 from collections.abc import Collection, Iterable
 from typing import Final
 
-from policies.placement.filter import PlacementView
+from policies.placement.filter import PlacementView, special_nodes
+from policies.placement.gathering import CHOSEN_SCORE, choose_pinned_node
 from policies.scoring.node_scores import HIGHEST_SCORE, Ratings, median_of_counts
 from policies.scoring.ranking import UNRANKED
 from policies.values.pods import Pod
@@ -18,9 +20,27 @@ NOTHING: Final = 0
 
 
 def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> list[int]:
-    """Return a score from 0 to 4 for each node, in request order."""
+    """Return a score for each node, in request order: from 0 to 4, or 5 for the node from `pinned_node_for`."""
     if view.scope.exemption(pod) is not None:
         return [NOTHING] * len(names)
+    if (chosen := pinned_node_for(pod, names, view)) is not None:
+        ratings = view.ratings
+        return [CHOSEN_SCORE if name == chosen else int(name not in ratings.below) for name in names]
+    return _scores_by_load(pod, names, view)
+
+
+def pinned_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> str | None:
+    """Return the pinned node that a pod should join because it can never move, or None.
+
+    It is never a node that a plan, a reservation, steering or kept room has a claim on, even if the filter passed it.
+    """
+    if view.gathering is None or view.scope.exemption(pod) is not None or pod.nominated_node:
+        return None
+    claimed = special_nodes(pod, view)
+    return None if claimed is None else choose_pinned_node(pod, names, view.gathering, view.ratings, avoid=claimed)
+
+
+def _scores_by_load(pod: Pod, names: Collection[str], view: PlacementView) -> list[int]:
     found = _measured_scores(pod, names, view.ratings)
     if None not in found:
         return found  # type: ignore[return-value]  # no None is left; a copy would double the cost

@@ -12,8 +12,9 @@ from typing import Any, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.reservations import NOTHING_RESERVED, reserved_nodes
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
+from policies.placement.gathering import Gathering
 from policies.placement.placeholders import expected_preemption
-from policies.placement.prioritize import decide_prioritize
+from policies.placement.prioritize import decide_prioritize, pinned_node_for
 from policies.plans.room import kept_room
 from policies.scope import PodScope, confining_nodes, owners, steered_nodes
 from policies.scoring.node_scores import Ratings, rate_node
@@ -94,7 +95,15 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         preemption=None if pod is None else expected_preemption(pod, records, now=context.now),
         confined_to=confining_nodes(records, now=context.now),
         reserved=NOTHING_RESERVED if pod is None else reserved_nodes(pod, context.records, now=context.now),
+        gathering=_gathering(pod, context) if pod is not None and policy.consolidates else None,
     )
+
+
+def _gathering(pod: Pod, context: EvictionContext) -> Gathering | None:
+    from policies.placement.pinned_nodes import PinnedNodes  # noqa: PLC0415  # it imports every rail
+
+    others = (one for one in context.cluster.pods.values() if one.uid != pod.uid)
+    return PinnedNodes(context.policy, context.own_namespace, context.cluster.nodes.values(), others).gathering(pod)
 
 
 def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing: StandingOf) -> dict[str, Any]:
@@ -104,7 +113,7 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
     # kube-scheduler scores only the nodes that passed the filter, and the neutral score depends on that set, so do the
     # same. Refused nodes are scored separately, for display.
     passed = [name for name in names if name not in reasons]
-    scores = dict(zip(names, decide_prioritize(pod, names, view), strict=True))
+    scores = dict(zip(names, decide_prioritize(pod, names, replace(view, gathering=None)), strict=True))
     scores |= dict(zip(passed, decide_prioritize(pod, passed, view), strict=True))
     return {
         "pod": str(pod),
@@ -112,12 +121,19 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
         "exempt": decision.exempt,
         "holdOver": view.hold_over,
         "emptied": decision.emptied,
+        **_immovable(pod, passed, view),
         "whatIf": [{"change": text, "opens": sorted(opened)} for text, opened in answer.opened.items() if opened],
         "nodes": [
             {**row, **_verdict(row["node"], reasons.get(row["node"]), view), "score": scores[row["node"]]}
             for row in describe_nodes(nodes, view.ratings, standing, pod=pod)
         ],
     }
+
+
+def _immovable(pod: Pod, passed: Collection[str], view: PlacementView) -> Mapping[str, Any]:
+    if view.gathering is None or view.scope.exemption(pod) is not None:
+        return {}
+    return {"immovable": {"rail": view.gathering.rail, "pinnedNode": pinned_node_for(pod, passed, view)}}
 
 
 def _verdict(name: str, reason: Reason | None, view: PlacementView) -> Mapping[str, Any]:

@@ -366,24 +366,29 @@ def decode_pod(raw: _Raw) -> Pod:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
-    annotations = metadata.get("annotations") or _EMPTY
     pod = _draft(metadata, spec, status)
-    pod.annotations = relevant_annotations(annotations)
+    _read_protections(pod, metadata, spec, status)
     pod.gated = bool(spec.get("schedulingGates"))
-    pod.static = _is_static(annotations, metadata)
-    pod.grace_seconds = float(_grace(metadata, spec))
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
     pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
-    pod.devices = _devices(spec, status)
     pod.health = decode_health(status, ready=pod.ready) if pod.node else None
+    return _frozen(pod)
+
+
+def _read_protections(pod: Any, metadata: _Raw, spec: _Raw, status: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Add the fields by which rails keep a pod on its node: annotations, grace period, devices, groups and volumes."""
+    annotations = metadata.get("annotations") or _EMPTY
+    pod.annotations = relevant_annotations(annotations)
+    pod.static = _is_static(annotations, metadata)
+    pod.grace_seconds = float(_grace(metadata, spec))
+    pod.devices = _devices(spec, status)
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
     if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
         pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
         pod.node_volumes = _node_volumes(volumes, spec)
         pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)
         pod.disks = tuple(disk for one in volumes if (disk := disk_of(one)) is not None)
-    return _frozen(pod)
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:
@@ -396,6 +401,21 @@ def decode_lean_pod(raw: _Raw) -> Pod:
     if pod.priority < 0 and (pod.pauses or _grace(raw["metadata"], raw["spec"]) == 0):
         return decode_pod(raw)  # it may be a placeholder, which its annotations and volumes decide
     pod.constraints = repelling_constraints(raw["spec"], namespace=pod.namespace)
+    return _frozen(pod)
+
+
+def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
+    """Decode what `decode_lean_pod` does, and the fields that tell whether the pod can ever move.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
+    pod = _draft(metadata, spec, status)
+    if pod.priority < 0:
+        return decode_pod(raw)  # it may be a placeholder
+    _read_protections(pod, metadata, spec, status)
+    pod.constraints = repelling_constraints(spec, namespace=pod.namespace)
     return _frozen(pod)
 
 

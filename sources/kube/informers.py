@@ -70,7 +70,8 @@ class Reflector(Generic[T]):
 
     A broken watch resumes from the last resource version. If that has expired (410), the kind is listed again and only
     real changes are reported. A kind that fits in one page is also listed again after a long silence, because only a
-    response distinguishes a quiet cluster from a dead connection.
+    response distinguishes a quiet cluster from a dead connection. If `kind` is replaced, all objects are listed and
+    decoded again after the next event or bookmark.
     """
 
     def __init__(
@@ -92,6 +93,7 @@ class Reflector(Generic[T]):
         self._path = kind.path
         self._alive_at = -math.inf
         self._retry_after = 0.0
+        self._listed_as = kind
 
     def values(self) -> dict[str, T]:
         """Return all cached objects by key."""
@@ -134,6 +136,8 @@ class Reflector(Generic[T]):
                 self._report(problem)
 
     def _once(self, stop: threading.Event) -> None:
+        if self._listed_as is not self.kind:
+            self._listed_as, self._version = self.kind, None
         if self._version is None:
             path = path_of(self._api, self.kind)
             if path is None:
@@ -197,7 +201,7 @@ class Reflector(Generic[T]):
         try:
             for event in self._api.stream(self._path, query=query, timeout=_SILENT_FOR):
                 self._handle(event)
-                if stop.is_set():
+                if stop.is_set() or self._listed_as is not self.kind:
                     return
         except TimedOut:
             if len(self._values) > self.kind.page:
@@ -357,6 +361,10 @@ class ClusterWatch:
         """
         for reflector in self._reflectors.values():
             reflector.step(stop)
+
+    def decode_again(self, kind: WatchedKind[Any]) -> None:
+        """Give a watched kind another decoder. Its objects are listed again, and those that differ are reported."""
+        self._reflectors[kind.name].kind = kind
 
     def join(self, timeout: float) -> bool:
         """Wait for the watch threads to exit after `stop` is set, and return whether they all did."""

@@ -1,5 +1,6 @@
 """Recognises the pods that no plan will ever move, from the pod and the policy alone."""
 
+from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
@@ -7,7 +8,7 @@ from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails import storage
 from policies.eviction.rails.order import check_max_grace
 from policies.model.policy import Policy
-from policies.scope import owners
+from policies.scope import PodScope, owners
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
@@ -16,13 +17,14 @@ from policies.values.pods import Pod
 _CHECKS: Final = (
     pod_rails.check_critical,
     pod_rails.check_protected,
-    pod_rails.check_scope,
     pod_rails.check_job,
     pod_rails.check_vetoes,
     storage.check_local_storage,
+    storage.check_claims,
     storage.check_device_claims,
     check_max_grace,
 )
+_FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
 
 
 def goes_with_node(pod: Pod) -> bool:
@@ -38,8 +40,10 @@ class ImmovablePods:
 
     def __init__(self, policy: Policy, own_namespace: str) -> None:
         self._context = EvictionContext(
-            cluster=Cluster(now=0.0), policy=policy, observing=False, own_namespace=own_namespace
+            cluster=Cluster(now=_FAR_FUTURE), policy=policy, observing=False, own_namespace=own_namespace
         )
+        self._scope = PodScope.of(policy.scope, own_namespace)
+        self._reads_owner_kind = any(one.owner_kinds for one in policy.eviction.discard_empty_dirs.matching)
 
     def rail_of(self, pod: Pod) -> str | None:
         """Return the name of a rail that keeps a pod on its node for as long as it runs, or None."""
@@ -48,8 +52,15 @@ class ImmovablePods:
         found = owners(pod)
         if not found:
             return pod_rails.BARE
-        if pod.claims and not self._context.policy.eviction.evict_pods_with_claims:
-            return storage.CLAIMS
+        if pod.annotations and pod.started_at is None:
+            pod = replace(pod, started_at=0.0)
+        if self._reads_owner_kind and found[-1].kind == "ReplicaSet":
+            pod = replace(pod, local_storage=())  # whether it is kept depends on the kind that owns the ReplicaSet
         candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
-        refusal = next(filter(None, (check(candidate, self._context) for check in _CHECKS)), None)
-        return None if refusal is None else refusal.rail
+        for check in _CHECKS:
+            if (refusal := check(candidate, self._context)) is not None:
+                return refusal.rail
+        # With enrolment, the replacement of another scheduler's pod may be in scope.
+        if self._scope.exemption(pod, any_scheduler=self._scope.scope.enrolment) is not None:
+            return pod_rails.SCOPE
+        return pod_rails.POD_GROUP if any(group.singly is False for group in pod.groups) else None

@@ -1,0 +1,110 @@
+"""Keeps track of the nodes that are pinned by pods that can never move, one change at a time."""
+
+from collections.abc import Iterable
+from typing import Final, NamedTuple, TypeVar
+
+from policies.eviction.rails.pod import JOB
+from policies.model.policy import Policy
+from policies.placement.gathering import Gathering
+from policies.plans.consolidation.immovable import ImmovablePods
+from policies.scope import workload_of
+from policies.values.cluster import Node, why_unusable
+from policies.values.handover import is_closed
+from policies.values.pods import Pod
+
+T = TypeVar("T")
+_ZONE: Final = "topology.kubernetes.io/zone"
+
+
+class _Pin(NamedTuple):
+    node: str
+    workload: str
+    weight: int
+
+
+class PinnedNodes:
+    """The pinned nodes under one policy. One thread may change it while others call `gathering`.
+
+    `weights` has the pinned nodes that such pods may be sent to, each with its number of pinning pods. Those of Jobs
+    count as 0, because they end.
+    """
+
+    def __init__(self, policy: Policy, own_namespace: str, nodes: Iterable[Node], pods: Iterable[Pod]) -> None:
+        self.policy = policy
+        self.weights: dict[str, int] = {}
+        self._immovable = ImmovablePods(policy, own_namespace)
+        self._zones: dict[str, str] = {}
+        self._own_weight: dict[str, int] = {}  # of the nodes that may receive such pods
+        self._pins: dict[str, _Pin] = {}
+        self._pins_on: dict[str, dict[str, int]] = {}
+        self._replicas: dict[str, dict[str, int]] = {}
+        for node in nodes:
+            self.set_node(node.name, node)
+        for pod in pods:
+            self.set_pod(pod.uid, pod)
+
+    def set_node(self, name: str, node: Node | None) -> None:
+        """Record a new or changed node, or a deleted one if `node` is None."""
+        _set(self._zones, name, None if node is None else node.labels.get(_ZONE))
+        _set(self._own_weight, name, None if node is None else self._weight_of(node))
+        self._weigh(name)
+
+    def set_pod(self, uid: str, pod: Pod | None) -> None:
+        """Record a new or changed pod, or a deleted one if `pod` is None."""
+        old, new = self._pins.get(uid), None if pod is None else self._pin_of(pod)
+        if old == new:
+            return
+        _set(self._pins, uid, new)
+        for pin, step in ((old, -1), (new, 1)):
+            if pin is not None:
+                _set_within(self._pins_on, pin.node, uid, pin.weight if step > 0 else None)
+                count = self._replicas.get(pin.workload, {}).get(pin.node, 0) + step
+                _set_within(self._replicas, pin.workload, pin.node, count or None)
+                self._weigh(pin.node)
+
+    def gathering(self, pod: Pod, *, expected_on: Iterable[str] = ()) -> Gathering | None:
+        """Return what is needed to place a pod, or None if it may be able to move.
+
+        `expected_on` has a node for each of its replicas that is about to be bound.
+        """
+        if (rail := self._immovable.rail_of(pod)) is None:
+            return None
+        replicas = self._replicas.get(workload_of(pod), {}).copy()
+        for node in expected_on:
+            replicas[node] = replicas.get(node, 0) + 1
+        measured = self.policy.signals.source != "none" and bool(self.policy.signals.resources)
+        return Gathering(rail=rail, pinned=self.weights, zones=self._zones, replicas=replicas, measured=measured)
+
+    def _pin_of(self, pod: Pod) -> _Pin | None:
+        if pod.node is None or pod.terminating or (rail := self._immovable.rail_of(pod)) is None:
+            return None
+        return _Pin(pod.node, workload_of(pod), int(rail != JOB))
+
+    def _weight_of(self, node: Node) -> int | None:
+        """Return how much a node is pinned without any pod, or None if no pod may be sent there.
+
+        Nodes that consolidation does not cover are left to kube-scheduler, so that no other pool gets packed.
+        """
+        if why_unusable(node) or is_closed(node) or any(one.effect == "PreferNoSchedule" for one in node.taints):
+            return None
+        if any(one.compiled().matches(node.labels) for one in self.policy.evening_out.values()):
+            return None
+        return 0 if self.policy.plan.consolidation.node_selector.compiled().matches(node.labels) else None
+
+    def _weigh(self, node: str) -> None:
+        own, pins = self._own_weight.get(node), self._pins_on.get(node, {})
+        _set(self.weights, node, own + sum(pins.values()) if own is not None and (own or pins) else None)
+
+
+def _set(entries: dict[str, T], key: str, value: T | None) -> None:
+    if value is None:
+        entries.pop(key, None)
+    else:
+        entries[key] = value
+
+
+def _set_within(tables: dict[str, dict[str, int]], outer: str, key: str, value: int | None) -> None:
+    entries = tables.setdefault(outer, {})
+    _set(entries, key, value)
+    if not entries:
+        del tables[outer]
