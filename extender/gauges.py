@@ -190,7 +190,8 @@ class Gauges(Collector):
 
     def _pinned_nodes(self) -> Metric:
         index, text = self._memory.pins.index, "Pinned nodes that are preferred for pods that can never move."
-        return GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=index and len(index.weights))
+        count = None if index is None else len(index.weights)
+        return GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=count)
 
     def _descheduler_state(self) -> Metric:
         states = GaugeMetricFamily(

@@ -49,6 +49,7 @@ class PageRecorder:
         self._summaries: list[Json] = []
         self._decisions: dict[str, Json] = {}
         self._pods, self._plans, self._outcomes = _VersionedRows(), _VersionedRows(), _VersionedRows()
+        self._findings = _VersionedRows()
 
     def capture(self, events: Iterable[str] = ()) -> None:
         """Add a frame of the current state, with the `events` that occurred since the last frame."""
@@ -64,6 +65,8 @@ class PageRecorder:
         evictions = (one for one in self._decisions.values() if "outcome" in one)
         self._outcomes.update({one["id"]: {key: one[key] for key in _OUTCOME_KEYS} for one in evictions}, now)
         self._plans.update({plan["id"]: plan for plan in frame.pop("plans")}, now)
+        finding = frame["consolidation"].pop("finding")
+        self._findings.update({"": finding} if finding else {}, now)
         self._pods.update({pod.uid: describe_pod(pod) for pod in self._reader.pods()}, now)
         # Count from all decisions seen so far, because eviction records expire and a run's totals must not decrease.
         kinds = Counter(decision["kind"] for decision in self._decisions.values())
@@ -81,6 +84,7 @@ class PageRecorder:
             "decisions": [*self._decisions.values()],
             "outcomes": self._outcomes.versions,
             "plans": self._plans.versions,
+            "findings": self._findings.versions,
             "pods": self._pods.versions,
         }
 

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple, TypeVar
 
 from extender.memory import ReplicaState
 from extender.page import timeline
+from extender.page.consolidation import describe_consolidation
 from extender.page.timeline import Json, RefusalLog
 from policies.scope import workload_of
 from policies.values.cluster import Node, why_unusable
@@ -63,7 +64,8 @@ class FrameReader:
         compiled, report, slacks = memory.compiled_policies.current, memory.reports.status, memory.board.readings.slacks
         policy = compiled.policy
         resources = sorted(policy.signals.resources)
-        nodes = [self._node(node, resources) for node in self._each([*memory.cache.nodes.values()])]
+        known = [*memory.cache.nodes.values()]
+        nodes = [self._node(node, resources) for node in self._each(known)]
         records = sorted(memory.ledger.all(), key=attrgetter("at"))
         states = Counter(record.state for record in records)
         plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
@@ -101,6 +103,9 @@ class FrameReader:
             "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now, pods=len(memory.cache)))],
             "plans": [*map(timeline.describe_plan, self._each(plans))],
             "noPlan": report.no_plan,
+            "consolidation": describe_consolidation(
+                report.consolidation, self._each(known), mode=policy.plan.consolidation.mode
+            ),
         }
 
     def pods(self) -> Iterator[Pod]:

@@ -15,9 +15,10 @@ from playwright.sync_api import expect
 from extender.memory import ReplicaState
 from extender.page.document import render_document
 from extender.page.timeline import describe_plan
-from extender.state import CompiledPolicy
+from extender.state import CompiledPolicy, ReportStatus
 from launching.browser import chromium
 from policies.model.policy import Policy
+from policies.values.handover import CLOSED_TAINT, ConsolidationReport, StayingNode
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from simulator.clock import ManualClock
 from simulator.page import PageRecorder
@@ -263,6 +264,33 @@ def test_5000_nodes_are_drawn_and_searched(page, memory):
         page.keyboard.press("Enter")
         button(page.locator("dialog"), "n4999").click()
         expect(page.locator("dialog")).to_contain_text("needle")
+
+
+def test_consolidation_is_one_line_while_it_is_off(page, show, recording):
+    show(recording)
+    expect(page.get_by_role("contentinfo")).to_contain_text("Consolidation is off")
+    expect(panel(page, "Consolidation")).to_have_count(0)
+
+
+def test_consolidation_of_5000_nodes_fits_a_phone_and_marks_the_closed_ones(page, memory):
+    memory.cache.nodes |= {f"n{at}": make_node(f"n{at}") for at in range(5000)}
+    memory.cache.nodes["n0"] = make_node("n0", taints=(CLOSED_TAINT,))
+    staying = (StayingNode(name="n1", reason="veto", pod="shop/db-0", message=MARKUP),)
+    found = {"node_count": 300, "moves": 900, "bound": 310, "removable": {"n0": 1}, "staying": staying}
+    report = ConsolidationReport(at=0, mode="enforce", staying_by_reason={"veto": 700, "no-room": 4000}, **found)
+    memory.reports.put(ReportStatus(consolidation=report))
+    page.set_viewport_size({"width": 400, "height": 800})
+    with served(live_app(memory, ManualClock())) as url:
+        page.goto(url)
+        shown = panel(page, "Consolidation")
+        expect(shown).to_contain_text("300 of 5,000 nodes could go, for 900 moves. The upper bound is 310 nodes.")
+        expect(shown).to_contain_text(MARKUP)
+        expect(page.locator(".cells .closed")).to_have_attribute("aria-label", "n0, no data, closed")
+        assert (page.evaluate("document.documentElement.scrollWidth"), page.locator("img").count()) == (400, 0)
+        button(shown, "veto (700)").click()
+        expect(shown).to_contain_text("1 of 700 are listed")
+        button(shown, "n1").click()
+        expect(page.locator("dialog")).to_contain_text("Pinned byshop/db-0")
 
 
 def test_the_wheel_has_the_assets_and_their_licences(tmp_path):

@@ -7,6 +7,8 @@ from extender.page import frames, live, timeline
 from extender.state import CompiledPolicy, decode_report
 from policies.model.loading import load
 from policies.values.evictions import Benefit, EvictionRecord, RecordState, Verdict
+from policies.values.handover import CLOSED_TAINT, format_time
+from policies.values.pods import CLOSED_UNTIL
 from sources.kube.decode_fields import rfc3339
 from tests.builders import make_node, make_pod
 from tests.pages import POLICY, live_app
@@ -126,3 +128,12 @@ def test_budgets_count_records_as_the_rail_does(mode, left, frees_at):
 
     (budget,) = (one for one in timeline.describe_budgets(policy, records, now=1000) if one["scope"] == "namespace")
     assert (budget["member"], budget["max"], budget["left"], budget["freesAt"]) == ("shop", 5, left, frees_at)
+
+
+def test_a_closed_node_is_shown_even_if_consolidation_is_off_and_nothing_reports_it(client, memory):
+    marks = {"taints": (CLOSED_TAINT,), "annotations": {CLOSED_UNTIL: format_time(600)}}
+    memory.cache.nodes |= {"n1": make_node("n1", **marks), "n2": make_node("n2")}
+
+    shown = client.get("/page/frame").json["consolidation"]
+
+    assert shown == {"mode": "off", "at": None, "closed": [{"name": "n1", "until": 600, "pods": None}], "finding": None}

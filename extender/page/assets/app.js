@@ -54,7 +54,10 @@ function Warnings() {
 function Dashboard({ frame, source, tools, notes = [], installed = true, outdated, children }) {
   const [trail, setTrail] = useState([]);
   const open = (kind, id) => setTrail((before) => [...before, { kind, id }]);
-  const nodes = useMemo(() => frame.nodes.map(decodeNode).sort((a, b) => compareNames(a.name, b.name)), [frame.nodes]);
+  const nodes = useMemo(() => {
+    const closed = new Set(frame.consolidation.closed.map((one) => one.name));
+    return frame.nodes.map((row) => decodeNode(row, closed)).sort((a, b) => compareNames(a.name, b.name));
+  }, [frame.nodes]);
   const decisions = [...frame.plans, ...frame.decisions].sort((a, b) => a.at - b.at).reverse();
   const { policy, cycle } = frame;
   const reported = cycle.at == null ? "The descheduler has not reported." : `Last cycle at ${source.time(cycle.at)}.`;
@@ -71,13 +74,15 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
       <div class="columns">
         <div>
           <${Nodes} />
-          ${installed && html`<${PlanPanel} /><${Benefits} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
+          ${installed && html`<${ConsolidationPanel} /><${PlanPanel} /><${Benefits} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
         </div>
         <div><${Workloads} /><${Decisions} /></div>
       </div>
     </main>
     <footer class="muted">
       ${notes.map((text) => html`<p>${text}</p>`)}
+      ${installed && !showsConsolidation(frame.consolidation) &&
+      html`<p>Consolidation is off. To see which nodes could go, run <code>bayplan assess</code> or set <code>plan.consolidation.mode: observe</code>.</p>`}
       <p>
         Headroom is 1 minus the score of a node's most contended resource; slack is the margin to an objective, as a fraction of it.
         ${installed && ` Policy ${policy.hash}. ${reported}`}
@@ -152,7 +157,8 @@ function recordedFrame(run, index) {
     outcome: one.outcome && { landing: "Pending" },
     ...outcomes.get(one.id),
   }));
-  return { ...frame, decisions, plans: rowsAt(run.plans, frame.at).sort((a, b) => a.at - b.at) };
+  const consolidation = { ...frame.consolidation, finding: rowsAt(run.findings, frame.at)[0] };
+  return { ...frame, decisions, consolidation, plans: rowsAt(run.plans, frame.at).sort((a, b) => a.at - b.at) };
 }
 
 function TimeSlider({ run, index, onChange }) {

@@ -60,7 +60,8 @@ function against(value, threshold, setting) {
 }
 
 function NodeDetails({ id }) {
-  const { nodes, policy } = useContext(View);
+  const view = useContext(View);
+  const { nodes, policy } = view;
   const node = nodes.find((one) => one.name === id);
   const places = (one) =>
     [one.node, one.destination, one.outcome?.node, ...(one.steps ?? []).flatMap((step) => [step.source, step.target])];
@@ -80,6 +81,7 @@ function NodeDetails({ id }) {
     Signals: !node.leftOut && node.signals,
     "Left out": node.leftOut,
     Unusable: node.unusable,
+    ...consolidationFacts(id, view),
   };
   return html`<${Facts} facts=${facts} />
     <${Section} title="Resources" head=${["Resource", "Score (1 is saturated)", "Assumed part"]} rows=${rows} />

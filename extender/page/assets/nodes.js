@@ -7,15 +7,17 @@ const HEAT_BOUNDS = [0, 0.1, 0.25, 0.5]; // headroom bounds between the classes 
 const NO_DATA = { stale: "stale", missing: "no data", "left out": "left out" };
 
 /** The order is that of `_NodeRow` in frames.py. */
-function decodeNode(row) {
+function decodeNode(row, closedNodes) {
   const [name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut] = row;
-  return { name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut };
+  const closed = closedNodes.has(name);
+  return { name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut, closed };
 }
 
 const byHeadroom = (a, b) => (a.headroom ?? 2) - (b.headroom ?? 2);
 const heat = (room) => `heat-${room == null ? "none" : HEAT_BOUNDS.filter((bound) => room >= bound).length}`;
 const nodeGroup = (node) => node.contested ?? NO_DATA[node.signals];
-const nodeRemark = (node) => node.unusable ?? (node.congested ? "congested" : node.signals === "partial" && "partial");
+const nodeRemark = (node) =>
+  node.unusable ?? (node.closed ? "closed" : node.congested ? "congested" : node.signals === "partial" && "partial");
 
 function nodeLabel(node) {
   const room = node.headroom != null && `headroom ${decimal(node.headroom)}`;
@@ -59,7 +61,7 @@ function NodeGrid({ nodes, size, label }) {
     const text = nodeLabel(node);
     // Thousands of cells are recoloured in place: matching them by key after a sort takes quadratic time.
     const key = nodes.length <= MAX_LARGE_CELLS ? node.name : undefined;
-    return html`<button key=${key} value=${node.name} class=${heat(node.headroom)} tabindex="-1"
+    return html`<button key=${key} value=${node.name} class=${heat(node.headroom) + (node.closed ? " closed" : "")} tabindex="-1"
       title=${text} aria-label=${text}>${size === "tiles" && tileContent(node)}</button>`;
   };
   const cells = useMemo(() => nodes.map(cell), [nodes, size]);
@@ -67,11 +69,12 @@ function NodeGrid({ nodes, size, label }) {
     onKeyDown=${onKeyDown} onFocusIn=${(event) => moveTabStop(event.target)} onClick=${onClick}>${cells}</div>`;
 }
 
-function HeatLegend() {
+function HeatLegend({ closed }) {
   const classes = [-1, ...HEAT_BOUNDS, null];
   const text = (bound) => (bound == null ? "unknown" : bound < 0 ? "below 0" : `from ${bound}`);
   return html`<p class="legend">
     ${classes.map((bound) => html`<span><i class=${heat(bound)} />${text(bound)}</span>`)}
+    ${closed && html`<span><i class="closed" />closed</span>`}
   </p>`;
 }
 
@@ -96,7 +99,7 @@ function Nodes() {
       <small class="muted">${plural(named.length, "node")}</small>`}
     <${NodeGrid} label="Heat map" size=${size} nodes=${order === "name" ? named : lowest} />
     <div class="panel-foot">
-      <${HeatLegend} />
+      <${HeatLegend} closed=${nodes.some((node) => node.closed)} />
       ${groups.size > 1 &&
       html`<${Switch} label="Contested resource" options=${[[null, "All"], ...filters]} value=${group} onChange=${setGroup} />`}
     </div>
