@@ -118,7 +118,7 @@ format: $(INSTALLED) ## format the code and apply ruff's automatic fixes
 
 .PHONY: types
 types: $(INSTALLED) ## type-check the source with mypy (strict)
-	$(BIN)/mypy $(CHECKED)
+	nice -n 19 $(BIN)/mypy $(CHECKED) # beside the tests, it uses the time in which they wait
 
 .PHONY: imports
 imports: $(INSTALLED) ## check the package layering with import-linter

@@ -1,5 +1,6 @@
-"""What holds for every test: how wide it prints, how it logs, how Hypothesis searches."""
+"""What holds for every test: how wide it prints, how it logs, how Hypothesis searches, when garbage is collected."""
 
+import gc
 import logging
 import os
 
@@ -35,6 +36,18 @@ def pytest_configure(config: pytest.Config) -> None:
     """Forbid unit tests to skip in CI."""
     if os.environ.get("CI") == "true":
         config.pluginmanager.import_plugin("tests.skips")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection():
+    """Keep the garbage collector off the test modules, whose millions of objects live until the end."""
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.set_threshold(20_000)
+        gc.enable()
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -3,6 +3,7 @@
 An end-to-end test compares what it reads with what `kubectl kustomize` renders.
 """
 
+import copy
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -30,7 +31,12 @@ def identity(raw: Raw) -> tuple[str, str | None, str]:
 
 def documents(path: Path) -> list[Raw]:
     """Return the documents of a YAML file."""
-    return [raw for raw in yaml.load_all(path.read_text(), yaml.CSafeLoader) if raw is not None]
+    return copy.deepcopy(_parsed(path.read_text()))
+
+
+@cache
+def _parsed(text: str) -> list[Raw]:
+    return [raw for raw in yaml.load_all(text, yaml.CSafeLoader) if raw is not None]
 
 
 def rendered(layout: str) -> list[Raw]:
@@ -90,7 +96,7 @@ Objects = dict[tuple[str, str | None, str], Raw]
 
 def _folder(folder: Path, below: list[Raw]) -> Objects:
     """Read one kustomization; a component sees what was read before it."""
-    kustomization = yaml.safe_load((folder / "kustomization.yaml").read_text())
+    (kustomization,) = documents(folder / "kustomization.yaml")
     objects: Objects = {identity(raw): raw for raw in below}
     for resource in kustomization.get("resources", ()):
         path = folder / resource

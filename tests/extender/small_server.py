@@ -11,6 +11,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+from extender import server
 from extender.server import ExtenderServer, ListenerConfig
 
 LONGEST = 300_000
@@ -28,10 +29,15 @@ class Traced:
         self._trace("made")
 
     def _answer(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
-        """Answer once the whole request is read, `/unread` before that; `/slow` takes two seconds."""
+        """Answer once the whole request is read, `/unread` before that.
+
+        `/slow` takes two seconds. After `/impatient`, the server hangs up on a stalled client sooner.
+        """
         path = environ["PATH_INFO"]
         body = b"" if path == "/unread" else environ["wsgi.input"].read()
         reply = b"filter " + body if path == "/v1/filter" and len(body) <= LONGEST else path.encode()
+        if path == "/impatient":
+            server._SLOWEST_CLIENT = 2.0
         if path == "/slow":
             time.sleep(2.0)
         start_response("200 OK", [("Content-Type", "text/plain"), ("Content-Length", str(len(reply)))])

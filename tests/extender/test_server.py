@@ -161,6 +161,8 @@ def test_a_service_that_cannot_begin_ends_the_process_with_the_code_of_an_intern
 )
 def test_clients_that_stall_keep_nobody_else_from_an_answer(start: Start, said: bytes) -> None:
     server = start()
+    with _plain_client(server.port) as client:
+        _ask(client, "/impatient")
     with contextlib.ExitStack() as open_sockets:
         for _ in range(ListenerConfig().threads + 1):
             stalled = open_sockets.enter_context(socket.create_connection(("127.0.0.1", server.port)))
@@ -188,6 +190,8 @@ def test_a_connection_that_says_nothing_does_not_hold_up_the_end(start: Start) -
 
 def test_a_tls_client_that_stalls_is_hung_up_on(start: Start) -> None:
     server = start(CERTIFICATE, KEY)
+    with _tls_client(server.port) as client:
+        _ask(client, "/impatient")
     with socket.create_connection(("127.0.0.1", server.port), timeout=20) as stalled:
         stalled.sendall(b"\x16\x03\x01")  # a handshake's first bytes
 

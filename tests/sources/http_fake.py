@@ -82,6 +82,7 @@ class HttpFake:
 
 
 class _Handler(BaseHTTPRequestHandler):
+    disable_nagle_algorithm = True  # or each body waits 40 ms for the acknowledgement of its head
     protocol_version = "HTTP/1.1"
 
     def handle_any(self) -> None:

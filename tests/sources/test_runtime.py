@@ -152,14 +152,13 @@ def test_collector_that_was_off_stays_off() -> None:
 
 
 def test_what_is_set_aside_is_not_searched_again() -> None:
+    gc.collect()
     before = gc.get_freeze_count()
     kept = [[number] for number in range(1000)]
-    try:
-        GcControl().set_aside()
 
-        assert gc.get_freeze_count() >= before + len(kept)
-    finally:
-        gc.unfreeze()
+    GcControl().set_aside()
+
+    assert gc.get_freeze_count() >= before + len(kept)
 
 
 @pytest.mark.skipif(platform.libc_ver()[0] != "glibc", reason="only glibc's allocator is tuned")

@@ -49,7 +49,8 @@ class Scene:
     def end(self) -> None:
         """End the watch."""
         self.stop.set()
-        while not self.watch.join(0.05):
+        self.site.server.end_watches()
+        while not self.watch.join(0.005):
             self.site.server.end_watches()
 
     def patch(self, path: str, body: dict[str, Any]) -> None:
