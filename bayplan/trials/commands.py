@@ -34,7 +34,7 @@ from policies.model.presets import preset_names
 from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes
 from simulator.scenarios.model import read_scenario, shipped_scenarios
-from simulator.scenarios.trial import SCENARIO_NOTES, ScenarioTrial
+from simulator.scenarios.trial import AUTOSCALER_NOTE, SCENARIO_NOTES, ScenarioTrial
 from simulator.story.scenario import PRESET
 from simulator.trials.outcome import OutcomeCollector, Trial
 from sources.policy_file import read_policy, read_yaml_text
@@ -58,9 +58,7 @@ def _is_preset(name: str | os.PathLike[str]) -> bool:
 
 _POLICY: Final = _PolicyPath(exists=True, dir_okay=False, path_type=Path)
 _compare_option = click.option("--compare", type=_POLICY, help="A second policy to compare with the first.")
-_enforce_option = click.option(
-    "--enforce", is_flag=True, help="Set eviction.mode and plan.mode to enforce for this run."
-)
+_enforce_option = click.option("--enforce", is_flag=True, help="Enforce what the policy only observes, for this run.")
 _seed_option = click.option(
     "--seed",
     type=click.IntRange(0, 2**31 - 1),
@@ -74,7 +72,9 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 @click.command()
 @click.argument("scenario", required=False)
 @click.option(
-    "--policy", type=_POLICY, help=f"Policy file or preset. Default: {PRESET}, in enforce mode with plans enabled."
+    "--policy",
+    type=_POLICY,
+    help=f"Policy file or preset. Default: {PRESET}, enforcing, with plans and, given an autoscaler, consolidation.",
 )
 @_compare_option
 @_enforce_option
@@ -110,10 +110,15 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
         echo_document(read_yaml_text(path))
         return
     refuse_overwriting(html, inputs=(path, policy, compare))
-    first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy())
+    scales = loaded.autoscaler is not None
+    first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy(consolidates=scales))
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
     report = TrialReport(
-        source=scenario, seed=seed, duration=loaded.duration, notes=SCENARIO_NOTES, description=loaded.description
+        source=scenario,
+        seed=seed,
+        duration=loaded.duration,
+        notes=[*SCENARIO_NOTES, AUTOSCALER_NOTE] if scales else SCENARIO_NOTES,
+        description=loaded.description,
     )
 
     def open_trial(tried: Policy | None) -> Trial:
@@ -200,11 +205,18 @@ def _named_policy(path: Path, *, enforce: bool) -> tuple[str, Policy]:
 def _enforcing(policy: Policy, **plan: str) -> Policy:
     mode = {"mode": "enforce"}
     changes = {"eviction": policy.eviction.model_copy(update=mode), "plan": policy.plan.model_copy(update=mode | plan)}
-    return policy.model_copy(update=changes)
+    enforcing = policy.model_copy(update=changes)
+    return _consolidating(enforcing) if policy.plan.consolidation.enabled else enforcing
 
 
-def _default_policy() -> Policy:
-    return _enforcing(load_preset(PRESET).policy, trigger="scheduling-failure")
+def _consolidating(policy: Policy) -> Policy:
+    consolidation = policy.plan.consolidation.model_copy(update={"mode": "enforce"})
+    return policy.model_copy(update={"plan": policy.plan.model_copy(update={"consolidation": consolidation})})
+
+
+def _default_policy(*, consolidates: bool = False) -> Policy:
+    policy = _enforcing(load_preset(PRESET).policy, trigger="scheduling-failure")
+    return _consolidating(policy) if consolidates else policy
 
 
 def _run_and_print(

@@ -7,6 +7,7 @@ come from `Signals.placeholders`.
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from functools import lru_cache
 from typing import Final
 
 from policies.model.fields import seconds
@@ -45,6 +46,12 @@ _QUOTES: Final = "“”„‟‘’‚‛«»″′"  # noqa: RUF001  # what wo
 
 def expand(query: str, texts: Mapping[str, str]) -> str:
     """Substitute the given placeholders; others are left for Prometheus to reject."""
+    return _expanded(query, tuple(texts.items()))
+
+
+@lru_cache(maxsize=256)  # every poll and cycle expands the same queries
+def _expanded(query: str, items: tuple[tuple[str, str], ...]) -> str:
+    texts = dict(items)
 
     def text_of(found: re.Match[str]) -> str:
         text = texts.get(found["name"] or "")

@@ -35,6 +35,7 @@ SCENARIO_NOTES: Final = (
     "The cluster and its load are simulated; the extender, descheduler and solver are real.",
     "No PromQL is evaluated: the load model gives cpu, memory, llc and memory-bandwidth; every SLO measures latency.",
 )
+AUTOSCALER_NOTE: Final = "Cluster Autoscaler is a model with one node group, which removes a node after 10 minutes."
 _SIMULATED: Final = (loads.CPU, loads.CACHE, loads.BANDWIDTH)
 _WARM_UP: Final = 600.0  # so that nodes and pods are old enough to be moved, and signals have a history
 _STEP: Final = 15.0
@@ -130,6 +131,10 @@ class ScenarioTrial:
         left_out += [f"SLO {slo.name}" for slo in self._given.slos if slo not in self.policy.slos]
         if left_out:
             yield f"not simulated, and left out of the policy: {', '.join(left_out)}"
+        if self.policy.plan.consolidation.enabled and self._autoscaler is None:
+            yield "the scenario has no `autoscaler`, so emptied nodes are not removed"
+        elif self._autoscaler is not None and not self.policy.plan.consolidation.enabled:
+            yield "plan.consolidation.mode is off, so no node is emptied for the autoscaler"
         workloads = self._scenario.workloads
         template = Pod(namespace="", name="", uid="", scheduler_name=self.policy.scope.scheduler_names[0])
         pods = [

@@ -10,6 +10,7 @@ from typing import Final
 import click
 
 from evaluation import pages, runner
+from evaluation.autoscaled import runs as autoscaled
 from evaluation.contention import plots, runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
 from evaluation.placement import report as placement
@@ -17,6 +18,7 @@ from evaluation.recorded import report as recorded
 
 STUDIES: Final[Sequence[pages.Study]] = (
     recorded.STUDY,
+    autoscaled.STUDY,
     placement.STUDY,
     pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
 )

@@ -23,7 +23,7 @@ _LARGEST_REQUEST: Final = CORES / 4
 _LARGE_REQUEST: Final = CORES / 10
 _REPLICA_SIGMA: Final = 0.1
 # Shares of Deployments with 1 to 6 replicas. As in popular Helm charts, 7% have three or more.
-_ORDINARY_REPLICAS: Final = (0.75, 0.18, 0.04, 0.01, 0.01, 0.01)
+ORDINARY_REPLICAS: Final = (0.75, 0.18, 0.04, 0.01, 0.01, 0.01)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -73,7 +73,7 @@ def build_cluster(trace: UsageTrace, kind: ClusterKind, *, seed: int) -> Cluster
     start = days // 2 * SLOTS_PER_DAY
     replicas = _draw_replicas(kind, random)
     workload = np.repeat(np.arange(len(replicas)), replicas)
-    curves, recorded = _draw_series(trace, random, count=len(replicas), days=days)
+    curves, recorded = draw_series(trace, random, count=len(replicas), days=days)
     requests = _scale_requests(_draw_requests(curves[:start], recorded, kind, random)[workload], kind)
     demand = curves[:, workload] * random.lognormal(0, _REPLICA_SIGMA, len(workload))
     shares = demand[start:].sum(axis=1) / (kind.nodes * CORES)
@@ -98,11 +98,11 @@ def _draw_replicas(kind: ClusterKind, random: np.random.Generator) -> Indices:
     pods = kind.nodes * kind.pods_per_node
     if not kind.ordinary:
         return random.integers(3, 7, round(pods / 4.5))
-    counts = np.arange(1, len(_ORDINARY_REPLICAS) + 1)
-    return random.choice(counts, round(pods / float(counts @ _ORDINARY_REPLICAS)), p=_ORDINARY_REPLICAS)
+    counts = np.arange(1, len(ORDINARY_REPLICAS) + 1)
+    return random.choice(counts, round(pods / float(counts @ ORDINARY_REPLICAS)), p=ORDINARY_REPLICAS)
 
 
-def _draw_series(trace: UsageTrace, random: np.random.Generator, *, count: int, days: int) -> tuple[Floats, Floats]:
+def draw_series(trace: UsageTrace, random: np.random.Generator, *, count: int, days: int) -> tuple[Floats, Floats]:
     """Return slot x workload use, and the recorded requests. If the series run out, other days of them are used."""
     stretches = [
         trace.use[:, first : first + days * SLOTS_PER_DAY]

@@ -29,7 +29,7 @@ from simulator.samples import RunningPods
 from sources.kube.custom_resources import decode_record
 
 START_UP: Final = 30  # seconds until a new pod is Ready
-_IDLE_STEP: Final = 5  # seconds between two steps of the cluster, unless `_Pace` asks for one each second
+IDLE_STEP: Final = 5  # seconds between two steps of the cluster, unless `Pace` asks for one each second
 _PLAN_SECONDS: Final = 120.0
 _SAMPLE_EVERY, _SAMPLE_AT = 60, 34
 _SCRAPED_SLOTS: Final = 2
@@ -45,10 +45,11 @@ def busiest_hours(history: ClusterHistory, *, slots: int) -> ClusterHistory:
 
 
 @dataclass
-class _RecordedDemand(DemandModel):
+class RecordedDemand(DemandModel):
     """Every pod demands what is recorded for its workload in the present slot."""
 
     def play(self, cores: list[float]) -> None:
+        """Set the demand of the pods of each workload `wN`."""
         self.profiles = {f"w{at}": Profile(cores=use, cache=0, bandwidth=0) for at, use in enumerate(cores)}
 
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:  # noqa: ARG002  # as the base class
@@ -59,16 +60,17 @@ class _RecordedDemand(DemandModel):
 
 
 @dataclass
-class _Pace:
+class Pace:
     """Notices plans and reserved destinations, for which the descheduler waits only seconds for the extender."""
 
     busy_until: float = 0.0
 
     def react(self, change: StoreChange, writer: Writer) -> None:
+        """Extend `busy_until` if a plan or a reservation was written."""
         if change.kind.plural == "placementplans":
             self.busy_until = writer.clock.monotonic() + _PLAN_SECONDS
         elif change.kind.plural == "evictionrecords" and RESERVED_FOR in decode_record(change.now).evidence:
-            self.busy_until = max(self.busy_until, writer.clock.monotonic() + _IDLE_STEP)
+            self.busy_until = max(self.busy_until, writer.clock.monotonic() + IDLE_STEP)
 
 
 @dataclass
@@ -113,7 +115,7 @@ class _Meter:
 
 def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[str, float | None]:
     """Return percentages, and moves per 100 pods and day. Without a policy, kube-scheduler runs alone."""
-    loads, meter, pace = _RecordedDemand(), _Meter(), _Pace()
+    loads, meter, pace = RecordedDemand(), _Meter(), Pace()
     use = history.demand[:, np.unique(history.workload, return_index=True)[1]]
     with closing(SimulatedCluster(seed=seed, loads=loads)) as cluster:
         _populate(cluster, history)
@@ -121,13 +123,13 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
         cluster.server.join(pace)
         _play_past(cluster, loads, use[max(0, history.start - SLOTS_PER_DAY - 1) : history.start], step=history.step)
         if policy is not None:
-            cluster.install(dump(_enforcing(policy)))
+            cluster.install(dump(enforcing(policy)))
         for slot in range(history.start, len(use)):
             loads.play(use[slot].tolist())
             for workload in history.rollouts.get(slot, ()):
                 _roll_out(cluster, history, workload, version=slot)
             for second in range(round(history.step)):
-                if second % _IDLE_STEP == 0 or cluster.clock.monotonic() < pace.busy_until:
+                if second % IDLE_STEP == 0 or cluster.clock.monotonic() < pace.busy_until:
                     cluster.step()
                 cluster.clock.advance(1)
                 if second % _SAMPLE_EVERY == _SAMPLE_AT:
@@ -136,7 +138,7 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
     return meter.figures(pod_days=len(history.node) * (len(use) - history.start) * history.step / DAY)
 
 
-def _play_past(cluster: SimulatedCluster, loads: _RecordedDemand, use: Floats, *, step: float) -> None:
+def _play_past(cluster: SimulatedCluster, loads: RecordedDemand, use: Floats, *, step: float) -> None:
     """Fill Prometheus with the past. Until the last slots, one scrape at the end of each is all that is ever read."""
     scraper, usual = cluster.scraper, cluster.scraper.interval
     for slot, cores in enumerate(use.tolist()):
@@ -146,7 +148,7 @@ def _play_past(cluster: SimulatedCluster, loads: _RecordedDemand, use: Floats, *
         cluster.clock.advance(1)
 
 
-def _enforcing(policy: Policy) -> Policy:
+def enforcing(policy: Policy) -> Policy:
     """Return the policy as it acts on the default scheduler's pods, with CPU as its only resource."""
     changes = {
         "scope": policy.scope.model_copy(update={"scheduler_names": ("default-scheduler",), "enrolment": False}),

@@ -1,0 +1,1 @@
+"""Days of recorded load in a cluster whose replicas and nodes are autoscaled, without and with consolidation."""
