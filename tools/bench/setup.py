@@ -157,7 +157,11 @@ def process_tree(pid: int) -> Iterator[int]:
     """Yield the PIDs of a process and all its descendants."""
     yield pid
     for task in Path(f"/proc/{pid}/task").iterdir():
-        for child in (task / "children").read_text().split():
+        try:
+            children = (task / "children").read_text().split()
+        except (FileNotFoundError, ProcessLookupError):
+            continue  # the thread has ended
+        for child in children:
             yield from process_tree(int(child))
 
 
