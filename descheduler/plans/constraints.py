@@ -7,7 +7,7 @@ topology spread) are passed to the solver, as are the disruption budgets.
 
 import math
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Mapping
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -54,13 +54,16 @@ class _SiteSets:
         return self.numbers[key]
 
 
-def eligibility(layout: ProblemLayout, demand: ResourceDemand) -> Eligibility:
+def eligibility(
+    layout: ProblemLayout, demand: ResourceDemand, *, within: Mapping[str, Sequence[Mask]] | None = None
+) -> Eligibility:
     """Return the nodes (sites) on which each pod (item) may be placed.
 
     A pod's current node is included only if the pod could be scheduled there again.
 
     The predicates are kube-scheduler's, from `policies.feasibility`. Free capacity is left to the solver, except that a
-    node overcommitted on a resource is closed to the items that request it (see `ResourceDemand`).
+    node overcommitted on a resource is closed to the items that request it (see `ResourceDemand`). `within`
+    has further masks, by UID, that a pod's nodes must be in.
     """
     shelf, known = _SiteSets(), dict[Hashable, Mask]()
     numbers = []
@@ -72,6 +75,8 @@ def eligibility(layout: ProblemLayout, demand: ResourceDemand) -> Eligibility:
         mask = known[key] if pod.node is None else known[key] & settled
         for closed in demand.closed_to(at):
             mask = mask & ~closed
+        for allowed in within.get(pod.uid, ()) if within else ():
+            mask = mask & allowed
         if pod.uid in layout.must_leave:
             mask = mask & ~layout.rows.named([pod.node or ""])
         numbers.append(shelf.number(mask))
@@ -268,20 +273,20 @@ class _Areas:
         return self.numbers[key]
 
 
-def spreads(layout: ProblemLayout) -> tuple[Spread, ...]:
+def spreads(layout: ProblemLayout, *, pods: Sequence[Pod] | None = None) -> tuple[Spread, ...]:
     """Return the hard topology spread constraints, one per constraint, namespace and set of eligible nodes.
 
     As in kube-scheduler, two groups of pods are not counted: terminating pods, and pods on nodes that are not eligible
-    for the pod that has the constraint.
+    for the pod that has the constraint. `pods` are the items with other constraints, in place of `layout.pods`.
     """
     areas = _Areas()
-    wishes = grouped(_spread_keys(layout, areas))
+    wishes = grouped(_spread_keys(layout.pods if pods is None else pods, layout, areas))
     return tuple(_spread(wish, areas.all[wish.area], carriers, layout) for wish, carriers in wishes.items())
 
 
-def _spread_keys(layout: ProblemLayout, areas: _Areas) -> Iterator[tuple[_SpreadKey, int]]:
+def _spread_keys(pods: Sequence[Pod], layout: ProblemLayout, areas: _Areas) -> Iterator[tuple[_SpreadKey, int]]:
     known: dict[tuple[int, SpreadConstraint], int] = {}
-    for at, pod in enumerate(layout.pods):
+    for at, pod in enumerate(pods):
         for constraint in dict.fromkeys(pod.constraints.spread):
             # Pods of one template share their constraints as one object.
             key = (id(pod.constraints), constraint)

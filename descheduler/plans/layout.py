@@ -102,7 +102,7 @@ def partition_pods(
         movable=tuple(pod for pod in movable if pod.uid not in relief),
         leaving=tuple(pod for pod in movable if pod.uid in relief),
         pending=tuple(pod for pod in waiting if pod.uid not in left_out),
-        standing=(*standing, *_expected(context)),
+        standing=(*standing, *expected_replacements(context)),
         fixed=fixed,
         left_out=left_out,
         surge_only=frozenset(surge_only - fixed.keys()),
@@ -122,7 +122,7 @@ def _held(
         if (refusal := first_plan_refusal(candidate, context, resting=resting)) is not None:
             refused.add(pod.uid)
             refusal = check_surge_instead(refusal, candidate, context, resting=resting)
-        if (refusal := refusal or next(_shared_volumes(pod, context, others=lambda _pod: True), None)) is not None:
+        if (refusal := refusal or check_shared_volumes(pod, context)) is not None:
             fixed[pod.uid] = refusal
     return fixed, refused
 
@@ -176,6 +176,11 @@ def _state(pod: Pod, now: float) -> str | None:
     return None
 
 
+def check_shared_volumes(pod: Pod, context: EvictionContext) -> Refusal | None:
+    """Refuse to move a pod that shares a single-node volume with another pod."""
+    return next(_shared_volumes(pod, context, others=lambda _pod: True), None)
+
+
 def _shared_volumes(pod: Pod, context: EvictionContext, *, others: Callable[[Pod], bool]) -> Iterator[Refusal]:
     """Yield a refusal for each pod that shares a single-node volume with `pod` and passes the `others` filter."""
     for name in pod.claims:
@@ -189,7 +194,7 @@ def _users(claim: Claim, context: EvictionContext) -> tuple[Pod, ...]:
     return context.view.users_of.get(f"{claim.namespace}/{claim.name}", ())
 
 
-def _expected(context: EvictionContext) -> Iterator[Pod]:
+def expected_replacements(context: EvictionContext) -> Iterator[Pod]:
     """Yield the expected replacements of earlier evictions, unless a pod of their workload is already pending."""
     waiting = Counter(
         context.cluster.workload_of.get(pod.uid) for pod in context.cluster.pods.values() if pod.node is None

@@ -248,7 +248,7 @@ def _problem(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility, acc
             for row, node in enumerate(layout.rows.nodes)
         ),
         items=tuple(
-            _item(pod, layout, requests=amounts.requests[at], eligible=eligible.of[at], priorities=priorities)
+            item_of(pod, layout, requests=amounts.requests[at], eligible=eligible.of[at], priorities=priorities)
             for at, pod in enumerate(layout.pods)
         ),
         eligibility=eligible.sets,
@@ -263,9 +263,10 @@ def _problem(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility, acc
     )
 
 
-def _item(
+def item_of(
     pod: Pod, layout: ProblemLayout, *, requests: tuple[int, ...], eligible: int, priorities: Mapping[int, int]
 ) -> Item:
+    """Return a pod as the solver sees it. `priorities` maps each pod priority to a tier."""
     return Item(
         key=pod.uid,
         requests=requests,

@@ -23,6 +23,13 @@ _WAIVED: Final = frozenset({READY_FLOOR, PDB})
 
 def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return why a pod cannot surge, or None if the snapshot shows no obstacle."""
+    why = why_never_surges(candidate, context)
+    workload = None if why else context.workload(candidate)
+    return why if workload is None else next(_state_objections(workload, context.view), None)
+
+
+def why_never_surges(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return why a pod could not surge even with its workload at rest, or None."""
     if not context.policy.eviction.surge.enabled:
         return "eviction.surge.enabled is false"
     pod, workload = candidate.pod, context.workload(candidate)
@@ -33,7 +40,6 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
         or next(_strategy_objections(workload, workload.strategy), None)
         or next(_pod_objections(pod, context), None)
         or next(_budget_objections(pod, context.view), None)
-        or next(_state_objections(workload, context.view), None)
     )
 
 

@@ -58,7 +58,7 @@ def placeholder(entry: KeepRoom, node_terms: tuple[NodeSelectorTerm, ...] | None
     )
 
 
-def _suits(node: Node, pod: Pod) -> bool:
+def suits(node: Node, pod: Pod) -> bool:
     """Return whether a placeholder could run on a node if the node were empty."""
     terms = pod.constraints.added_node_terms
     return (
@@ -192,7 +192,7 @@ class RoomIndex:
         node = self._nodes.get(name)
         for pod, fitting in zip(self._placeholders, self._fitting, strict=True):
             fitting.pop(name, None)
-            if node is not None and _suits(node, pod):
+            if node is not None and suits(node, pod):
                 free = node.allocatable - total(self._requests.get(name, {}).values())
                 if _times(pod.requests, free):
                     fitting[name] = free
@@ -246,7 +246,7 @@ def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
     for pod in cluster.pods.values():
         age = max(0.0, context.now - (pod.bound_at or pod.created_at))
         node = None if pod.node in context.view.left_out else cluster.nodes.get(pod.node or "")
-        if age < quiet_for and node is not None and any(_suits(node, one) for one in short):
+        if age < quiet_for and node is not None and any(suits(node, one) for one in short):
             ago = format_duration(age)
             return f"{pod} was bound to {node.name} {ago} ago, plan.room.quietFor is {duration_text(quiet_for)}"
     return None

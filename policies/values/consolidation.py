@@ -18,8 +18,12 @@ class StayReason(StrEnum):
     PINNED = "pinned"
     KEPT_ROOM = "kept-room"
     NEW = "new"  # it became Ready a moment ago
+    RESTING = "resting"  # its last hand-over failed
+    NEEDED = "needed"  # for a pod that is pending, or on a node that is being drained
     MARGIN = "margin"  # without it, too little would stay free
+    CONSTRAINT = "constraint"  # such as anti-affinity or topology spread
     NO_ROOM = "no-room"  # its pods fit on no remaining node
+    NOT_CHOSEN = "not-chosen"  # the question was about other nodes, or fewer
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -47,7 +51,10 @@ class Stay:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Move:
-    """One pod's move. With `surge_only`, a PDB or its workload's floor of Ready pods forbids a plain eviction."""
+    """One pod's move, which helps to empty the node `serves`: its source, or a node that it makes room for.
+
+    With `surge_only`, a PDB or the workload's floor of Ready pods forbids a plain eviction.
+    """
 
     uid: str
     pod: str
@@ -55,11 +62,12 @@ class Move:
     source: str
     target: str
     surge_only: bool = False
+    serves: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EmptiedNode:
-    """A node that could go, with its price and the number of pods that must leave it."""
+    """A node that could go, with its price and the number of moves that serve it."""
 
     name: str
     price: float = 1.0
@@ -73,10 +81,12 @@ class Consolidation:
     `nodes` has those with the fewest moves for their price first. In the order of `moves`, each pod finds room on its
     target. Some moves may leave a node that stays, to make room there. `stays` has every other node, by name.
 
-    No answer frees more than `bound`, which is a price like `saving`. `proven` means that none frees more than this
-    one. `margin` is the policy's, and `free` the share of each resource that stays unrequested on the nodes that
-    remain. `by_load` is False if only requests were considered. `duration` is the least time in seconds that the limits
-    need for all moves, or None if a limit of 0 forbids them. `notes` are sentences for the user.
+    No answer frees more nodes than `nodes_bound`, or a higher price than `bound`. `proven` means that none is better
+    than this one. `margin` is the policy's, and `free` the share of each resource that stays unrequested on the usable
+    nodes that remain. `by_load` is False if only requests were considered. `duration` is the least time in seconds
+    that the limits need for all moves, or None if a limit of 0 forbids them. `notes` are sentences for the user.
+
+    If `failure` is set, the search failed, and nothing is known about the nodes that are missing from `stays`.
     """
 
     at: float = 0.0
@@ -84,12 +94,14 @@ class Consolidation:
     moves: tuple[Move, ...] = ()
     stays: Mapping[str, Stay] = field(default_factory=dict)
     bound: float = 0.0
+    nodes_bound: int = 0
     proven: bool = False
     margin: float = 0.0
     free: Mapping[str, float] = field(default_factory=dict)
     by_load: bool = False
     duration: float | None = 0.0
     notes: tuple[str, ...] = ()
+    failure: str = ""
 
     @property
     def names(self) -> tuple[str, ...]:

@@ -285,7 +285,7 @@ def first_plan_refusal(
     `resting` maps each (workload, node) pair of a failed plan to the end of its cool-down.
     """
     refusal = first_refusal(candidate, context)
-    return refusal or check_max_grace(candidate, context) or _failed_lately(candidate, context, resting)
+    return refusal or check_max_grace(candidate, context) or check_failed_plan(candidate, context, resting)
 
 
 def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -299,7 +299,7 @@ def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal |
     return Refusal(MAX_GRACE, message)
 
 
-def _failed_lately(
+def check_failed_plan(
     candidate: Candidate, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
 ) -> Refusal | None:
     """Refuse the moves of recently failed plans, so that the same plan is not retried endlessly."""

@@ -1,0 +1,227 @@
+"""What a consolidation keeps intact beyond kube-scheduler's filters.
+
+Replicas stay on more than one node, pods keep their partners, and no move gives a rule for soft constraints a reason to
+move the pod again.
+"""
+
+import math
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+from typing import Final, TypeVar
+
+import numpy as np
+
+from descheduler.plans.constraints import spreads
+from descheduler.plans.layout import ProblemLayout, grouped
+from descheduler.solver.problem import PodAntiAffinity, Spread
+from policies.eviction.cost import is_stateful
+from policies.eviction.rule_scope import CompiledRuleScope
+from policies.feasibility import preferences
+from policies.feasibility.occupancy import Mask, term_matches_pod
+from policies.feasibility.pod_filters import filter_spread
+from policies.feasibility.replacement import beside_original
+from policies.model.rules import soft
+from policies.model.rules.base import RuleSettings
+from policies.values.cluster import WorkloadRef
+from policies.values.pods import Constraints, Pod, PodTerm
+from policies.values.resources import PODS
+
+Term = TypeVar("Term")
+
+_NODE_AIMS: Final = (
+    (soft.PreferNoScheduleRule, preferences.TAINTS),
+    (soft.PreferredNodeAffinityRule, preferences.NODE_AFFINITY),
+)
+
+
+class PlacementGuards:
+    """Further constraints for the solver. `within` has the masks, by UID, that a pod's destination must be in."""
+
+    def __init__(self, layout: ProblemLayout, *, closed: Collection[str]) -> None:
+        self._layout, self._closed = layout, closed
+        self.within: dict[str, list[Mask]] = defaultdict(list)
+        self.separations: list[PodAntiAffinity] = []
+        self.spreads = [*self._replica_caps(), *self._soft_spreads()]
+        self._keep_node_preferences()
+        self._keep_pod_preferences()
+        self._avoid_originals()
+        fixed = layout.partition.standing
+        for term, carriers in _carriers(fixed, lambda own: own.affinity).items():
+            self._keep_partners(term, carriers)
+
+    def _covered_by(self, kind: type[RuleSettings]) -> Callable[[Pod], bool] | None:
+        """Return a test of whether an enabled rule of one type covers a pod, or None if there is no such rule."""
+        context = self._layout.context
+        rules = (one for one in context.policy.rules.values() if one.enabled and isinstance(one, kind))
+        scopes = [CompiledRuleScope.of(one.scope, context.view) for one in rules]
+        return (lambda pod: any(scope.excluded_by(pod) is None for scope in scopes)) if scopes else None
+
+    def _replica_caps(self) -> Iterator[Spread]:
+        """Yield how many replicas of each workload a node may hold after it has received one."""
+        layout, refs = self._layout, self._layout.cluster.workload_of
+        fixed: dict[WorkloadRef | None, Counter[int]] = defaultdict(Counter)
+        for pod in layout.partition.standing:
+            if not pod.terminating and pod.detached is None and pod.node in layout.rows.row:
+                fixed[refs.get(pod.uid.removesuffix("+"))][layout.ground.row_of(pod)] += 1
+        nodes, evenly = tuple(range(len(layout.rows.nodes))), self._covered_by(soft.DuplicatesRule)
+        slots = int(layout.occupancy.allocatable(PODS).max(initial=0))
+        for ref, members in grouped((refs[pod.uid], at) for at, pod in enumerate(layout.pods)).items():
+            first = layout.pods[members[0]]
+            counts = Counter(layout.occupancy.row_of(layout.pods[at]) for at in members) + fixed[ref]
+            replicas = counts.total()
+            most = replicas - (len(counts) > 1)
+            if evenly is not None and evenly(first):
+                most = min(most, math.ceil(replicas / self._remaining_nodes(first)))
+            if most < min(replicas, slots):
+                yield Spread(
+                    name=f"at most {most} of the {replicas} replicas of {ref} on one node",
+                    carriers=members,
+                    counted=members,
+                    domains=nodes,
+                    least_over=(),
+                    max_skew=most,
+                    fixed=tuple(sorted(fixed[ref].items())),
+                )
+
+    def _remaining_nodes(self, pod: Pod) -> int:
+        """Return how many nodes allow a pod once the closed nodes are gone, or else its own."""
+        occupancy = self._layout.occupancy
+        closed = occupancy.mask("closed", partial(occupancy.rows.named, self._closed))
+        allowed = np.count_nonzero(preferences.allowed_nodes(pod, occupancy) & ~closed)
+        return max(1, int(allowed) - (not self._closed))
+
+    def _soft_spreads(self) -> tuple[Spread, ...]:
+        """Return the soft spread constraints as hard ones, if a rule would mend them."""
+        layout, covered = self._layout, self._covered_by(soft.SoftTopologySpreadRule)
+        if covered is None:
+            return ()
+        hardened: dict[int, Constraints] = {}
+        pods, unconstrained = [], Constraints()
+        for pod in layout.pods:
+            wanted, labels = preferences.preferences_of(pod).spread, layout.cluster.nodes[pod.node or ""].labels
+            if wanted and covered(pod) and all(one.topology_key in labels for one in wanted):
+                constraints = hardened.setdefault(id(pod.constraints), replace(pod.constraints, spread=wanted))
+            else:
+                constraints = unconstrained
+            pods.append(replace(pod, constraints=constraints))
+        return tuple(replace(one, name=f"preferred {one.name}") for one in spreads(layout, pods=pods))
+
+    def _keep_node_preferences(self) -> None:
+        """Allow only the nodes that meet a pod's preferences for nodes at least as well as its own."""
+        occupancy = self._layout.occupancy
+        for kind, aim in _NODE_AIMS:
+            covered = self._covered_by(kind)
+            if covered is None:
+                continue
+            costs, masks = {}, dict[object, Mask]()
+            for pod in filter(covered, self._layout.pods):
+                key = pod.constraints.tolerations, preferences.preferences_of(pod).nodes
+                if key not in costs:
+                    costs[key] = aim.cost(pod, occupancy)
+                cost = int(costs[key][occupancy.row_of(pod)])
+                if (key, cost) not in masks:
+                    masks[key, cost] = costs[key] <= cost
+                self.within[pod.uid].append(masks[key, cost])
+
+    def _keep_pod_preferences(self) -> None:
+        layout, covered = self._layout, self._covered_by(soft.PreferredPodAffinityRule)
+        if covered is None:
+            return
+        pods = [
+            pod for pod in (*layout.pods, *layout.partition.standing) if pod.constraints.preferences and covered(pod)
+        ]
+        for (weight, term), carriers in _carriers(
+            pods, lambda own: own.preferences.pods if own.preferences else ()
+        ).items():
+            if weight > 0:
+                self._keep_partners(term, carriers)
+                self._stay_near(term, carriers)
+            else:
+                self._stay_apart(term, carriers)
+
+    def _domains_of(self, pods: Iterable[Pod], key: str) -> set[int]:
+        rows = self._layout.rows
+        return {int(rows.codes(key)[rows.row[pod.node]]) for pod in pods if pod.node in rows.row} - {-1}
+
+    def _domain(self, pod: Pod, key: str) -> Mask:
+        """Return the nodes in a pod's own topology domain."""
+        occupancy = self._layout.occupancy
+        codes = occupancy.rows.codes(key)
+        code = int(codes[occupancy.row_of(pod)])
+        return occupancy.mask(("domain", key, code), lambda: codes == code)
+
+    def _is_per_node(self, key: str) -> bool:
+        """Return whether no two nodes share a topology domain, as with host names."""
+        codes = self._layout.rows.codes(key)
+        return self._layout.context.view.memo(
+            ("per node", key), lambda: bool(codes.max(initial=-1) + 1 == np.count_nonzero(codes >= 0))
+        )
+
+    def _fixed_matches(self, term: PodTerm) -> list[Pod]:
+        return [pod for pod in self._layout.ground.crowd.matching(term) if not pod.terminating]
+
+    def _keep_partners(self, term: PodTerm, carriers: list[Pod]) -> None:
+        """Keep one of the pods that a term matches in each domain that has a pod with that term."""
+        layout, key = self._layout, term.topology_key
+        needed = self._domains_of(carriers, key) - self._domains_of(self._fixed_matches(term), key)
+        domains, last = layout.domains(key), dict[int, Pod]()
+        for pod in layout.crowd.matching(term):
+            if (domain := domains[layout.occupancy.row_of(pod)]) in needed:
+                last[domain] = pod
+        for pod in last.values():
+            self.within[pod.uid].append(self._domain(pod, key))
+
+    def _stay_near(self, term: PodTerm, carriers: list[Pod]) -> None:
+        """Let a pod that has a partner move only within its domain, or to one with a partner that cannot leave."""
+        layout, key = self._layout, term.topology_key
+        fixed = self._fixed_matches(term)
+        certain = layout.rows.sharing_domain(key, map(layout.ground.row_of, fixed))
+        present = self._domains_of((*fixed, *layout.crowd.matching(term)), key)
+        for pod in carriers:
+            if pod.uid in layout.number and self._domains_of([pod], key) & present:
+                self.within[pod.uid].append(certain | self._domain(pod, key))
+
+    def _stay_apart(self, term: PodTerm, carriers: list[Pod]) -> None:
+        """Keep pods that avoid each other on different nodes. With wider domains, keep each pod in its own."""
+        layout, key = self._layout, term.topology_key
+        moving, avoided = [pod for pod in carriers if pod.uid in layout.number], layout.crowd.matching(term)
+        if not self._is_per_node(key):
+            for pod in (*moving, *avoided):
+                self.within[pod.uid].append(self._domain(pod, key))
+            return
+        standing = [pod for pod in carriers if pod.uid not in layout.number]
+        for pods, fixed in ((moving, self._fixed_matches(term)), (avoided, standing)):
+            elsewhere = ~layout.rows.named(pod.node or "" for pod in fixed)
+            for pod in pods if fixed else ():
+                self.within[pod.uid].append(elsewhere)
+        if moving and avoided:
+            self.separations.append(
+                PodAntiAffinity(
+                    name=f"preferred anti-affinity by {key} of {moving[0]}",
+                    carriers=layout.numbers(moving),
+                    others=layout.numbers(avoided),
+                    domains=layout.domains(key),
+                )
+            )
+
+    def _avoid_originals(self) -> None:
+        """Rule out the nodes where a replacement would be Pending for as long as the old pod exists."""
+        layout = self._layout
+        for pod in layout.pods:
+            for term in () if is_stateful(pod) else pod.constraints.anti_affinity:  # a StatefulSet waits for it to go
+                wide = not self._is_per_node(term.topology_key)
+                if wide and term_matches_pod(term, pod, layout.cluster, unknown=True):
+                    self.within[pod.uid].append(~self._domain(pod, term.topology_key))
+            if pod.constraints.spread and pod.uid in layout.partition.surge_only:
+                self.within[pod.uid] += (~one.rows for one in filter_spread(beside_original(pod), layout.occupancy))
+
+
+def _carriers(pods: Iterable[Pod], terms_of: Callable[[Constraints], Iterable[Term]]) -> dict[Term, list[Pod]]:
+    """Group pods by the terms that they declare."""
+    found: dict[Term, list[Pod]] = defaultdict(list)
+    for pod in pods:
+        for term in dict.fromkeys(terms_of(pod.constraints)):
+            found[term].append(pod)
+    return found

@@ -1,0 +1,91 @@
+"""Checks the remaining moves of a consolidation on fresh state, by the conditions under which they were found."""
+
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from descheduler.plans.consolidation.problem import pose
+from descheduler.plans.consolidation.survey import ConsolidationInput, Survey
+from descheduler.plans.measurements import LoadMeasurements
+from descheduler.solver.checker.assignment import ViolationKind
+from descheduler.solver.checker.consolidation import check_consolidation
+from descheduler.solver.consolidation import problem as solved
+from policies.eviction.context import EvictionContext
+from policies.feasibility.occupancy import Occupancy
+from policies.plans.consolidation import spare
+from policies.plans.consolidation.pins import is_leaving
+from policies.values.consolidation import Move, StayReason
+from policies.values.evictions import Refusal, Scope
+from policies.values.resources import CPU
+
+_REASONS: Final = {
+    ViolationKind.MARGIN: StayReason.MARGIN,
+    ViolationKind.CAPACITY: StayReason.NO_ROOM,
+    ViolationKind.ELIGIBILITY: StayReason.NO_ROOM,
+    ViolationKind.NODE: StayReason.PINNED,
+}
+
+
+def check_moves(
+    context: EvictionContext, moves: Sequence[Move], nodes: Collection[str], *, measured: LoadMeasurements
+) -> Refusal | None:
+    """Return why `moves`, in this order, no longer empty `nodes` safely, or None. A refusal's rail is a `StayReason`.
+
+    `context` has the policy's ordinary limits. Nodes that are gone, and moves of pods that have left or are leaving,
+    are skipped.
+    """
+    cluster = context.cluster
+    closed = frozenset(cluster.nodes.keys() & set(nodes))
+    moves = [move for move in moves if _is_due(move, context)]
+    for move in moves:
+        if move.target not in cluster.nodes:
+            return Refusal(StayReason.NO_ROOM, f"{move.target}, the destination of {move.pod}, is gone", Scope.NODE)
+    question = ConsolidationInput(context=context, time_limit=0, measured=measured, must_empty=closed, enforcing=True)
+    survey = Survey(question, moving={move.uid for move in moves})
+    for name in sorted(closed & survey.stays.keys()):
+        return Refusal(survey.stays[name].reason, f"{name} must stay: {survey.stays[name].message}", Scope.NODE)
+    return _check_steps(survey, moves, closed) or _check_spare_room(survey, moves)
+
+
+def _is_due(move: Move, context: EvictionContext) -> bool:
+    pod = context.cluster.pods.get(move.uid)
+    return pod is not None and pod.node == move.source and not pod.ended and not is_leaving(pod, context)
+
+
+def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str]) -> Refusal | None:
+    posed = pose(survey)
+    number, row = posed.layout.number, posed.layout.rows.row
+    for move in moves:
+        if move.uid not in number:
+            why = survey.stays[move.source].message
+            return Refusal(StayReason.PINNED, f"{move.pod} can no longer leave {move.source}: {why}")
+    steps = [solved.Move(number[move.uid], row[move.target], row[move.source]) for move in moves]
+    for violation in check_consolidation(posed.problem, [row[name] for name in sorted(closed)], steps):
+        message = str(violation)
+        for move in moves:
+            message = message.replace(move.uid, move.pod)
+        return Refusal(_REASONS.get(violation.rule, StayReason.CONSTRAINT), message, Scope.NODE)
+    return None
+
+
+def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
+    """Refuse moves that take the last room of a pod without a node, or of a rollout's extra pod."""
+    context, before = survey.context, survey.occupancy
+    pods = [context.cluster.pods[move.uid] for move in moves]
+    after = Occupancy(context.view, ignored=before.ignored).vacated_by(pods)
+    for pod, node in (*((pod, pod.node) for pod in survey.coming), *zip(pods, (m.target for m in moves), strict=True)):
+        after.place(pod, node or "")
+    waiting, rank = spare.pods_without_node(context, survey.out_of_service), -before.free(CPU)
+    fit_before, fit_after = (
+        [pod for pod, _, fits in spare.place_pods(waiting, one, among=survey.open, rank=rank) if fits]
+        for one in (before, after)
+    )
+    if len(fit_after) < len(fit_before):
+        lost = next(pod for pod in fit_before if pod not in fit_after)
+        return Refusal(StayReason.NEEDED, f"the moves would leave no room for {lost}", Scope.CLUSTER)
+    free_before, free_after = survey.free(before), survey.free(after)
+    for pool in survey.pools if context.policy.plan.consolidation.margin else ():
+        for requests, workload in spare.largest_extra_pods(pool, free_before, among=survey.open).items():
+            if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
+                message = f"the moves would leave no room for the extra pod of a rollout of {workload}"
+                return Refusal(StayReason.MARGIN, message, Scope.CLUSTER)
+    return None

@@ -1,0 +1,59 @@
+"""Decides from a node's own state whether consolidation may empty it, and whether it may send pods to it."""
+
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.model.policy import Policy
+from policies.values.cluster import Node, ready_for
+from policies.values.consolidation import Stay, StayReason
+from policies.values.formatting import format_duration
+from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE, rests_until
+from policies.values.pods import NODE_VETOES, SCALE_DOWN_DISABLED
+from policies.values.taints import belongs_to_drain
+
+_CONTROL_PLANE: Final = frozenset({"node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"})
+
+
+def why_never_emptied(node: Node, policy: Policy) -> Stay | None:
+    """Return why a node stays whichever pods run on it, or None."""
+    if not _CONTROL_PLANE.isdisjoint((*node.labels, *(taint.key for taint in node.taints))):
+        return Stay(reason=StayReason.CONTROL_PLANE, message="it belongs to the control plane")
+    if not policy.plan.consolidation.node_selector.compiled().matches(node.labels):
+        return Stay(reason=StayReason.NOT_SELECTED, message="plan.consolidation.nodeSelector does not match it")
+    for key in (*NODE_VETOES, SCALE_DOWN_DISABLED):
+        if (value := node.annotations.get(key, "false")) != "false":
+            return Stay(reason=StayReason.PROTECTED, message=f"it has the annotation {key}={value!r}")
+    if (rule := evened_out_by(node, policy)) is not None:
+        return Stay(reason=StayReason.EVENED_OUT, message=f"rules.{rule} evens out its requests")
+    return None
+
+
+def evened_out_by(node: Node, policy: Policy) -> str | None:
+    """Return the name of an enabled `lowNodeUtilization` rule that covers a node, or None."""
+    return next((name for name, one in policy.evening_out.items() if one.compiled().matches(node.labels)), None)
+
+
+def why_out_of_service(node: Node, context: EvictionContext, *, closed: bool) -> Stay | None:
+    """Return why a node is neither emptied nor filled, or None. `closed` says that Bayplan's own taint is expected."""
+    if (why := context.view.left_out.get(node.name)) is not None:
+        return Stay(reason=StayReason.NOT_SELECTED, message=f"Bayplan leaves it out: {why}")
+    if (why := context.view.unusable.get(node.name)) is not None:
+        return Stay(reason=StayReason.UNUSABLE, message=f"it is {why}")
+    # Cluster Autoscaler's soft taint only says that it would like to remove the node too.
+    expected = {DELETION_CANDIDATE, CLOSED_TAINT.key} if closed else {DELETION_CANDIDATE}
+    for taint in node.taints:
+        if belongs_to_drain(taint.key) and taint.key not in expected:
+            return Stay(reason=StayReason.UNUSABLE, message=f"it has the taint {taint.key}")
+    return None
+
+
+def why_not_yet(node: Node, context: EvictionContext) -> Stay | None:
+    """Return why a node must not be closed for a while, or None."""
+    age, least = ready_for(node, context.now), context.policy.plan.eviction.min_pod_age
+    if age < least:
+        message = f"it has been Ready for {format_duration(age)}; plan.eviction.minPodAge is {format_duration(least)}"
+        return Stay(reason=StayReason.NEW, message=message)
+    if (until := rests_until(node)) is not None and until > context.now:
+        message = f"its last hand-over failed; it is left alone for another {format_duration(until - context.now)}"
+        return Stay(reason=StayReason.RESTING, message=message)
+    return None
