@@ -172,6 +172,8 @@ def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Rejected
         yield RejectedNodes("not fully measured", ~forecast.whole)
         yield from nodes_that_cause_repairs(candidate.pod, forecast)
     yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
+    if context.view.closed:  # the pod may tolerate the taint
+        yield RejectedNodes("closed for consolidation", rows.named(context.view.closed))
     yield RejectedNodes("in trouble", rows.named(forecast.troubled))
     records = context.view.records_of.get(context.ref(candidate), ())
     steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)

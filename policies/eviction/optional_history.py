@@ -8,10 +8,11 @@ from typing import Final
 
 from policies.eviction.choosing import MAX_ALTERNATIVES
 from policies.eviction.context import EvictionContext
+from policies.eviction.packed_nodes import packed_nodes
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.rules.violations import PodAffinityRule, PodAntiAffinityRule, TopologySpreadRule
 from policies.values.evictions import Candidate, EvictionRecord
-from policies.values.plans import KEEP_ROOM, RELIEF
+from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RELIEF
 
 OPTIONAL: Final = "optional"  # the key in `evidence` that marks such a move
 
@@ -31,6 +32,8 @@ def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iter
     view = context.view
     relieved = view.memo(OPTIONAL, lambda: {one.node for one in view.records if _made_room(one, context)})
     yield "relieved by an earlier move", relieved
+    if packed := packed_nodes(context):
+        yield "that consolidation took pods off", view.memo(_consolidated, lambda: _consolidated(context) & packed)
     earlier = [*moves_that_led_to(candidate, context)]
     if any(_made_room(record, context) for record in earlier):
         yield "that would undo the move that brought the pod here", context.cluster.nodes
@@ -38,6 +41,10 @@ def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iter
     for record in view.workload_records(context.ref(candidate)):
         if landed_badly(record, record.verification.node) and _has_same_controller(candidate, record):
             yield f"that the replacement of {record.pod} did not reach", _considered(record, context)
+
+
+def _consolidated(context: EvictionContext) -> set[str]:
+    return {record.node for record in context.view.records if record.rule == CONSOLIDATION and context.counts(record)}
 
 
 def _made_room(record: EvictionRecord, context: EvictionContext) -> bool:

@@ -17,6 +17,7 @@ from policies.eviction.destinations import search_destinations
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
 from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
+from policies.eviction.packed_nodes import empty_packed_nodes
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.rule import RuleInput
 from policies.eviction.surge import detached_labels
@@ -47,9 +48,10 @@ NodeTest: TypeAlias = Callable[[Candidate, ClusterForecast], Iterator[RejectedNo
 def may_propose(pod: Pod, given: RuleInput) -> bool:
     """Return whether a rule may propose an optional move of a pod.
 
-    Its scheduler must be known to be kube-scheduler, since the scores of any other cannot be predicted.
+    Its scheduler must be known to be kube-scheduler, since the scores of any other cannot be predicted. The pods of a
+    closed node are left to consolidation.
     """
-    if not is_evictable_kind(pod) or not is_movable(pod, given.occupancy):
+    if not is_evictable_kind(pod) or not is_movable(pod, given.occupancy) or pod.node in given.occupancy.view.closed:
         return False
     policy, scheduler = given.policy, next_scheduler(pod, given.cluster)
     known = scheduler in (DEFAULT_SCHEDULER, SECOND_SCHEDULER, *policy.scope.scheduler_names)
@@ -112,6 +114,8 @@ def _harmful(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Reject
         yield RejectedNodes("that the pod's load would congest", _congested_by(pod, forecast))
     yield from nodes_that_break_affinity(pod, replacement, occupancy)
     yield from nodes_that_break_spread(pod, replacement, occupancy)
+    if empty := empty_packed_nodes(forecast.context):
+        yield RejectedNodes("empty, and left for the autoscaler to remove", occupancy.rows.named(empty))
     for reason, names in ruled_out_by_history(candidate, forecast.context):
         yield RejectedNodes(reason, occupancy.rows.named(names))
 

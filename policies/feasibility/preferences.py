@@ -124,6 +124,8 @@ def spread_excess(pod: Pod, occupancy: Occupancy) -> Counts:
         if not term_matches_pod(term, pod, occupancy.cluster, unknown=False):
             continue
         eligible = spread_nodes(carrier, constraint, occupancy, together=preferences_of(carrier).spread)
+        if occupancy.view.closed:  # they are about to go
+            eligible = eligible & ~occupancy.rows.named(occupancy.view.closed)
         others = (one for one in occupancy.crowd.matching(term) if one.uid != pod.uid and remains(one, occupancy))
         counts = count_by_domain(others, term.topology_key, occupancy, on=eligible)
         _, first = np.unique(occupancy.rows.codes(term.topology_key)[eligible], return_index=True)

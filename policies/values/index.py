@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar, cast
 
 from policies.values.cluster import Cluster, Pdb, WorkloadRef, why_unusable
 from policies.values.evictions import EvictionRecord
+from policies.values.handover import is_closed
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import Label
 from policies.values.volumes import Claim
@@ -125,6 +126,11 @@ class ClusterIndex:
         reasons = ((node.name, why_unusable(node)) for node in self.cluster.nodes.values())
         left_out = {name: f"left out ({why})" for name, why in self.left_out.items()}
         return {name: why for name, why in reasons if why is not None} | left_out
+
+    @cached_property
+    def closed(self) -> frozenset[str]:
+        """The nodes that consolidation has closed."""
+        return frozenset(node.name for node in self.cluster.nodes.values() if node.taints and is_closed(node))
 
     def pdbs_of(self, pod: Pod) -> list[Pdb]:
         """Return every PDB that selects a pod."""

@@ -175,7 +175,8 @@ function Budgets() {
   const [wanted, setSection] = useState("eviction");
   const sections = Map.groupBy(budgets, (one) => one.section);
   const section = sections.has(wanted) ? wanted : budgets[0]?.section;
-  const options = [["eviction", "Evictions"], ["plan.eviction", "Plans"]];
+  const options = [["eviction", "Evictions"], ["plan.eviction", "Plans"], ["plan.consolidation", "Consolidation"]]
+    .filter(([name]) => sections.has(name));
   const row = (one) => [
     html`${one.scope} <span class="muted">per ${duration(one.window)}</span>
       <small class="muted">${one.member}</small>`,

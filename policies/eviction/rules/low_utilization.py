@@ -1,9 +1,10 @@
 """The rule that evens out requests: it moves the fewest pods from nodes above a target to underused nodes.
 
-No move takes a node above a target, and moves do not change the targets, so every move lowers the total excess.
+No move takes a node above a target, and moves do not change the targets, so every move lowers the total excess. The
+nodes that consolidation packs take no pod, and count neither as underused nor in the average.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Final
@@ -14,6 +15,7 @@ from policies.eviction.cost import move_cost
 from policies.eviction.destinations import NO_USEFUL_MOVE
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_moves import gain_in_evenness, may_propose, optional_candidate
+from policies.eviction.packed_nodes import packed_nodes
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.feasibility import preferences
 from policies.feasibility.node_filters import RejectedNodes
@@ -39,9 +41,9 @@ class _Levels:
     overused: Mask
 
     @staticmethod
-    def of(settings: LowNodeUtilizationRule, occupancy: Occupancy) -> "_Levels":
+    def of(settings: LowNodeUtilizationRule, occupancy: Occupancy, packed: Iterable[str] = ()) -> "_Levels":
         names = tuple(settings.thresholds)
-        usable = ~occupancy.rows.named(occupancy.view.unusable)
+        usable = ~occupancy.rows.named((*occupancy.view.unusable, *occupancy.view.closed, *packed))
         allocatable = np.array([occupancy.allocatable(name) for name in names])
         requested = allocatable - [occupancy.free(name) for name in names]
         for pod in preferences.bound_pods(occupancy):
@@ -108,7 +110,7 @@ def build(settings: LowNodeUtilizationRule) -> Rule:
 def _propose(settings: LowNodeUtilizationRule, given: RuleInput) -> Iterator[Proposal]:
     """Yield a proposal for each move that a node above a target needs, starting with the fullest node."""
     occupancy = given.occupancy
-    levels = _Levels.of(settings, occupancy)
+    levels = _Levels.of(settings, occupancy, packed_nodes(given.context))
     underused = int(np.count_nonzero(levels.underused))
     if underused <= settings.number_of_nodes:
         return

@@ -41,7 +41,8 @@ class _Domains:
 
 def _domains(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> _Domains:
     def number() -> _Domains:
-        eligible = eligible_nodes(pod, constraint, occupancy)
+        # A closed node is about to go. As an empty domain it would cause a violation that no move can mend.
+        eligible = eligible_nodes(pod, constraint, occupancy) & ~occupancy.rows.named(occupancy.view.closed)
         values, numbers = np.unique(occupancy.rows.codes(constraint.topology_key)[eligible], return_inverse=True)
         codes = np.full(len(eligible), -1, np.intp)
         codes[eligible] = numbers
