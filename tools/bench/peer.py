@@ -4,13 +4,9 @@ The release comes through the Go module proxy, is checked against its pinned has
 """
 
 import fcntl
-import os
-import subprocess
 import tempfile
 from pathlib import Path
 from typing import Final
-
-import orjson
 
 from controlplane import build
 from controlplane.processes import RunSandbox
@@ -64,23 +60,5 @@ def _build(binary: Path, *, go: Path) -> None:
     with tempfile.TemporaryDirectory(prefix=".building-", dir=binary.parent) as folder:
         flags = f"-s -w -X {MODULE}/pkg/version.version={VERSION}"
         arguments = build.build_command(_PROGRAM, go=go, flags=flags, into=Path(folder))
-        build.run_go(arguments, _download(go, cwd=folder))
+        build.run_go(arguments, build.download_module(f"{MODULE}@{VERSION}", checksum=_SUM, go=go, cwd=folder))
         Path(folder, _PROGRAM.name).rename(binary)
-
-
-def _download(go: Path, *, cwd: str) -> Path:
-    """Return the release's folder in Go's module cache."""
-    done = subprocess.run(
-        [go, "mod", "download", "-json", f"{MODULE}@{VERSION}"],
-        cwd=cwd,
-        env=os.environ | {"GOTOOLCHAIN": "local", "GOWORK": "off"},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    found = orjson.loads(done.stdout or "{}")
-    if done.returncode:
-        raise PeerUnavailableError(f"cannot fetch {MODULE} {VERSION}: {found.get('Error') or done.stderr.strip()}")
-    if found["Sum"] != _SUM:
-        raise PeerUnavailableError(f"checksum mismatch for {MODULE} {VERSION}: expected {_SUM}, got {found['Sum']}")
-    return Path(found["Dir"])
