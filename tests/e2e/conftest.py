@@ -45,7 +45,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(TEST_SECONDS))
     if "e2e" in config.option.markexpr:
-        items += in_order(ours)
+        with_autoscaler = "autoscaler" in config.option.markexpr
+        items += in_order([item for item in ours if with_autoscaler or not item.get_closest_marker("autoscaler")])
     else:
         config.hook.pytest_deselected(items=ours)
 

@@ -1,12 +1,11 @@
 """Runs Cluster Autoscaler on a test control plane, for one node group."""
 
 import json
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
-import requests
+import yaml
 
 from controlplane import objects
 from controlplane.cluster import ControlPlane
@@ -16,11 +15,9 @@ from controlplane.waiting import wait_until
 
 # The KWOK provider finds a node's group by this key: in a label of the template, and an annotation of each node.
 _GROUP: Final = "cluster-autoscaler.kwok.nodegroup/name"
-_LOOPS: Final = 'cluster_autoscaler_function_duration_seconds_count{function="main"} '
 # Minutes become seconds; the thresholds keep their defaults.
-SHORT_TIMES: Final = (
+_SHORT_TIMES: Final = (
     "--scan-interval=1s",
-    "--scale-down-unneeded-time=3s",
     "--scale-down-delay-after-add=3s",
     "--unremovable-node-recheck-timeout=1s",
     "--node-delete-delay-after-taint=1s",
@@ -77,19 +74,23 @@ def configure(group: NodeGroup) -> None:
         group.plane.admin.create(f"/api/v1/namespaces/{group.namespace}/configmaps", body)
 
 
-def cluster_autoscaler(binary: Path, group: NodeGroup, *, flags: Sequence[str] = SHORT_TIMES) -> Program:
-    """Return the autoscaler of a configured group; it is ready after its first loop. SIGTERM deletes the nodes."""
+def cluster_autoscaler(binary: Path, group: NodeGroup, *, unneeded_for: int) -> Program:
+    """Return the autoscaler of a configured group, which removes a node that was unneeded for so many seconds.
+
+    It is ready after its first loop. On SIGTERM, its provider deletes all nodes of the group.
+    """
     plane = group.plane
     arguments = [
         str(binary),
         "--cloud-provider=kwok",
         f"--kubeconfig={plane.admin_kubeconfig}",
         f"--namespace={group.namespace}",
-        f"--address={_address(plane)}",
+        f"--address=127.0.0.1:{plane.run.port('cluster-autoscaler')}",
         "--leader-elect=false",
         "--enable-csi-node-aware-scheduling=false",  # it needs the CSINode objects that kubelets create
         "--v=4",
-        *flags,
+        f"--scale-down-unneeded-time={unneeded_for}s",
+        *_SHORT_TIMES,
     ]
     # The provider makes a client of its own, which ignores --kubeconfig.
     environment = {
@@ -98,20 +99,12 @@ def cluster_autoscaler(binary: Path, group: NodeGroup, *, flags: Sequence[str] =
         "POD_NAMESPACE": group.namespace,
     }
     name = f"cluster-autoscaler-{group.namespace}"
-    command = Command(name=name, arguments=arguments, environment=environment, ready=lambda: count_loops(plane))
+    command = Command(name=name, arguments=arguments, environment=environment, ready=lambda: last_loop(group))
     return plane.run.program(command)
 
 
-def count_loops(plane: ControlPlane) -> int:
-    """Return how many loops the running autoscaler has finished; 0 if it does not answer."""
-    with requests.Session() as session:
-        session.trust_env = False
-        try:
-            lines = session.get(f"http://{_address(plane)}/metrics", timeout=10).text.splitlines()
-        except requests.ConnectionError:
-            return 0
-    return sum(int(line.removeprefix(_LOOPS)) for line in lines if line.startswith(_LOOPS))
-
-
-def _address(plane: ControlPlane) -> str:
-    return f"127.0.0.1:{plane.run.port('cluster-autoscaler')}"
+def last_loop(group: NodeGroup) -> str:
+    """Return when the autoscaler last finished a loop without an error, from its status; "" before the first."""
+    found = group.plane.admin.find(f"/api/v1/namespaces/{group.namespace}/configmaps/cluster-autoscaler-status") or {}
+    status = yaml.safe_load((found.get("data") or {}).get("status", "{}"))
+    return str(status["time"]) if status.get("autoscalerStatus") == "Running" else ""

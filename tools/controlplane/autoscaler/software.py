@@ -21,7 +21,9 @@ _PROGRAM: Final = build.Source(name="cluster-autoscaler", seconds=240)
 
 _FEATURES: Final = r"(ProvisioningRequest|Capacitybuffer\w+|CapacityQuotas)Enabled"
 _FEATURE_BLOCKS: Final = rf"^(\t+)if \w+\.{_FEATURES} \{{\n(.*\n)*?\1\}}\n"
-_UNUSED_IMPORTS: Final = 'k8s.io/autoscaler/|capacitybuffer|capacityquota|provreq|/scheme"|core/utils"|utils/kubernetes"'
+_UNUSED_IMPORTS: Final = (
+    'k8s.io/autoscaler/|capacitybuffer|capacityquota|provreq|/scheme"|core/utils"|utils/kubernetes"'
+)
 # By file: regular expressions, and what takes their place.
 _CUTS: Final = {
     "kwok/main.go": {r"^.*cqv1beta1.*\n": ""},
