@@ -77,6 +77,11 @@ e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run th
 e2e-surge: $(INSTALLED) debian-packages build-control-plane ## the end-to-end tests of surges, with a kill after every write
 	E2E_EVERY_WRITE=1 $(BIN)/pytest -m e2e tests/e2e/test_surge.py
 
+.PHONY: e2e-autoscaler
+e2e-autoscaler: $(INSTALLED) debian-packages build-control-plane ## run the tests with Cluster Autoscaler (7 min, and 4 to build it)
+	$(BIN)/python -m controlplane.autoscaler
+	$(BIN)/pytest -m 'e2e and autoscaler' tests/e2e
+
 .PHONY: e2e-nodes-short
 e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves CPU contention (90 s)
 	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from controlplane.autoscaler import software
 from descheduler import decisions
 
 ROOT = Path(__file__).parents[2]
@@ -34,6 +35,10 @@ def section(heading: str) -> str:
 )
 def test_tested_versions_are_those_that_are_built(name: str, file: Path, module: str) -> None:
     assert f"{name} {required(file, module)}" in section("Tested versions")
+
+
+def test_cluster_autoscaler_is_the_one_that_is_built() -> None:
+    assert f"Cluster Autoscaler {software.VERSION.rpartition('v')[2]}" in section("Tested versions")
 
 
 def test_go_is_the_one_that_is_needed() -> None:
