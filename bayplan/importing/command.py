@@ -16,6 +16,11 @@ from policies.model.policy import Policy
 from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 
 _HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until eviction.mode is enforce.\n"
+_FOR_CONSOLIDATION: Final = (
+    "Install it with the chart: --set-file policyText=FILE --set descheduler.kind=Deployment",
+    "Consolidation needs kube-scheduler to call the extender: --set layout=control-plane-host, or service.",
+    "To empty nodes, also set plan.consolidation.mode: enforce, which needs the right to taint them.",
+)
 _WIDEST: Final = max(map(len, Outcome))
 
 
@@ -58,6 +63,8 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
     lines = [f"Read {found.origin}.", *(f"warning: {one}" for one in found.caveats), ""]
     notes = sorted(translation.notes, key=lambda note: [*Outcome].index(note.outcome))
     lines += [*(f"{note.outcome:<{_WIDEST}}  {note.setting}: {note.text}" for note in notes), ""]
+    if policy.plan.consolidation.enabled:
+        return [*lines, *_FOR_CONSOLIDATION]
     if not policy.rules:
         return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
     lines.append("Install it with the chart: --set layout=descheduler --set-file policyText=FILE")

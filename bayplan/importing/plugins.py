@@ -4,19 +4,32 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Final, TypeAlias
 
+from pydantic import BaseModel, ValidationError
+
 from bayplan.importing import scopes
 from bayplan.importing.settings import CannotImportError, Outcome, Raw, Settings
-from policies.model.fields import duration_text, shown
+from policies.model.document import path_text
+from policies.model.fields import FROM_TEXT, duration_text, shown
 
 Rules: TypeAlias = dict[str, Raw]
 """The settings of rules by their name. A `limits` entry has no window yet, and `source` marks a rule for load."""
 
+PACKING: Final = "HighNodeUtilization"  # it becomes no rule; see `packing.py`
 _AFFINITY_RULES: Final = {
     "requiredDuringSchedulingIgnoredDuringExecution": "nodeAffinity",
     "preferredDuringSchedulingIgnoredDuringExecution": "preferredNodeAffinity",
 }
 _SPREAD_RULES: Final = {"DoNotSchedule": "topologySpread", "ScheduleAnyway": "softTopologySpread"}
 _METRICS_PRESETS: Final = {"KubernetesMetrics": "metrics-server", "Prometheus": "kubelet-psi"}
+
+
+def validate(section: type[BaseModel], settings: Raw) -> None:
+    """Raise `CannotImportError` if translated settings are invalid."""
+    try:
+        section.model_validate(settings, context=FROM_TEXT)
+    except ValidationError as invalid:
+        first = invalid.errors()[0]
+        raise CannotImportError(f"{path_text(first['loc'])}: {first['msg'].removeprefix('Value error, ')}") from None
 
 
 def _required(args: Settings, key: str, found: Raw) -> Raw:
@@ -99,7 +112,8 @@ def _condition(condition: Settings) -> Raw:
     return found | ({"lasting": duration_text(lasting)} if lasting else {})
 
 
-def _percentages(args: Settings, key: str) -> Raw:
+def percentages(args: Settings, key: str) -> Raw:
+    """Return a required mapping of resources to percentages."""
     given = args.get(key, dict) or {}
     for name, value in given.items():
         if isinstance(value, bool) or not isinstance(value, int | float):
@@ -114,7 +128,7 @@ def _low_utilization(args: Settings) -> Rules:
         limits.note(Outcome.OTHERWISE, "node", "the rule's limits, for a rolling window instead of a run")
         rule["limits"] = [{"scope": "node", "max": most}]
     limits.refuse_unknown()
-    thresholds = {key: _percentages(args, key) for key in ("thresholds", "targetThresholds")}
+    thresholds = {key: percentages(args, key) for key in ("thresholds", "targetThresholds")}
     if (preset := _metrics_preset(args.section("metricsUtilization"))) is not None:
         for key in ("useDeviationThresholds", "numberOfNodes", *thresholds):
             if args.values.get(key):
@@ -175,7 +189,7 @@ class Plugin:
 
 
 PLUGINS: Final[Mapping[str, Plugin]] = {
-    "HighNodeUtilization": Plugin("balance", None, "Bayplan does not empty nodes; leave that to an autoscaler"),
+    PACKING: Plugin("balance", None),
     "LowNodeUtilization": Plugin("balance", _low_utilization, "a pod moves only if it would land on a better node", ()),
     "PodLifeTime": Plugin("deschedule", _pod_lifetime),
     "RemoveDuplicates": Plugin(

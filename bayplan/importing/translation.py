@@ -4,21 +4,20 @@ What cannot be understood is left out together with the rules that it might rest
 evicts a pod because of a mistyped protection.
 """
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
-
-from pydantic import ValidationError
 
 from bayplan.importing import scopes
 from bayplan.importing.evictor import Evictor, read_evictor
 from bayplan.importing.finding import FoundPolicy
-from bayplan.importing.plugins import PLUGINS, Rules
+from bayplan.importing.packing import read_packing
+from bayplan.importing.plugins import PACKING, PLUGINS, Rules, validate
 from bayplan.importing.profiles import Profile, read_profiles
 from bayplan.importing.schedule import ASSUMED_INTERVAL, Schedule, read_schedule
 from bayplan.importing.settings import CannotImportError, Note, Outcome, Raw, Settings
-from policies.model.document import path_text
 from policies.model.eviction import DEFAULT_LIMITS
-from policies.model.fields import FROM_TEXT, duration_text
+from policies.model.fields import duration_text
 from policies.model.policy import DEFAULT_SCHEDULER
 from policies.model.rules.catalog import RULE_TYPES
 
@@ -56,15 +55,23 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
     policy = Settings(_from_flags(flags, found.policy) | found.policy, "", notes)
     schedule = read_schedule(running, flags)
     window = duration_text(interval or (schedule.interval if schedule else ASSUMED_INTERVAL))
-    rules, evictors = _rules(read_profiles(policy), schedule, window=window)
+    profiles = read_profiles(policy)
+    rules, evictors = _rules(profiles, schedule, window=window)
+    packing = read_packing(profiles, rules, schedule, [*_given_limits(policy, window).values()])
     preset = rules.get(_LOAD_RULE, {}).pop("source", None)
     result: Raw = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy"} | ({"preset": preset} if preset else {})
     result |= _signals(policy, preset)
     result["scope"] = {"schedulerNames": [DEFAULT_SCHEDULER]} | _nodes(policy) | _shared_selector(rules)
     result["rules"] = {name: {key: one for key, one in rule.items() if one != {}} for name, rule in rules.items()}
     result["eviction"] = {"mode": "observe", "minReadyReplicas": 1, "surge": {"enabled": True}}
-    result["eviction"] |= _limits(policy, window, is_assumed=not interval and not schedule)
-    result["eviction"] |= _protections(evictors, policy)
+    result["eviction"] |= _limits(
+        policy, window, is_assumed=not interval and not schedule, taken=packing.taken if packing else {}
+    )
+    result["eviction"] |= _protections([*evictors, packing.evictor] if packing else evictors, policy)
+    if packing:
+        result["scope"] |= packing.scope
+        result["eviction"] |= packing.eviction
+        result["plan"] = packing.plan
     _note_the_rest(policy, running, flags)
     return Translation(policy=result, notes=tuple(dict.fromkeys(notes)))
 
@@ -117,6 +124,8 @@ def _translate_profile(profile: Profile, schedule: Schedule | None, *, window: s
             args.note(Outcome.NEVER_RAN, "", f"left out, because {error}")
         return None
     for name, args in profile.plugins.items():
+        if name == PACKING:
+            continue
         plugin, mark = PLUGINS[name], len(notes)
         try:
             own = {key: _completed(key, one, evictor, schedule, window) for key, one in plugin.rules(args).items()}
@@ -124,7 +133,7 @@ def _translate_profile(profile: Profile, schedule: Schedule | None, *, window: s
             del notes[mark:]
             args.note(Outcome.NEVER_RAN, "", f"left out, because {error}")
             continue
-        outcome = Outcome.NOT_HERE if not own else Outcome.OTHERWISE if plugin.difference else Outcome.SAME
+        outcome = Outcome.OTHERWISE if plugin.difference else Outcome.SAME
         text = "; ".join(filter(None, (", ".join(f"rules.{key}" for key in own), plugin.difference)))
         notes.insert(mark, Note(outcome, args.name(), text))
         rules |= own
@@ -139,11 +148,7 @@ def _completed(name: str, rule: Raw, evictor: Evictor, schedule: Schedule | None
     if schedule and schedule.windows:
         rule["windows"] = list(schedule.windows)
     settings = {key: value for key, value in rule.items() if key != "source"}
-    try:
-        RULE_TYPES[rule.get("type", name)].model_validate(settings, context=FROM_TEXT)
-    except ValidationError as invalid:
-        first = invalid.errors()[0]
-        raise CannotImportError(f"{path_text(first['loc'])}: {first['msg'].removeprefix('Value error, ')}") from None
+    validate(RULE_TYPES[rule.get("type", name)], settings)
     return rule
 
 
@@ -181,17 +186,25 @@ def _nodes(policy: Settings) -> Raw:
     return {"excludeNodes": others} if others else {}
 
 
-def _limits(policy: Settings, window: str, *, is_assumed: bool) -> Raw:
-    limits: dict[str, Raw] = {one.scope: one.model_dump(mode="json", exclude_none=True) for one in DEFAULT_LIMITS}
+def _given_limits(policy: Settings, window: str) -> dict[str, Raw]:
+    """Return the original's limits for a run as limits for a window, by the name of their setting."""
     given = {key: most for key in _LIMITS if (most := policy.get(key, int)) is not None}
-    for key, most in given.items():
+    return {key: {"scope": _LIMITS[key], "max": most, "window": window} for key, most in given.items()}
+
+
+def _limits(policy: Settings, window: str, *, is_assumed: bool, taken: Mapping[str, int]) -> Raw:
+    limits: dict[str, Raw] = {one.scope: one.model_dump(mode="json", exclude_none=True) for one in DEFAULT_LIMITS}
+    given = _given_limits(policy, window)
+    for key, limit in given.items():
         assumed = "; pass --interval if it ran at another interval" if is_assumed else ""
-        policy.note(Outcome.OTHERWISE, key, f"eviction.limits allows {most} in any {window}{assumed}")
-        limits[_LIMITS[key]] = {"scope": _LIMITS[key], "max": most, "window": window}
+        limit["max"] -= (shared := taken.get(limit["scope"], 0))
+        more = f", and plan.consolidation.limits {shared}," if shared else ""
+        policy.note(Outcome.OTHERWISE, key, f"eviction.limits allows {limit['max']}{more} in any {window}{assumed}")
+        limits[_LIMITS[key]] = limit
     kept = (one for scope, one in limits.items() if scope not in {_LIMITS[key] for key in given})
     text = ", ".join(f"{one['max']} per {one['scope']} in {one['window']}" for one in kept)
     policy.note(Outcome.OTHERWISE, "no limit", f"eviction.limits allows {text}")
-    per_node = given.get("maxNoOfPodsToEvictPerNode")
+    per_node = given.get("maxNoOfPodsToEvictPerNode", {}).get("max")
     return ({"limits": [*limits.values()]} if given else {}) | ({"victimsPerNode": per_node} if per_node else {})
 
 

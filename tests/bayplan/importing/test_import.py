@@ -16,10 +16,12 @@ from simulator.services import SimulatedDescheduler, policy_file
 
 TAINTS, RESTARTS = "RemovePodsViolatingNodeTaints", "RemovePodsHavingTooManyRestarts"
 SPREAD, LOW = "RemovePodsViolatingTopologySpreadConstraint", "LowNodeUtilization"
-BALANCE = {SPREAD, LOW, "HighNodeUtilization", "RemoveDuplicates"}
+HIGH, NEARLY_EMPTY = "HighNodeUtilization", {"thresholds": {"cpu": 20}}
+BALANCE = {SPREAD, LOW, HIGH, "RemoveDuplicates"}
 HEAD = {"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy"}
 THRESHOLDS = {"thresholds": {"cpu": 20}, "targetThresholds": {"cpu": 52.5}}
 WEB = {"matchLabels": {"app": "web"}}
+TOTAL = "maxNoOfPodsToEvictTotal"
 
 
 def profile(name="default", **plugins):
@@ -175,7 +177,6 @@ def test_values_without_profiles_mean_the_charts_default_policy(document):
                 }
             },
         ),
-        ("HighNodeUtilization", {"thresholds": {"cpu": 20}}, {}),
     ],
 )
 def test_a_plugin_becomes_rules(plugin, args, rules):
@@ -296,6 +297,54 @@ def test_measured_utilization_becomes_the_rule_for_load():
 
     assert (written["preset"], list(policy.rules)) == ("kubelet-psi", ["buoyancy"])
     assert (policy.signals.prometheus.url, "need the extender" in report) == ("https://metrics.example", True)
+
+
+def test_packing_becomes_consolidation_with_all_its_restrictions():
+    high = NEARLY_EMPTY | {"evictableNamespaces": {"exclude": ["kube-system", "db"]}}
+    evictor = {"labelSelector": WEB, "minPodAge": "48h", "ignorePvcPods": True}
+
+    written, policy, report = imported(plain(profile(DefaultEvictor=evictor, **{HIGH: high}), **{TOTAL: 7}))
+
+    settings = policy.plan.consolidation
+    assert (settings.mode, settings.requested_below, policy.plan.eviction.min_pod_age) == (
+        "observe",
+        {"cpu": 0.2},
+        172800,
+    )
+    assert [(one.max, one.window) for one in settings.limits if one.scope == "cluster"] == [(7, 300)]
+    assert (written["scope"]["podSelector"], policy.eviction.evict_pods_with_claims) == (WEB, False)
+    assert {"kube-system", "db"} <= {*policy.eviction.protected_namespaces}
+    assert all(text in report for text in (f"done otherwise {HIGH}:", "the extender", "Deployment", "right to taint"))
+
+
+def test_packing_and_other_plugins_share_a_limit():
+    _, policy, _ = imported(plain(profile(**{HIGH: NEARLY_EMPTY, TAINTS: {}}), **{TOTAL: 7}))
+
+    limits = (*policy.eviction.limits, *policy.plan.consolidation.limits)
+    assert [one.max for one in limits if one.scope == "cluster"] == [4, 3]
+
+
+@pytest.mark.parametrize(
+    ("plugins", "values", "reason"),
+    [
+        ({HIGH: NEARLY_EMPTY | {"numberOfNodes": 2}}, {}, "has no numberOfNodes"),
+        ({HIGH: NEARLY_EMPTY | {"evictionModes": ["OnlyThresholdingResources"]}}, {}, "has no evictionModes"),
+        ({HIGH: NEARLY_EMPTY | {"threshold": 1}}, {}, "unknown key"),
+        ({HIGH: {"thresholds": {"cpu": 120}}}, {}, "requestedBelow.cpu"),
+        ({HIGH: NEARLY_EMPTY | {"evictableNamespaces": {"include": ["a"]}}}, {}, "expected only exclude"),
+        ({HIGH: NEARLY_EMPTY | {"evictableNamespaces": {"exclude": ["a"]}}, TAINTS: {}}, {}, "rules.nodeTaints too"),
+        ({"DefaultEvictor": {"priorityThreshold": {"value": 0}}}, {}, "has no priorityThreshold"),
+        ({"DefaultEvictor": {"minReplicas": 2}}, {}, "has no minReplicas"),
+        ({LOW: THRESHOLDS}, {}, "evens out the same nodes"),
+        ({}, {"schedule": "0 2 * * *"}, "the schedule's hours"),
+    ],
+)
+def test_packing_is_left_out_where_it_would_evict_more_or_change_another_rule(plugins, values, reason):
+    written, _, report = imported(
+        values | {"deschedulerPolicy": {"profiles": [profile(**{HIGH: NEARLY_EMPTY} | plugins)]}}
+    )
+
+    assert ("plan" in written, f"{HIGH}: left out" in report, reason in report) == (False, True, True)
 
 
 def test_nodes_outside_the_selector_are_excluded():
