@@ -6,7 +6,7 @@ from typing import Annotated, Final, Literal
 from pydantic import Field
 
 from policies.model.eviction import Limit, duplicate_limits, limit_warnings
-from policies.model.fields import Count, LabelValue, Number, Remark, Seconds, Section, Share
+from policies.model.fields import Count, LabelKey, LabelValue, Number, Remark, Seconds, Section, Share
 from policies.model.scope import Selector
 
 INSTANCE_TYPE: Final = "node.kubernetes.io/instance-type"
@@ -26,6 +26,11 @@ class ConsolidationSettings(Section):
     )
     node_selector: Selector = Field(
         default_factory=Selector, description="The nodes that the autoscaler may remove. Default: all."
+    )
+    requested_below: dict[LabelKey, Share] = Field(
+        default={},
+        description="Pods leave only nodes that have these resources, with at most so much requested. Default: any.",
+        examples=[{"cpu": "50%"}],
     )
     margin: Share = Field(
         default=0.1, description="The share of the remaining nodes' CPU and memory that stays unrequested. Default 10%."

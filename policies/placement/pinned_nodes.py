@@ -7,13 +7,16 @@ from policies.eviction.rails.pod import JOB
 from policies.model.policy import Policy
 from policies.placement.gathering import Gathering
 from policies.plans.consolidation.immovable import ImmovablePods
+from policies.plans.consolidation.nodes import evened_out_by, why_never_emptied
 from policies.scope import workload_of
 from policies.values.cluster import Node, why_unusable
+from policies.values.consolidation import StayReason
 from policies.values.handover import is_closed
 from policies.values.pods import Pod
 
 T = TypeVar("T")
 _ZONE: Final = "topology.kubernetes.io/zone"
+_PROTECTED_WEIGHT: Final = 1000  # more than the pods of any node
 
 
 class _Pin(NamedTuple):
@@ -87,9 +90,10 @@ class PinnedNodes:
         """
         if why_unusable(node) or is_closed(node) or any(one.effect == "PreferNoSchedule" for one in node.taints):
             return None
-        if any(one.compiled().matches(node.labels) for one in self.policy.evening_out.values()):
-            return None
-        return 0 if self.policy.plan.consolidation.node_selector.compiled().matches(node.labels) else None
+        if (stay := why_never_emptied(node, self.policy)) is None:
+            return 0
+        is_protected = stay.reason is StayReason.PROTECTED and evened_out_by(node, self.policy) is None
+        return _PROTECTED_WEIGHT if is_protected else None
 
     def _weigh(self, node: str) -> None:
         own, pins = self._own_weight.get(node), self._pins_on.get(node, {})

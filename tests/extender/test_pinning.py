@@ -14,7 +14,7 @@ from policies.plans.consolidation.immovable import ImmovablePods
 from policies.scoring.node_scores import Ratings
 from policies.values.cluster import Taint
 from policies.values.handover import CLOSED_TAINT
-from policies.values.pods import NO_EVICT
+from policies.values.pods import NO_EVICT, SCALE_DOWN_DISABLED
 from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections, decode_pod
 from tests.builders import NOW, make_node, make_pod
 from tests.sources.kube.raw import raw_pod
@@ -88,6 +88,10 @@ def test_what_else_the_extender_knows_comes_first(changes, expected):
 )
 def test_a_node_that_takes_no_pods_is_not_preferred(node):
     assert chosen(pinning("new-0"), tracking(a=node)) == "b"
+
+
+def test_a_node_that_the_autoscaler_may_not_remove_is_pinned_without_any_pod():
+    assert chosen(pinning("new-0"), tracking(d={"annotations": {SCALE_DOWN_DISABLED: "true"}})) == "d"
 
 
 def test_only_the_nodes_of_consolidation_are_packed():

@@ -16,7 +16,13 @@ from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.plans.consolidation import spare
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.limits import under_consolidation
-from policies.plans.consolidation.nodes import evened_out_by, why_never_emptied, why_not_yet, why_out_of_service
+from policies.plans.consolidation.nodes import (
+    evened_out_by,
+    why_never_emptied,
+    why_not_yet,
+    why_out_of_service,
+    why_too_full,
+)
 from policies.plans.consolidation.pins import PinFinder, can_wait_for, is_leaving, pin_by
 from policies.values.consolidation import Pin, Stay, StayReason
 from policies.values.evictions import Refusal
@@ -104,7 +110,8 @@ class Survey:
             unusable = why_out_of_service(node, self.context, closed=name in self.question.must_empty)
             if unusable is not None:
                 out_of_service.add(name)
-            if (stay := unusable or why_never_emptied(node, self.context.policy)) is not None:
+            stay = unusable or why_never_emptied(node, self.context.policy) or why_too_full(node, self.context)
+            if stay is not None:
                 self.stays[name] = stay
         return out_of_service
 

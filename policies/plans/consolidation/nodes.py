@@ -6,7 +6,7 @@ from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.values.cluster import Node, ready_for
 from policies.values.consolidation import Stay, StayReason
-from policies.values.formatting import format_duration
+from policies.values.formatting import format_duration, format_share
 from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE, rests_until
 from policies.values.pods import NODE_VETOES, SCALE_DOWN_DISABLED
 from policies.values.taints import belongs_to_drain
@@ -25,6 +25,18 @@ def why_never_emptied(node: Node, policy: Policy) -> Stay | None:
             return Stay(reason=StayReason.PROTECTED, message=f"it has the annotation {key}={value!r}")
     if (rule := evened_out_by(node, policy)) is not None:
         return Stay(reason=StayReason.EVENED_OUT, message=f"rules.{rule} evens out its requests")
+    return None
+
+
+def why_too_full(node: Node, context: EvictionContext) -> Stay | None:
+    """Return why `plan.consolidation.requestedBelow` lets no pod leave a node, or None."""
+    for name, most in context.policy.plan.consolidation.requested_below.items():
+        whole = node.allocatable[name]
+        share = sum(pod.requests[name] for pod in context.view.pods_on.get(node.name, ())) / whole if whole else None
+        if share is None or share > most:
+            fact = f"it has no {name}" if share is None else f"{format_share(share)} of its {name} is requested"
+            message = f"{fact}; plan.consolidation.requestedBelow has {format_share(most)}"
+            return Stay(reason=StayReason.NOT_SELECTED, message=message)
     return None
 
 

@@ -44,6 +44,16 @@ def pdb_of(workload, **status):
     return Pdb(namespace="default", name=workload, selector=selector, **status)
 
 
+@pytest.mark.parametrize(
+    ("below", "names"), [({"cpu": "20%"}, ("n3",)), ({"cpu": "20%", "example.com/gpu": "50%"}, ())]
+)
+def test_with_requested_below_no_pod_leaves_a_fuller_node(below, names):
+    answer = find(cluster_of(QUARTER_FULL | {"n3": "web"}), consolidation={"requestedBelow": below})
+
+    assert (answer.names, {move.source for move in answer.moves}) == (names, {*names})
+    assert answer.stays["n1"].message == "25% of its cpu is requested; plan.consolidation.requestedBelow has 20%"
+
+
 def test_two_of_four_nodes_that_are_a_quarter_full_can_go():
     cluster = cluster_of()
 
