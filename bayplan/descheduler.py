@@ -41,7 +41,7 @@ from policies.model.document import PolicyErrors
 from policies.model.policy import Policy, needs_loop
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
-from sources.policy_file import PolicyFile
+from sources.policy_file import PolicyFile, log_single_run_warnings
 from sources.runtime import keep_freed_memory
 from sources.signals import reader
 from sources.signals.opening import open_signals
@@ -118,6 +118,7 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
         raise ClusterUnreachable(str(problem)) from problem
     setting = _setting(process, api, policy, stop=stop, interval=interval)
     if once:
+        log_single_run_warnings(policy.current)
         setting = replace(setting, open_signals=partial(_open_for_one_run, api))
     made = Process(replace(setting, failed_solves=failed_solves))
     try:

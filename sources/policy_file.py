@@ -12,6 +12,7 @@ from typing import Final, Protocol
 
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.loading import LoadedPolicy, load
+from policies.model.policy import NOT_WITH_ONCE
 from sources.input_files import InputError, read_input
 from sources.runtime import Clock, SystemClock
 
@@ -163,4 +164,12 @@ def _digest(content: bytes) -> str:
 
 def _log_warnings(loaded: LoadedPolicy) -> None:
     for warning in (*loaded.broken, *loaded.warnings):
-        _LOG.warning("policy: %s", warning)
+        if NOT_WITH_ONCE not in warning.message:
+            _LOG.warning("policy: %s", warning)
+
+
+def log_single_run_warnings(loaded: LoadedPolicy) -> None:
+    """Log the warnings that a `PolicyFile` leaves out because they do not apply to a service that keeps running."""
+    for warning in loaded.warnings:
+        if NOT_WITH_ONCE in warning.message:
+            _LOG.warning("policy: %s", warning)

@@ -14,7 +14,7 @@ from bayplan.doctor.findings import CannotCheckError, Finding, error, warning
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_replicas
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
-from policies.model.policy import Policy
+from policies.model.policy import NOT_WITH_ONCE, Policy
 from policies.values.cluster import Cluster
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerTime, TimedApi
 from sources.kube.decode_fields import label_selector
@@ -27,7 +27,6 @@ EXTENDER: Final = "extender"
 DESCHEDULER: Final = "descheduler"
 SCHEDULER: Final = "kube-scheduler"
 REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
-_NEEDS_LOOP: Final = "with --once no pod is evicted"
 _OTHER_SCHEDULERS: Final = "pods of default-scheduler"
 _RUN_AS_LOOP: Final = (
     "run the descheduler continuously: with Helm, set `descheduler.kind: Deployment`\n"
@@ -265,7 +264,7 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         yield error("\n".join(map(str, errors.problems)), fix)
         return
     # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
-    needs_loop = [one for one in loaded.warnings if _NEEDS_LOOP in one.message]
+    needs_loop = [one for one in loaded.warnings if NOT_WITH_ONCE in one.message]
     if needs_loop and all("--once" in one.words for one in installation.containers if one.service == DESCHEDULER):
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from bayplan.doctor.findings import Finding, Severity, warning
-from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from descheduler import reporting
 from policies.values.status import State
 from sources.kube import leases
@@ -17,6 +17,7 @@ _FIXES: Final[dict[str, str]] = {
     State.STOPPED: "see docs/reference/rails.md for how to clear the rail that stopped evictions",
     State.RESTING: "if load comes in bursts, raise buoyancy.descheduleAfter; `bayplan explain eviction` shows a move",
 }
+_WAIT: Final = "no action needed; moves for load begin once it has run for buoyancy.descheduleAfter"
 
 
 def check_pause(reader: InstallationReader) -> Iterator[Finding]:
@@ -34,5 +35,13 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     status = (reader.find(reports_path(reader.namespace, reporting.NAME)) or {}).get("status", {})
     state, cause = status.get("state", ""), status.get("cause", "")
     reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())
-    if state in _FIXES and not reported:  # the check of the last run prints its troubles
+    if state == State.BLIND and _is_warming_up(cause, reader):
+        yield Finding(Severity.NOTE, f"the descheduler is still collecting samples: {cause}", _WAIT)
+    elif state in _FIXES and not reported:  # the check of the last run prints its troubles
         yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])
+
+
+def _is_warming_up(cause: str, reader: InstallationReader) -> bool:
+    """Return whether the descheduler lacks only a history that it builds up itself, which a single run never does."""
+    loops = (one for one in reader.containers if one.service == DESCHEDULER and "--once" not in one.words)
+    return "not enough history" in cause and any(loops)

@@ -92,7 +92,7 @@ def _from_flags(flags: Settings, policy: Raw) -> Raw:
 
 
 def _is_on(flags: Settings, name: str) -> bool:
-    return name in flags.values and flags.values[name] not in (False, "false")
+    return name in flags.values and str(flags.values[name]).lower() not in {"false", "f", "0"}  # as Go reads them
 
 
 def _rules(profiles: list[Profile], schedule: Schedule | None, *, window: str) -> tuple[Rules, list[Evictor]]:

@@ -34,6 +34,9 @@ _MINUTE: Final = 60.0
 INTERVALS_PER_WINDOW: Final = 3.4
 _OF_NODES: Final = ("node", "pressure")
 
+# Marks the warnings that concern only a descheduler that runs once.
+NOT_WITH_ONCE: Final = "with --once no pod is evicted"
+
 
 class Policy(Section):
     """The top level of a policy."""
@@ -283,7 +286,7 @@ class Policy(Section):
 
 def needs_loop(signals: Signals) -> str:
     """Return the message that a source without a history of its own is of no use to a single run."""
-    message = "keeps no history, so the descheduler must run as a Deployment: with --once no pod is evicted"
+    message = f"keeps no history, so the descheduler must run as a Deployment: {NOT_WITH_ONCE}"
     return f"the kubelet {message} for load" if signals.source == "kubelet" else f"{signals.source} {message}"
 
 

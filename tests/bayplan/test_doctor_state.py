@@ -31,3 +31,14 @@ def test_a_rule_that_rests_is_a_warning_with_advice():
     text = cluster.report("descheduler")
     assert "the descheduler's state is resting: rule memory rests" in text
     assert "raise buoyancy.descheduleAfter" in text
+
+
+def test_too_little_history_is_a_note_in_a_loop_and_a_warning_for_single_runs():
+    cluster = FakeInstallation()
+    cause = "no-history: not enough history: need 3m, have 2 evaluations"
+    cluster.named("DeschedulerReport", "descheduler")["status"] |= {"state": "blind", "cause": cause}
+    assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
+
+    job = cluster.named("CronJob", "bayplan-descheduler")["spec"]["jobTemplate"]["spec"]
+    job["template"]["spec"]["containers"][0]["args"].remove("--once")
+    assert "note [descheduler] the descheduler is still collecting samples" in cluster.report("descheduler")

@@ -9,7 +9,7 @@ import pytest
 
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy
-from sources.policy_file import LARGEST, PolicyFile, read_policy
+from sources.policy_file import LARGEST, PolicyFile, log_single_run_warnings, read_policy
 
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 RESOURCES = "signals:\n  resources:\n    cpu: {node: a, age: b, pod: c, podAge: d}\n"
@@ -253,3 +253,13 @@ def test_unusable_bytes_are_an_error_with_a_place(path: Path, content: bytes, me
         read_policy(path)
 
     assert str(raised.value) == f"{path}{message}"
+
+
+def test_only_a_single_run_is_told_to_run_as_a_deployment(path: Path, caplog: pytest.LogCaptureFixture) -> None:
+    path.write_text("preset: recommended\nsignals: {source: kubelet}\n")
+
+    file = watched(path)
+    assert "Deployment" not in caplog.text
+
+    log_single_run_warnings(file.current)
+    assert "must run as a Deployment" in caplog.text
