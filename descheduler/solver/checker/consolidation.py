@@ -1,11 +1,13 @@
 """The check of a consolidation: whole nodes, budgets, every step, and the cluster once the emptied nodes are gone."""
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from fractions import Fraction
 
 from descheduler.solver.checker.assignment import Violation, ViolationKind
 from descheduler.solver.checker.steps import Replay, least_count
-from descheduler.solver.consolidation.problem import ConsolidationProblem, Move
+from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin, Move
 from descheduler.solver.problem import Problem, Spread
 
 
@@ -106,13 +108,15 @@ def _check_margins(consolidation: ConsolidationProblem, replay: Replay, emptied:
     """Report margins that the plan takes from and leaves too small."""
     problem = consolidation.problem
     for margin in consolidation.margins:
-        sites, resource = frozenset(margin.sites), margin.resource
-        needed = margin.share * sum(problem.sites[node].allocatable[resource] for node in sites - emptied)
-        free = sum(replay.free[node][resource] for node in sites - emptied)
-        needed_today = margin.share * sum(problem.sites[node].allocatable[resource] for node in sites)
-        free_today = sum(problem.sites[node].room[resource] for node in sites) - sum(
-            item.requests[resource] for item in problem.items if item.node in sites
-        )
-        if free - needed < min(0, free_today - needed_today):
-            where = problem.resources[resource]
-            yield _violation(ViolationKind.MARGIN, where, f"at least {float(needed):.0f} to stay free", free)
+        after = _spare(problem, margin, replay.free, set(margin.sites) - emptied)
+        if after < 0 and after < _spare(problem, margin, replay.free_today, set(margin.sites)):
+            allowed = f"{float(margin.share):.0%} to stay unrequested"
+            yield _violation(
+                ViolationKind.MARGIN, problem.resources[margin.resource], allowed, f"{math.ceil(-after)} too little"
+            )
+
+
+def _spare(problem: Problem, margin: Margin, free: list[list[int]], sites: set[int]) -> Fraction:
+    """Return by how much the free room of these nodes exceeds a margin."""
+    needed = margin.share * sum(problem.sites[node].allocatable[margin.resource] for node in sites)
+    return margin.credit + sum(free[node][margin.resource] for node in sites) - needed

@@ -21,7 +21,7 @@ class Replay:
         self.free = [list(site.room) for site in problem.sites]
         for item, node in zip(problem.items, self.places, strict=True):
             self._take(node, item.requests, 1)
-        self._overcommitted = {node for node, free in enumerate(self.free) if min(free, default=0) < 0}
+        self.free_today = [list(free) for free in self.free]
         self._sets: dict[int, frozenset[int]] = {}
         self._counts: dict[tuple[int, int], Counter[int]] = {}
         self._counted_in: dict[int, list[tuple[Counter[int], Domains]]] = defaultdict(list)
@@ -82,7 +82,7 @@ class Replay:
         problem = self.problem
         if not problem.sites[node].accepts or node not in self.set_of(problem.eligibility[problem.items[pod].eligible]):
             yield ViolationKind.ELIGIBILITY, "an eligible node that accepts pods", "another node"
-        if node in self._overcommitted:
+        if min(self.free_today[node], default=0) < 0:
             yield ViolationKind.CAPACITY, "a node that is not overcommitted", "one that is"
         for resource, free in zip(problem.resources, self.free[node], strict=True):
             if free < 0:

@@ -11,11 +11,15 @@ from descheduler.solver.problem import Problem
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Margin:
-    """Spare capacity: on those of `sites` that remain, `share` of a resource's total allocatable stays unrequested."""
+    """Spare capacity: on those of `sites` that remain, `share` of a resource's total allocatable stays unrequested.
+
+    `credit` counts as unrequested in addition. A margin that is too small today must not shrink further.
+    """
 
     resource: int
     share: Fraction
     sites: tuple[int, ...]
+    credit: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -67,8 +71,8 @@ class Obstacle(NamedTuple):
 class Consolidation:
     """The nodes to empty, cheapest first after the closed ones, and the moves in an order that works step by step.
 
-    `weight` is the weight of `nodes`, and `cost` that of the moved pods. No plan empties more than `nodes_bound` nodes
-    or more than `weight_bound` in weight, and no plan that is as good in its nodes costs less than `cost_bound`.
+    `weight` is the weight of `nodes`, and `cost` that of the moved pods. No plan that empties as many closed nodes
+    exceeds `nodes_bound` or `weight_bound`, and none that is as good in its nodes costs less than `cost_bound`.
     `proven` means that no plan is better. `obstacles` covers the other sites that may be emptied. If `troubles` has
     error messages, the solve failed: nothing is emptied, and the bounds mean nothing.
     """

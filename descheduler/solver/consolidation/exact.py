@@ -1,0 +1,146 @@
+"""The CP-SAT model of a small consolidation: the placement model, plus a variable for each node that may be emptied.
+
+It describes only the cluster after the plan, so its answers may have no order of moves.
+"""
+
+import math
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import Final, NamedTuple
+
+import numpy as np
+
+from descheduler.solver.arrays import Ints, assign_within_classes, classify
+from descheduler.solver.consolidation.cluster import Cluster, MarginRoom
+from descheduler.solver.consolidation.packing import Score
+from descheduler.solver.consolidation.small_models import SmallSolver
+from descheduler.solver.consolidation.ties import SpreadArea
+from descheduler.solver.cpsat.model import Model
+from descheduler.solver.cpsat.variables import MOST, PreparedProblem, Sum, full_subproblem
+
+MAX_CELLS: Final = 1_200  # pairs of a class of pods and a node
+_TOO_LARGE: Final = 2**58
+
+
+class ExactResult(NamedTuple):
+    """What the model found: the emptied `nodes` and the `places` of moved pods, if they beat the plan so far.
+
+    `score` is that of the better of the two. Each part of `bound` holds for the model's plans that are as good as
+    `score` in the earlier parts.
+    """
+
+    nodes: list[int] | None
+    places: list[tuple[int, int]]
+    score: Score
+    bound: Score
+
+
+class ExactModel:
+    """The model, which minimises the negated parts of a plan's score in turn.
+
+    Its bounds hold for all plans only if it is a `relaxation`: it is stricter about spread and affinity than the steps
+    of a plan are.
+    """
+
+    def __init__(self, cluster: Cluster, prepared: PreparedProblem, areas: Iterable[SpreadArea]) -> None:
+        self._cluster, self._prepared = cluster, prepared
+        self._model = Model(full_subproblem(prepared, prepared.tables.origin), evict_for_count=False, exact=True)
+        self._builder, self._layout = self._model.builder, self._model.layout
+        self._emptied = dict(
+            zip(cluster.candidates.tolist(), self._builder.variables([1] * len(cluster.candidates)), strict=True)
+        )
+        self._builder.at_most(self._model.unplaced[0], 0)
+        for node in range(cluster.nodes):
+            self._add_node(node)
+        self.relaxation = cluster.tables.exact and not (cluster.problem.spreads or cluster.problem.attractions)
+        for margin in cluster.margins:
+            self._add_margin(margin)
+        for area in areas:
+            self._add_min_domains(area)
+        if cluster.consolidation.max_nodes is not None:
+            self._builder.at_most(self._over_nodes([1] * cluster.nodes), cluster.consolidation.max_nodes)
+        closed, weight = self._over_nodes(-1 * cluster.closed), self._over_nodes(-cluster.weight)
+        self._terms = (closed, weight, self._model.weights[0])
+        self._limits = [self._builder.at_most(term, MOST + term.constant) for term in self._terms]
+
+    @staticmethod
+    def of(cluster: Cluster, areas: Iterable[SpreadArea]) -> "ExactModel | None":
+        """Return the model, or None if the problem is too large for it."""
+        if len(cluster.samples) * cluster.nodes > MAX_CELLS:
+            return None
+        tables = replace(cluster.tables, masks=cluster.masks, tier=np.zeros_like(cluster.tables.tier), tiers=1)
+        classes = classify(cluster.problem, tables)
+        if len(classes) * cluster.nodes > MAX_CELLS:
+            return None
+        return ExactModel(cluster, PreparedProblem(cluster.problem, tables, classes), areas)
+
+    def improve(self, known: Score, limit: Score, solve: SmallSolver) -> ExactResult:
+        """Search for a plan that beats the `known` score, part by part. No plan beats `limit`."""
+        score, bound, values = list(known), list(limit), None
+        for part, term in enumerate(self._terms):
+            if score[part] < bound[part]:
+                self._require(part, score[part] + 1)
+                found, least = solve(self._builder, term)
+                bound[part] = min(bound[part], max(score[part], -least))
+                if found is not None:
+                    values, score = found, [-each.value(found) for each in self._terms]
+            self._require(part, score[part])
+        if values is None:
+            return ExactResult(None, [], known, Score(*bound))
+        tables = self._prepared.tables
+        where = assign_within_classes(tables, self._prepared.classes, self._model.plan(values))
+        moved = np.flatnonzero(where != tables.origin)
+        nodes = [node for node, variable in self._emptied.items() if values[variable]]
+        places = list(zip(moved.tolist(), where[moved].tolist(), strict=True))
+        return ExactResult(nodes, places, Score(*score), Score(*bound))
+
+    def _require(self, part: int, least: int) -> None:
+        self._builder.limit(self._limits[part], -least - self._terms[part].constant)
+
+    def _over_nodes(self, amounts: Iterable[int] | Ints) -> Sum:
+        """Return the sum of these amounts over the emptied nodes."""
+        each = [int(amount) for amount in amounts]
+        return Sum(list(self._emptied.values()), [each[node] for node in self._emptied])
+
+    def _add_node(self, node: int) -> None:
+        """Require that a node is either emptied whole or gives up only a few pods."""
+        frame, layout, builder, cluster = self._layout.frame, self._layout, self._builder, self._cluster
+        cells = np.flatnonzero(frame.site == node)
+        pods, most = len(cluster.residents[node]), cluster.consolidation.max_departures
+        staying = Sum()
+        staying.extend((layout.stay[cell] for cell in cells.tolist() if layout.stay[cell] >= 0), -1)
+        if (emptied := self._emptied.get(node)) is not None:
+            staying.add(emptied, min(0, most - pods))
+            for cell in cells.tolist():
+                builder.at_most(Sum([layout.put[cell], emptied], [1, int(frame.most[cell])]), int(frame.most[cell]))
+            # These rows are implied, but let the linear relaxation see that a node's room goes with it.
+            requests = cluster.tables.requests[frame.sample[frame.kind[cells]]]
+            for amounts, room in zip(requests.T.tolist(), cluster.tables.room[node].tolist(), strict=True):
+                self._add_reduced(
+                    Sum([*(layout.put[cell] for cell in cells.tolist()), emptied], [*amounts, room]), room
+                )
+        builder.at_most(staying, most - pods)
+
+    def _add_margin(self, margin: MarginRoom) -> None:
+        frame, used = self._layout.frame, self._over_nodes(margin.room)
+        for cell in np.flatnonzero(margin.inside[frame.site]).tolist():
+            request = margin.request[int(frame.sample[frame.kind[cell]])]
+            used.add(self._layout.put[cell], request)
+            used.constant -= request * int(frame.present[cell])
+        self._add_reduced(used, margin.spare)
+
+    def _add_min_domains(self, area: SpreadArea) -> None:
+        gone = Sum()
+        for domain in sorted(area.today) if area.needed else ():
+            nodes = [node for node, each in enumerate(area.of) if each == domain]
+            if nodes and all(node in self._emptied for node in nodes):
+                gone.add(self._builder.variable(1))
+                self._builder.any_of([gone.variables[-1], *(-1 - self._emptied[node] for node in nodes)])
+        self._builder.at_most(gone, len(area.today) - area.needed)
+
+    def _add_reduced(self, total: Sum, most: int) -> None:
+        """Add `total <= most` in the largest unit that is exact, unless its sum would not fit into 64 bits."""
+        unit = math.gcd(*total.coefficients) or 1
+        coefficients, most = [each // unit for each in total.coefficients], (most - total.constant) // unit
+        if max(abs(most), len(self._cluster.home) * sum(map(abs, coefficients))) < _TOO_LARGE:
+            self._builder.at_most(Sum(total.variables, coefficients), most)

@@ -1,0 +1,179 @@
+"""Finds nodes for waiting pods, largest first. A pod that fits nowhere displaces others, which then wait in turn.
+
+This is an ejection pool: a pod that keeps failing to fit becomes dearer to displace, which leads out of cycles.
+"""
+
+import heapq
+from collections.abc import Iterable
+from typing import Final
+
+import numpy as np
+
+from descheduler.solver.arrays import NOWHERE, Bools, Ints
+from descheduler.solver.consolidation.cluster import Reals, covers
+from descheduler.solver.consolidation.packing import Packing
+from descheduler.solver.search import SolveClock
+
+_BEST_FIT: Final = 0.2  # how much a tight fit counts against keeping a node's resources in proportion
+_MOVE: Final = 1.0  # what one more move costs, in average pods displaced
+_CELLS: Final = 1500  # pods among which those to displace are chosen
+_DISPLACED: Final = 4  # most pods that one pod displaces
+_AVOID: Final = 1e6
+_WORK_PER_SECOND: Final = 25_000  # placements
+_DISPLACING: Final = 8  # the work of displacing, in placements
+_POLL: Final = 100  # work between looks at the clock
+
+
+class Placer:
+    """Places the waiting pods of a plan. Nodes in `avoided` receive pods only if no other has room.
+
+    `work` counts the effort in a way that does not depend on the machine, so that runs are repeatable.
+    """
+
+    def __init__(self, packing: Packing, clock: SolveClock, random: np.random.Generator) -> None:
+        self.packing, self.cluster, self.random = packing, packing.cluster, random
+        self.avoided: Bools = np.zeros(self.cluster.nodes, dtype=np.bool_)
+        self.work = self._charged = 0
+        self._clock, self._over = clock, False
+        self._failures: Reals = np.ones(len(self.cluster.bulk))
+        self._origin: Ints = np.append(self.cluster.tables.origin, NOWHERE)
+        self._move_cost: Reals = _MOVE * np.append(self.cluster.tables.weight, 0)
+        self._per_pod: Reals = 1 / self.cluster.mean_request[:, None]
+        self._absent: Reals = np.where(self.cluster.room > 0, 0.0, _AVOID)
+        self._bulk = self.cluster.bulk.tolist()
+
+    def is_over(self) -> bool:
+        """Whether the time is up or the solve was cancelled."""
+        if self.work - self._charged >= _POLL:
+            self._clock.charge((self.work - self._charged) / _WORK_PER_SECOND)
+            self._charged, self._over = self.work, self._clock.over()
+        return self._over
+
+    def place_all(self, pods: Iterable[int], displacements: int) -> bool:
+        """Place these waiting pods, displacing others at most so many times. On failure, some are left waiting."""
+        queue = self._queue(pods)
+        self._failures[:] = 1
+        while queue:
+            _, pod = heapq.heappop(queue)
+            if not self._place(pod):
+                displacements -= 1
+                if displacements < 0 or not self._displace_for(pod, queue):
+                    return False
+        return True
+
+    def place_or_give_up(self, pods: Iterable[int], displacements: int) -> None:
+        """Place these waiting pods. If one finds no node, keep the node that it is from."""
+        queue = self._queue(pods)
+        self._failures[:] = 1
+        while queue:
+            _, pod = heapq.heappop(queue)
+            if self.packing.where[pod] >= 0 or self._place(pod):
+                continue
+            displacements -= 1
+            if displacements < 0 or not self._displace_for(pod, queue):
+                for other in self.send_home(pod):
+                    heapq.heappush(queue, (-self._bulk[other], other))
+
+    def send_home(self, pod: int) -> list[int]:
+        """Return a pod to its node, which then stays. Return the pods that had arrived there and must now wait."""
+        packing, home = self.packing, self.cluster.home[pod]
+        if not packing.stays[home]:
+            packing.keep(home)
+            self.avoided[home] = False
+            return []
+        packing.move(pod, home)
+        arrivals = [other for other in packing.pods_on(home) if self.cluster.home[other] != home]
+        arrivals.sort(key=self._bulk.__getitem__)
+        waiting = []
+        while packing.free[:, home].min() < 0:
+            enough = (other for other in arrivals if (packing.free[:, home] >= -self.cluster.requests[:, other]).all())
+            waiting.append(next(enough, arrivals[-1]))
+            arrivals.remove(waiting[-1])
+            packing.move(waiting[-1], NOWHERE)
+        return waiting
+
+    def _queue(self, pods: Iterable[int]) -> list[tuple[float, int]]:
+        return sorted((-self._bulk[pod], pod) for pod in pods)
+
+    def _place(self, pod: int) -> bool:
+        """Put a waiting pod into free room, on its own node if that stays."""
+        self.work += 1
+        packing, home, request = self.packing, self.cluster.home[pod], self.cluster.requests[:, pod, None]
+        if self.is_over():
+            return False
+        fits = covers(packing.free, request[:, 0])
+        if packing.stays[home] and fits[home] and packing.ties.allow(pod, home, home):
+            packing.move(pod, home)
+            return True
+        nodes = (fits & packing.destinations(pod)).nonzero()[0]
+        if len(nodes) > 1:
+            # A node is worth the number of average pods that it can still take.
+            before = packing.free.take(nodes, axis=1) * self._per_pod + self._absent.take(nodes, axis=1)
+            after = (before - request * self._per_pod).min(axis=0)
+            loss = before.min(axis=0) - after + _BEST_FIT * np.sqrt(np.abs(after)) + _AVOID * self.avoided[nodes]
+            for margin, spare in zip(self.cluster.margins, packing.spare, strict=True):
+                if margin.partial and spare < 0:
+                    loss += 2 * _AVOID * margin.inside[nodes]
+            nodes = nodes[loss.argmin() :]
+        if len(nodes):
+            packing.move(pod, int(nodes[0]))
+        return bool(len(nodes))
+
+    def _displace_for(self, pod: int, queue: list[tuple[float, int]]) -> bool:
+        """Put a waiting pod where it displaces the least, and add the displaced pods to the queue."""
+        self.work += _DISPLACING
+        packing, cluster = self.packing, self.cluster
+        if self.is_over():
+            return False
+        self._failures[pod] += 1
+        nodes = self._nearly_fitting(pod)
+        costs, choices = self._cheapest_displacements(pod, nodes)
+        for at in np.argsort(costs)[:_DISPLACED].tolist():
+            node, displaced = int(nodes[at]), [other for other in choices[at].tolist() if other >= 0]
+            leaving = [other for other in displaced if cluster.home[other] == node]
+            if np.isfinite(costs[at]) and not cluster.exceeded_budget(leaving, packing.allowed):
+                for other in displaced:
+                    packing.move(other, NOWHERE)
+                    heapq.heappush(queue, (-self._bulk[other], other))
+                packing.move(pod, node)
+                return True
+        return False
+
+    def _nearly_fitting(self, pod: int) -> Ints:
+        """Return a random sample of a pod's destinations that favours those with the least room missing."""
+        packing, home, request = self.packing, self.cluster.home[pod], self.cluster.requests[:, pod, None]
+        allowed = packing.destinations(pod) & (self.cluster.room >= request).all(axis=0)
+        allowed[home] = packing.stays[home] and packing.ties.allow(pod, home, home)
+        nodes = allowed.nonzero()[0]
+        wanted = _CELLS // packing.slots.shape[1] + 1
+        if len(nodes) <= wanted:
+            return nodes
+        missing = self.cluster.price @ np.maximum(request - packing.free.take(nodes, axis=1), 0)
+        return nodes[np.argpartition(missing * self.random.random(len(nodes)), wanted)[:wanted]]
+
+    def _cheapest_displacements(self, pod: int, nodes: Ints) -> tuple[Reals, Ints]:
+        """Return for each node the cost of making room for a pod, which may be infinite, and the pods to displace."""
+        packing, cluster, rows = self.packing, self.cluster, np.arange(len(nodes))
+        pods = packing.slots[nodes]
+        requests, resident = cluster.requests[:, pods], self._origin[pods] == nodes[:, None]
+        prices = (cluster.bulk[pods] + 0.1) * self._failures[pods] * self.random.uniform(0.9, 1.1, pods.shape)
+        prices += resident * self._move_cost[pods]
+        prices[~cluster.movable[pods]] = np.inf
+        missing = np.maximum(cluster.requests[:, pod, None] - packing.free[:, nodes], 0)
+        departures = cluster.consolidation.max_departures - packing.departures[nodes] + (nodes == cluster.home[pod])
+        costs, choices = np.zeros(len(nodes)), np.full((len(nodes), _DISPLACED), NOWHERE)
+        for turn in range(_DISPLACED):
+            if not (lacking := missing.any(axis=0)).any():
+                break
+            # The share of what is missing that a pod frees, in the resource where that is least.
+            freed = ((requests + 1e-9) / (missing[:, :, None] + 1e-9)).min(axis=0).clip(1e-9, 1)
+            prices[resident & (departures <= 0)[:, None]] = np.inf
+            ratio = prices / freed * np.where(freed * min(3, _DISPLACED - turn) < 1, 4, 1)
+            best = ratio.argmin(axis=1)
+            costs += np.where(lacking, prices[rows, best], 0)
+            choices[:, turn] = np.where(lacking, pods[rows, best], NOWHERE)
+            departures -= resident[rows, best]
+            missing = np.maximum(missing - requests[:, rows, best], 0)
+            prices[rows, best] = np.inf
+        costs[missing.any(axis=0)] = np.inf
+        return costs, choices

@@ -1,0 +1,235 @@
+"""Constraints between pods, as running counts that judge one move at a time.
+
+A placement plan only has to satisfy them in the end. A consolidation must also satisfy them at each step, and once the
+emptied nodes are gone.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from descheduler.solver.arrays import Bools
+from descheduler.solver.constraints.common import NO_DOMAIN, DomainNodes, IdentityMemo, PodsPerDomain
+from descheduler.solver.problem import PodAffinity, PodAntiAffinity, Problem, Spread
+
+
+class DomainChoice(NamedTuple):
+    """The topology domains that a pod may move to: `only` these, or all but these."""
+
+    domains: Collection[int]
+    only: bool = False
+
+
+class Tie:
+    """One constraint, with the number of its pods in each topology domain. `pods` are all that it involves."""
+
+    __slots__ = ("_counts", "_regions", "name", "pods")
+
+    def __init__(self, name: str, regions: DomainNodes, home: Sequence[int], *roles: Iterable[int]) -> None:
+        self.name, self._regions = name, regions
+        self._counts = [(frozenset(role), PodsPerDomain()) for role in roles]
+        for members, counts in self._counts:
+            counts.update(Counter(regions.of[home[pod]] for pod in members))
+        self.pods = frozenset[int]().union(*(members for members, _ in self._counts))
+
+    def change(self, pod: int, old: int, new: int) -> None:
+        """Record that a pod moved from node `old` to node `new`."""
+        old, new = self._regions.of[old], self._regions.of[new]
+        if old != new:
+            for members, counts in self._counts:
+                if pod in members:
+                    counts.add(old, -1)
+                    counts.add(new, 1)
+
+    def allows(self, pod: int, old: int, new: int) -> bool:
+        """Whether a pod that is counted on node `old` may now move to node `new`."""
+        choice = self._choice(pod, self._regions.of[old])
+        return (self._regions.of[new] in choice.domains) == choice.only
+
+    def narrow(self, pod: int, old: int, nodes: Bools) -> None:
+        """Clear in `nodes` those that a pod counted on node `old` may not move to now."""
+        choice = self._choice(pod, self._regions.of[old])
+        if choice.only:
+            index = self._regions.nodes(choice.domains)
+            kept = nodes[index]
+            nodes[:] = False
+            nodes[index] = kept
+        elif choice.domains:
+            nodes[self._regions.nodes(choice.domains)] = False
+
+    def holds(self) -> bool:
+        """Whether the plan may end here."""
+        return True
+
+    def _choice(self, pod: int, old: int) -> DomainChoice:
+        raise NotImplementedError
+
+
+def _others(counts: PodsPerDomain, own: int | None) -> set[int]:
+    """Return the domains that have a pod, not counting one pod in the domain `own`."""
+    domains = set(counts)
+    domains.discard(NO_DOMAIN)
+    if own is not None and counts.get(own) == 1:
+        domains.discard(own)
+    return domains
+
+
+class _AntiAffinity(Tie):
+    __slots__ = ()
+
+    def _choice(self, pod: int, old: int) -> DomainChoice:
+        taken: set[int] = set()
+        for (mine, _), (theirs, counts) in zip(self._counts, reversed(self._counts), strict=True):
+            if pod in mine:
+                taken |= _others(counts, old if pod in theirs else None)
+        return DomainChoice(taken)
+
+
+class _Affinity(Tie):
+    """Its roles are the matching pods, and the pods with the term that have a match today and must keep one.
+
+    The latter are split by whether they match the term themselves.
+    """
+
+    __slots__ = ("_carriers", "_exempt", "_fixed")
+
+    def __init__(self, term: PodAffinity, regions: DomainNodes, home: Sequence[int]) -> None:
+        self._carriers, self._fixed = frozenset(term.carriers), frozenset(term.fixed) - {NO_DOMAIN}
+        self._exempt = term.first_exempt and not term.fixed
+        matching = frozenset(term.matching)
+        counts = Counter(regions.of[home[pod]] for pod in matching)
+        matched = {
+            pod
+            for pod in self._carriers
+            if (domain := regions.of[home[pod]]) >= 0 and (domain in self._fixed or counts[domain] > (pod in matching))
+        }
+        super().__init__(term.name, regions, home, matching, matched - matching, matched & matching)
+        self.pods |= self._carriers
+
+    def holds(self) -> bool:
+        (_, matches), *needs = self._counts
+        return all(
+            domain in self._fixed or matches.get(domain, 0) > itself
+            for itself, (_, counts) in enumerate(needs)
+            for domain in counts
+        )
+
+    def _choice(self, pod: int, old: int) -> DomainChoice:
+        if pod not in self._carriers:
+            return DomainChoice(())
+        matching, counts = self._counts[0]
+        domains = _others(counts, old if pod in matching else None) | self._fixed
+        if not domains and self._exempt and pod in matching:
+            return DomainChoice((NO_DOMAIN,))
+        return DomainChoice(domains, only=True)
+
+
+class SpreadArea:
+    """The domains that spread constraints take their minimum over: `today`, and `remaining` after the plan.
+
+    At least `needed` domains must remain, so that no constraint falls below its `minDomains`.
+    """
+
+    def __init__(self, regions: DomainNodes, over: Iterable[int]) -> None:
+        self.today = frozenset(over)
+        self.remaining = set(self.today)
+        self.needed, self.name = 0, ""
+        self.of, self._nodes = regions.of, Counter(regions.of)
+
+    def count_node(self, node: int, by: int) -> None:
+        """Record that a node goes (-1) or stays after all (1)."""
+        domain = self.of[node]
+        self._nodes[domain] += by
+        if not self._nodes[domain]:
+            self.remaining.discard(domain)
+        elif domain in self.today:
+            self.remaining.add(domain)
+
+    def lacks(self, node: int) -> bool:
+        """Whether too few domains remain, and a node that goes would bring one back."""
+        return len(self.remaining) < self.needed and self.of[node] in self.today - self.remaining
+
+    def depends_on(self, node: int) -> bool:
+        """Whether too few domains would remain without a node."""
+        domain = self.of[node]
+        return len(self.remaining) <= self.needed and domain in self.remaining and self._nodes[domain] == 1
+
+
+class _Spread(Tie):
+    __slots__ = ("_area", "_carriers", "_final_skew", "_max_skew", "_min_domains")
+
+    def __init__(self, spread: Spread, regions: DomainNodes, home: Sequence[int], area: SpreadArea) -> None:
+        super().__init__(spread.name, regions, home, spread.counted)
+        self._carriers, self._area = frozenset(spread.carriers), area
+        self._max_skew, self._min_domains = spread.max_skew, spread.min_domains
+        self.pods |= self._carriers
+        for domain, pods in spread.fixed:
+            self._counts[0][1].add(domain, pods)
+        self._final_skew = max(spread.max_skew, self._skew())
+        if area.needed < spread.min_domains <= len(area.today):
+            area.needed, area.name = spread.min_domains, spread.name
+
+    def holds(self) -> bool:
+        return self._skew() <= self._final_skew
+
+    def _skew(self) -> int:
+        remaining = self._area.remaining
+        most = max((pods for domain, pods in self._counts[0][1].items() if domain in remaining), default=0)
+        return most - self._least(remaining)
+
+    def _least(self, domains: Collection[int]) -> int:
+        counts = self._counts[0][1]
+        if not self._min_domains <= len(domains) <= len(counts):
+            return 0
+        return min((counts.get(domain, 0) for domain in domains), default=0)
+
+    def _choice(self, pod: int, old: int) -> DomainChoice:
+        if pod not in self._carriers:
+            return DomainChoice(())
+        counted, counts = self._counts[0]
+        itself = int(pod in counted)
+        counts.add(old, -itself)
+        most = self._least(self._area.today) + self._max_skew - itself
+        full = [domain for domain, pods in counts.items() if pods > most]
+        counts.add(old, itself)
+        return DomainChoice([NO_DOMAIN, *full])
+
+
+class Ties:
+    """All constraints between a problem's pods. `of` has those of each pod that has any."""
+
+    def __init__(self, problem: Problem, home: Sequence[int]) -> None:
+        self._areas: dict[tuple[int, int], SpreadArea] = {}
+        self.all = list(self._build(problem, home))
+        self.areas = list(self._areas.values())
+        self.of: dict[int, list[Tie]] = {}
+        for tie in self.all:
+            for pod in tie.pods:
+                self.of.setdefault(pod, []).append(tie)
+
+    def change(self, pod: int, old: int, new: int) -> None:
+        """Record that a pod moved from node `old` to node `new`."""
+        for tie in self.of.get(pod, ()):
+            tie.change(pod, old, new)
+
+    def allow(self, pod: int, old: int, new: int) -> bool:
+        """Whether a pod that is counted on node `old` may now move to node `new`."""
+        return all(tie.allows(pod, old, new) for tie in self.of.get(pod, ()))
+
+    def _build(self, problem: Problem, home: Sequence[int]) -> Iterator[Tie]:
+        regions, sets = IdentityMemo(DomainNodes), IdentityMemo[tuple[int, ...], frozenset[int]](frozenset)
+        nodes = tuple(range(len(problem.sites)))
+        ports = (
+            PodAntiAffinity(name=port.name, carriers=port.members, others=port.members, domains=nodes)
+            for port in problem.exclusives
+        )
+        for term in (*ports, *problem.separations):
+            roles = (term.carriers,) if term.carriers == term.others else (term.carriers, term.others)
+            yield _AntiAffinity(term.name, regions.of(term.domains), home, *roles)
+        for affinity in problem.attractions:
+            yield _Affinity(affinity, regions.of(affinity.domains), home)
+        for spread in problem.spreads:
+            region, over = regions.of(spread.domains), sets.of(spread.least_over)
+            if (key := (id(region), id(over))) not in self._areas:
+                self._areas[key] = SpreadArea(region, over)
+            yield _Spread(spread, region, home, self._areas[key])
