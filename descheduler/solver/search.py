@@ -1,7 +1,6 @@
-"""What all search stages share: the time budget, a cancellable CP-SAT runner and the incumbent."""
+"""What all search stages share: a cancellable CP-SAT runner and the incumbent."""
 
 import threading
-import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -13,51 +12,13 @@ from typing import Final, Protocol
 from ortools.sat.python import cp_model
 
 from descheduler.solver.arrays import Ints, PlanScore, assign_within_classes, ordering, score
+from descheduler.solver.clock import MIN_SOLVE_SECONDS, SolveClock
 from descheduler.solver.cpsat.variables import ModelBuilder, PreparedProblem, Sum, Values
 from descheduler.solver.solution import Options, ProgressPoint, Stop
-
-_RESERVE_PER_POD: Final = 4e-6  # seconds per pod reserved for building the solution after the search
 
 _POLL: Final = 0.01  # seconds between checks for cancellation
 
 Limits = Sequence[tuple[Sum, int]]
-_MIN_SOLVE_SECONDS: Final = 0.01  # a solve with less time finds nothing
-
-
-class SolveClock:
-    """The time budget of a solve: wall-clock time, or in deterministic mode the work reported to `charge`."""
-
-    def __init__(self, options: Options, stop: Stop, *, pods: int) -> None:
-        self.deterministic = options.deterministic is not None
-        after = min(0.1 * options.time_limit, 0.02 + pods * _RESERVE_PER_POD)
-        self.limit = options.time_limit - after if options.deterministic is None else options.deterministic
-        self._stop = stop
-        self._started = time.monotonic()
-        self._spent = 0.0
-
-    def wall(self) -> float:
-        """Return the wall-clock seconds since the start."""
-        return time.monotonic() - self._started
-
-    def used(self) -> float:
-        """Return the time used."""
-        return self._spent if self.deterministic else self.wall()
-
-    def left(self) -> float:
-        """Return the time left, 0 after cancellation."""
-        return 0.0 if self._stop.is_set() else max(0.0, self.limit - self.used())
-
-    def over(self) -> bool:
-        """Whether the time is up or the solve was cancelled."""
-        return self.left() <= 0.0
-
-    def allows_model(self) -> bool:
-        """Whether enough time is left to build a CP-SAT model and solve it."""
-        return self.left() > 2 * _MIN_SOLVE_SECONDS
-
-    def charge(self, effort: float) -> None:
-        """Add `effort` to the deterministic time used, with a small minimum so that every search terminates."""
-        self._spent += max(effort, 0.002)
 
 
 class Status(StrEnum):
@@ -230,7 +191,7 @@ class IncumbentSearch:
         `alone` uses a single worker, which halves the effort on small models. `first` stops at the first solution.
         """
         limit = min(most, self.clock.left())
-        if limit < _MIN_SOLVE_SECONDS:
+        if limit < MIN_SOLVE_SECONDS:
             # Without a charge, a caller that retries until time runs out would loop forever in deterministic mode.
             self.clock.charge(0.0)
             return CpSatResult(status=Status.UNKNOWN, values=None, bound=float("-inf"), effort=0.0)

@@ -16,6 +16,7 @@ import numpy as np
 
 from descheduler.solver import solution
 from descheduler.solver.arrays import Ints, classify, hopeless, least_unplaced, least_without_eviction, tabulate
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.columns.generation import GapCloser
 from descheduler.solver.constraints.affinity_order import has_affinity_cycle
 from descheduler.solver.constraints.all import build_trackers
@@ -28,7 +29,7 @@ from descheduler.solver.heuristic.state import WorkingPlan
 from descheduler.solver.limits import DisruptionLimits, least_within_limits
 from descheduler.solver.neighbourhoods import NeighbourhoodSearch
 from descheduler.solver.problem import Problem
-from descheduler.solver.search import CpSatRunner, IncumbentSearch, SolveClock
+from descheduler.solver.search import CpSatRunner, IncumbentSearch
 from descheduler.solver.sizes.engine import SizeSearch
 from descheduler.solver.solution import Assignment, Options, Solution, SolverReport, Stop, doing_nothing
 

@@ -3,8 +3,9 @@
 import math
 from typing import Final
 
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.cpsat.variables import LEAST, MOST, ModelBuilder, Sum, Values
-from descheduler.solver.search import CpSatRunner, CpSatSettings, SolveClock, Status
+from descheduler.solver.search import CpSatRunner, CpSatSettings, Status
 
 _EFFORT: Final = 0.1  # deterministic seconds for one model
 _ROUNDING: Final = 1e-6

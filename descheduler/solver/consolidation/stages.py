@@ -9,6 +9,7 @@ from typing import Final
 import numpy as np
 
 from descheduler.solver.arrays import Bools
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.consolidation.bounds import Knapsack
 from descheduler.solver.consolidation.cluster import Cluster
 from descheduler.solver.consolidation.exact import ExactModel
@@ -21,7 +22,6 @@ from descheduler.solver.consolidation.placing import Placer
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.consolidation.program import PatternProgram, follow
 from descheduler.solver.consolidation.small_models import SmallSolver
-from descheduler.solver.search import SolveClock
 from descheduler.solver.solution import Options, Stop
 
 _RESERVE: Final = 3.0  # time kept for ordering and checking the moves, as a multiple of the time for the arrays

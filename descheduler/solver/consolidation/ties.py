@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from descheduler.solver.arrays import Bools
-from descheduler.solver.constraints.common import NO_DOMAIN, DomainNodes, IdentityMemo, PodsPerDomain
+from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, IdentityMemo, PodsPerDomain
 from descheduler.solver.problem import PodAffinity, PodAntiAffinity, Problem, Spread
 
 

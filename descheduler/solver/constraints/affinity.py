@@ -10,16 +10,8 @@ pods that arrive are *late*: they may be bound before or after that first pod, s
 import numpy as np
 
 from descheduler.solver.arrays import ProblemArrays
-from descheduler.solver.constraints.common import (
-    NO_DOMAIN,
-    DomainNodes,
-    DomainSums,
-    Nodes,
-    PodsPerDomain,
-    allow_arrivals_if,
-    domain_sums,
-    forbid_arrivals,
-)
+from descheduler.solver.constraints.common import DomainSums, allow_arrivals_if, domain_sums, forbid_arrivals
+from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, Nodes, PodsPerDomain
 from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
 from descheduler.solver.problem import PodAffinity
 

@@ -7,7 +7,8 @@ from descheduler.solver.constraints.affinity import AffinityTracker
 from descheduler.solver.constraints.affinity_order import independent_matches
 from descheduler.solver.constraints.anti_affinity import AntiAffinityTracker
 from descheduler.solver.constraints.budgets import BudgetTracker
-from descheduler.solver.constraints.common import ConstraintTracker, DomainNodes, IdentityMemo
+from descheduler.solver.constraints.common import ConstraintTracker
+from descheduler.solver.constraints.domains import DomainNodes, IdentityMemo
 from descheduler.solver.constraints.spread import MinimumDomains, SpreadTracker
 from descheduler.solver.problem import PodAntiAffinity, Problem
 

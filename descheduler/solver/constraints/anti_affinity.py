@@ -11,7 +11,8 @@ from typing import Final
 import numpy as np
 
 from descheduler.solver.arrays import ProblemArrays
-from descheduler.solver.constraints.common import DomainNodes, DomainSums, Nodes, arrival_literal, domain_sums
+from descheduler.solver.constraints.common import DomainSums, arrival_literal, domain_sums
+from descheduler.solver.constraints.domains import DomainNodes, Nodes
 from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
 from descheduler.solver.problem import PodAntiAffinity
 

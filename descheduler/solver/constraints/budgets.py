@@ -5,7 +5,7 @@ from collections.abc import Iterable
 import numpy as np
 
 from descheduler.solver.arrays import NOWHERE, Ints, ProblemArrays
-from descheduler.solver.constraints.common import EVERYWHERE, Nodes
+from descheduler.solver.constraints.domains import EVERYWHERE, Nodes
 from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum
 
 

@@ -1,27 +1,14 @@
-"""Code shared by the constraints: `ConstraintTracker`, and helpers that count by topology domain."""
+"""Code shared by the constraints: `ConstraintTracker`, and sums of model variables by topology domain."""
 
-from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Generic, Protocol, TypeAlias, TypeVar
+from typing import Protocol
 
 import numpy as np
 
-from descheduler.solver.arrays import Bools, Ints
+from descheduler.solver.arrays import Ints
+from descheduler.solver.constraints.domains import Nodes
 from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
-from descheduler.solver.problem import Domains
-
-Nodes: TypeAlias = Ints | Bools | slice
-"""A set of nodes as a NumPy index: an array of indices, a boolean mask, or a slice for all nodes."""
-
-EVERYWHERE: Final = slice(None)
-
-NO_DOMAIN: Final = -1
-"""The domain of nodes that lack the topology key."""
-
-Key = TypeVar("Key", bound=Hashable)
-Made = TypeVar("Made")
-_FEW: Final = 16  # most domains whose nodes are returned as indices instead of a mask (arbitrary)
-_NONE: Final[Ints] = np.zeros(0, dtype=np.int64)
 
 
 class ConstraintTracker(Protocol):
@@ -44,65 +31,6 @@ class ConstraintTracker(Protocol):
     def holds(self) -> bool:
         """Whether the constraint is currently satisfied for every pod that the plan sends to a new node."""
         ...
-
-
-class PodsPerDomain(dict[int, int]):
-    """Sparse pod counts by domain."""
-
-    __slots__ = ()
-
-    def add(self, domain: int, by: int) -> None:
-        """Change a domain's count, removing the entry at zero."""
-        if number := self.get(domain, 0) + by:
-            self[domain] = number
-        else:
-            self.pop(domain, None)
-
-
-class DomainNodes:
-    """The nodes in each domain of one topology key; `of[node]` is a node's domain."""
-
-    def __init__(self, domains: Domains) -> None:
-        self.of = tuple(max(domain, NO_DOMAIN) for domain in domains)
-        found: dict[int, list[int]] = {}
-        for node, domain in enumerate(self.of):
-            found.setdefault(domain, []).append(node)
-        self._nodes = {domain: np.array(nodes, dtype=np.int64) for domain, nodes in found.items()}
-        self._names, self._number = np.unique(np.array(self.of, dtype=np.int64), return_inverse=True)
-
-    def nodes(self, chosen: Collection[int]) -> Nodes:
-        """Return the nodes in the chosen domains; a domain may have none."""
-        if len(chosen) > _FEW:
-            return self._mask(chosen)
-        parts = [self._nodes[domain] for domain in chosen if domain in self._nodes]
-        return np.concatenate(parts) if parts else _NONE
-
-    def _mask(self, chosen: Collection[int]) -> Bools:
-        asked = np.fromiter(chosen, dtype=np.int64, count=len(chosen))
-        at = np.minimum(np.searchsorted(self._names, asked), len(self._names) - 1)
-        hit = np.zeros(len(self._names), dtype=np.bool_)
-        hit[at[self._names[at] == asked]] = True
-        return hit[self._number]
-
-
-class IdentityMemo(Generic[Key, Made]):
-    """Memoises a function, looking keys up by identity before hashing them.
-
-    Hashing is slow because a key has one entry per node, and thousands of constraints share the same few keys.
-    """
-
-    def __init__(self, make: Callable[[Key], Made]) -> None:
-        self._make = make
-        self._same: dict[int, tuple[Key, Made]] = {}  # holding the key keeps its id from being reused
-        self._equal: dict[Key, Made] = {}
-
-    def of(self, key: Key) -> Made:
-        """Return the function's result for this key or an equal one."""
-        if id(key) not in self._same:
-            if key not in self._equal:
-                self._equal[key] = self._make(key)
-            self._same[id(key)] = key, self._equal[key]
-        return self._same[id(key)][1]
 
 
 @dataclass(slots=True)

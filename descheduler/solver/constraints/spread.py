@@ -3,16 +3,8 @@
 from typing import NamedTuple
 
 from descheduler.solver.arrays import ProblemArrays
-from descheduler.solver.constraints.common import (
-    NO_DOMAIN,
-    DomainNodes,
-    DomainSums,
-    Nodes,
-    PodsPerDomain,
-    arrival_literal,
-    domain_sums,
-    forbid_arrivals,
-)
+from descheduler.solver.constraints.common import DomainSums, arrival_literal, domain_sums, forbid_arrivals
+from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, Nodes, PodsPerDomain
 from descheduler.solver.cpsat.variables import ModelBuilder, ModelVariables, Sum, Values
 from descheduler.solver.problem import Spread
 

@@ -14,8 +14,9 @@ import numpy as np
 import numpy.typing as npt
 
 from descheduler.solver.arrays import NOWHERE, Bools, Ints, covers, shares
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.limits import DisruptionLimits, rank_within
-from descheduler.solver.search import IncumbentSearch, SolveClock
+from descheduler.solver.search import IncumbentSearch
 
 Reals: TypeAlias = npt.NDArray[np.float64]
 

@@ -13,8 +13,8 @@ import numpy as np
 from ortools.linear_solver import linear_solver_pb2, pywraplp
 
 from descheduler.solver.arrays import Ints
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.cpsat.variables import ModelBuilder, Sum
-from descheduler.solver.search import SolveClock
 from descheduler.solver.sizes.patterns import Pattern, Reals, SizedCluster, SlotPrices
 
 MOVE_COST: Final = 2

@@ -8,9 +8,9 @@ import pytest
 
 from descheduler.solver import validation
 from descheduler.solver.checker.plan import check
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.problem import Budget, PodAffinity, Problem, Spread
-from descheduler.solver.search import SolveClock
 from descheduler.solver.solution import Options, Solution, doing_nothing
 from tests.descheduler.solver.builders import make_item, make_problem, make_site
 

@@ -3,11 +3,12 @@
 import threading
 
 from descheduler.solver.arrays import classify, tabulate
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.columns.generation import UnplacedAllowance
 from descheduler.solver.columns.pricing import Knapsacks, build_knapsacks
 from descheduler.solver.cpsat.variables import PreparedProblem, Subproblem, full_subproblem
 from descheduler.solver.problem import Problem
-from descheduler.solver.search import CpSatRunner, IncumbentSearch, SolveClock
+from descheduler.solver.search import CpSatRunner, IncumbentSearch
 from descheduler.solver.solution import Options
 
 QUICK = Options(deterministic=5.0, workers=1)

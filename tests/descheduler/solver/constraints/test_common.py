@@ -4,7 +4,7 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from descheduler.solver.constraints.common import NO_DOMAIN, DomainNodes, IdentityMemo
+from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, IdentityMemo
 
 DOMAINS = (7, 3, -1, 7, -5)
 
