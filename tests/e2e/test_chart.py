@@ -190,6 +190,14 @@ def test_what_helm_does_to_values_is_undone(policy_of, tmp_path):
     )
 
 
+def test_null_drops_a_limit_and_empties_a_list():
+    lists = ("extraVolumes", "extraVolumeMounts", "networkPolicy.extraEgressPorts")
+    found = with_flags(*(f"--set={key}=null" for key in (*lists, "descheduler.resources.limits.memory")))
+
+    (job,) = (raw["spec"]["jobTemplate"] for raw in found.values() if raw["kind"] == "CronJob")
+    assert "memory" not in job["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]
+
+
 def test_policy_text_is_deployed_as_written_and_may_name_a_preset(policy_of):
     text = "# ours\npreset: recommended\nscope: {podSelector: {matchLabels: {bayplan: on}}, schedulerNames: [ours]}\n"
 

@@ -51,17 +51,17 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
       {{- $_ := set .configMap "name" (include "bayplan.schedulerConfigMap" $.root) -}}
     {{- end -}}
   {{- end -}}
-  {{- $_ := set $pod "volumes" (concat $pod.volumes $values.extraVolumes) -}}
+  {{- $_ := set $pod "volumes" (concat $pod.volumes (default list $values.extraVolumes)) -}}
 
   {{- range $pod.containers -}}
     {{- if eq .name "kube-scheduler" -}}
       {{- $_ := set . "image" (printf "%s:%s" $values.scheduler.repository (include "bayplan.schedulerTag" $.root)) -}}
-      {{- $_ := mergeOverwrite .resources $values.scheduler.resources -}}
+      {{- include "bayplan.merge" (dict "into" .resources "patch" $values.scheduler.resources) -}}
     {{- else -}}
       {{- $name := list (trimSuffix "/" $values.image.registry) .image | compact | join "/" -}}
       {{- $_ := set . "image" (printf "%s:%s" $name ($values.image.tag | default $.root.Chart.AppVersion)) -}}
-      {{- $_ := mergeOverwrite .resources $own.resources -}}
-      {{- $_ := set . "volumeMounts" (concat .volumeMounts $values.extraVolumeMounts) -}}
+      {{- include "bayplan.merge" (dict "into" .resources "patch" $own.resources) -}}
+      {{- $_ := set . "volumeMounts" (concat .volumeMounts (default list $values.extraVolumeMounts)) -}}
       {{- range .env -}}
         {{- if and $values.diagnosticsAccess (eq .name "BAYPLAN_DIAGNOSTICS_ACCESS") -}}
           {{- $_ := set . "value" $values.diagnosticsAccess -}}
@@ -117,7 +117,7 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
   {{- /* The release's namespace may hold other pods, which must not be cut off. */ -}}
   {{- $_ := merge .object.spec (dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/name" "bayplan"))) -}}
   {{- range .object.spec.egress -}}
-    {{- $ports := concat .ports $.root.Values.networkPolicy.extraEgressPorts -}}
+    {{- $ports := concat .ports (default list $.root.Values.networkPolicy.extraEgressPorts) -}}
     {{- /* Most network plugins see the port behind the Service `kubernetes`. Renderers without a cluster find none. */ -}}
     {{- range (lookup "discovery.k8s.io/v1" "EndpointSlice" "default" "kubernetes").ports -}}
       {{- $ports = append $ports (dict "port" (float64 .port) "protocol" "TCP") -}}
