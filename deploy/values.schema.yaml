@@ -61,7 +61,8 @@ properties:
   serviceAccount: {type: object, additionalProperties: false, properties: {annotations: *strings}}
   surge: &component {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
   enrolment: *component
-  page: {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
+  page: &switch {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
+  consolidation: *switch
   diagnosticsAccess: {enum: [loopback, any]}
   fixedUser: {type: boolean}
   criticalPodsQuota: {type: boolean}

@@ -23,7 +23,7 @@ from descheduler.evicting import EvictionAttempt, EvictionDependencies, Eviction
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.ledger import Ledger, LedgerKeeper, LedgerUnreadable
 from descheduler.metrics import Metrics
-from descheduler.observing import CycleState, Landed, measure_landed, propose, without_destination
+from descheduler.observing import CycleState, Landed, measure_landed, propose, stranded_pods, without_destination
 from descheduler.plans.measurements import LoadMeasurements, collect_measurements
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
@@ -83,8 +83,8 @@ class CycleDependencies:
     `gate` stops single evictions and plans from running at the same time.
 
     `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
-    planner. `rejection` returns why the newest policy was rejected, if it was. `rules` run besides those
-    that the policy lists.
+    planner. `tell_handover` passes on the snapshot, and the pods that a closed node might relieve. `rejection` returns
+    why the newest policy was rejected, if it was. `rules` run besides those that the policy lists.
     """
 
     api: KubeApi
@@ -106,6 +106,7 @@ class CycleDependencies:
     ask: Callable[[PlanRequest], None] = lambda _: None
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
     rejection: Callable[[], str | None] = lambda: None
+    tell_handover: Callable[[Cluster, Iterable[str]], None] = lambda *_: None
 
     @property
     def controls(self) -> ControlsReader:
@@ -202,6 +203,7 @@ class Cycle:
                 state, judged = self._judge(state, loaded)
             state, outcomes, swaps = self._decide(state, loaded)
         self.moves.troubled = state.troubled
+        self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled))
         with self._timed("act"):
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
         self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
@@ -416,7 +418,7 @@ class Cycle:
         context = state.context(own_namespace=deps.own_namespace)
         metrics.record_cycle(deps.metrics, state, result, context=context)
         if deps.leads():
-            deps.reporter.write(result)
+            deps.reporter.write(result, consolidating=state.policy.plan.consolidation.enabled)
 
     @contextmanager
     def _timed(self, step: str) -> Iterator[None]:

@@ -90,6 +90,7 @@ def retention(policy: Policy) -> float:
     limits = (*eviction.limits, *plans.limits) if policy.plan.active else eviction.limits
     longest = max(eviction.cool_down.max, plans.cool_down.max) if policy.plan.active else eviction.cool_down.max
     windows = [limit.window for limit in (*limits, *_rule_limits(policy))]
+    windows += [limit.window for limit in policy.plan.consolidation.limits if policy.plan.consolidation.enabled]
     windows += [purpose.looks_back for purpose in enabled_purposes(policy)]
     if eviction.rest_after:
         windows.append(REMEMBER_FOR)

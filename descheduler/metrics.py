@@ -5,7 +5,7 @@ workloads beyond the first thousand are counted as `other`.
 """
 
 import collections
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 import numpy as np
@@ -22,6 +22,8 @@ from policies.eviction.rails.limits import sized_for_key
 from policies.eviction.reservations import landed_on
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
+from policies.values.handover import ClosedNode
+from policies.values.plans import CONSOLIDATION
 from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import State
 
@@ -63,6 +65,8 @@ class Metrics:
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
         self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
         self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
+        self.handovers = counter("consolidation_nodes", "Nodes that were closed, emptied and removed.", "step")
+        self.openings = counter("consolidation_openings", "Closed nodes that were opened again, by cause.", "cause")
         self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
         self.events_failed = counter("events_failed", "Events that could not be written.")
 
@@ -89,6 +93,7 @@ class Metrics:
         self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
         self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
         self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
+        self.closed = gauge("consolidation_closed_nodes", "Nodes that are closed, by state.", "state")
         self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
         self.policy_changes = gauge("policy_changes", "Policy file changes since the process started.", "result")
@@ -105,6 +110,12 @@ class Metrics:
         """Set the gauge of the descheduler's state. `current` is None for a standby replica."""
         for state in State:
             self.state.labels(state).set(float(state is current))
+
+    def show_closed(self, nodes: Sequence[ClosedNode], *, overdue: int) -> None:
+        """Set the gauge of closed nodes. `overdue` counts those that should be open by now, whoever closed them."""
+        emptying = sum(node.pods > 0 for node in nodes)
+        for state, count in (("emptying", emptying), ("empty", len(nodes) - emptying), ("overdue", overdue)):
+            self.closed.labels(state).set(count)
 
     def workload_evicted(self, ref: WorkloadRef | None) -> None:
         """Count an eviction for a workload. Workloads beyond the first thousand are counted as `other`."""
@@ -210,7 +221,7 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """
     metrics.budget_used.clear()
     metrics.budget_max.clear()
-    counted = [record for record in context.records if context.uses_limits(record)]
+    counted = [record for record in context.records if context.uses_limits(record) and record.rule != CONSOLIDATION]
     for limit in context.policy.eviction.limits:
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"

@@ -4,7 +4,7 @@ An input that could not be read is marked unreadable, and every rail that needs 
 """
 
 import itertools
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Final, TypeAlias
@@ -14,7 +14,7 @@ import numpy as np
 from descheduler import verifying
 from descheduler.ledger import Ledger, LedgerUnreadable
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import NO_DESTINATION
+from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis
@@ -311,6 +311,14 @@ def settling_time(policy: Policy) -> float:
     windows = [signal.rate_window for signal in policy.signals.resources.values()]
     windows += [slo.window for slo in policy.slos]
     return max(windows, default=0.0) + policy.signals.step
+
+
+def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str]) -> Iterator[str]:
+    """Yield the UIDs of the pods that would leave an overloaded node if another node had room and headroom."""
+    for outcome in outcomes:
+        if outcome.victim is None and outcome.proposal.node in troubled:
+            lacking = (each for each, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            yield from (each.pod.uid for each in lacking if each.action is Action.MOVE and not each.hypothetical)
 
 
 def without_destination(outcome: Outcome) -> tuple[str, ...]:

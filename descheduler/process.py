@@ -15,12 +15,14 @@ from pathlib import Path
 from threading import Event
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from descheduler import reporting
+from descheduler import closing, reporting
+from descheduler.controls import ControlsReader
 from descheduler.cycle import ClusterSource, Cycle, CycleDependencies
 from descheduler.decisions import CycleResult
 from descheduler.enrolment import EnrolmentKeeper
 from descheduler.events import EventWriter, MutedEventWriter
 from descheduler.evicting import EvictionGate
+from descheduler.handover import HandoverDependencies, HandoverKeeper
 from descheduler.leader_election import Elector, LeaseSettings
 from descheduler.ledger import EmptyLedgerKeeper, LedgerKeeper, crd_is_missing
 from descheduler.metrics import Metrics
@@ -33,6 +35,7 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values import cluster
+from policies.values.handover import OpenCause
 from policies.values.status import State, Status
 from sources.kube import custom_resources
 from sources.kube.api import KubeApi
@@ -159,6 +162,8 @@ def report_rejected_policy(api: KubeApi, cause: str, *, namespace: str, holder: 
             undoer.give_back_all("the policy was rejected")
             clock, wait = SystemClock(), threading.Event().wait
             EnrolmentKeeper(api=api, namespace=namespace, clock=clock, leads=elector.leads, wait=wait).fail_open()
+            if elector.leads():
+                closing.open_all(api, OpenCause.POLICY_REJECTED, at=clock.now())
     finally:
         elector.release()
 
@@ -251,6 +256,7 @@ class Process:
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
         self._plans: PlanService | None = None
+        self.handover = self._keep_handovers(None)
         self.planned: PlanningResult | None = None
         self._reader: tuple[LoadedPolicy, OpenReader] | None = None
         self._inventory = Inventory()
@@ -327,12 +333,13 @@ class Process:
             thread.start()
         self._wait_until_synced(parts)
         COLLECTOR.set_aside()
-        planning = self._threads(plans.tasks, stop=stop)
+        planning = self._threads((*plans.tasks, ("handover", self.handover.run)), stop=stop)
         for thread in planning:
             thread.start()
         supervise("cycles", parts.runner.loop, stop=stop, health=self.health, clock=self.setting.clock)
         for thread in planning:
             thread.join(_JOIN_SECONDS)
+        self.handover.shut_down()
         done.set()
         self._shut_down(plans, [*last, *tasks])
 
@@ -341,6 +348,7 @@ class Process:
         api, clock = self.setting.api, self.setting.clock
         settings = WatchSettings(health=self.health, clock=clock, seed=self.setting.seed)
         watch = self._watch = ClusterWatch(api, settings=settings, on_change=self._on_change)
+        self.handover = self._keep_handovers(watch)
         plans = self._plans = self._planning(watch)
         return LoopComponents(watch=watch, plans=plans, runner=self._runner(WatchedClusters(watch), plans.queue))
 
@@ -407,6 +415,7 @@ class Process:
             gate=self._gate,
             ask=queue.ask,
             tell_plans=queue.tell,
+            tell_handover=self.handover.hear_cycle,
             rejection=lambda: setting.policy.trouble,
         )
         return CycleRunner(
@@ -452,10 +461,33 @@ class Process:
             on_failed_event=self.metrics.events_failed.inc,
             rejection=lambda: setting.policy.trouble,
             installed=self.installed,
+            handover=self.handover,
         )
         return service.PlanService(made, self._gate)
 
+    def _keep_handovers(self, watch: ClusterWatch | None) -> HandoverKeeper:
+        setting = self.setting
+        api, namespace, clock = setting.api, setting.namespace, setting.clock
+        deps = HandoverDependencies(
+            api=api,
+            namespace=namespace,
+            holder=setting.holder,
+            watch=watch,
+            controls=ControlsReader(
+                api=api, namespace=namespace, clock=clock, rejection=lambda: setting.policy.trouble
+            ),
+            events=EventWriter(api, instance=setting.holder, clock=clock, on_failure=self.metrics.events_failed.inc),
+            reporter=Reporter(api, namespace=namespace, clock=clock),
+            metrics=self.metrics,
+            clock=clock,
+            leads=self.elector.leads,
+            stopping=setting.stop.is_set,
+            policy=lambda: setting.policy.current.policy,
+        )
+        return HandoverKeeper(deps)
+
     def _on_change(self, change: ObjectChange) -> None:
+        self.handover.heard(change)
         if self._plans is not None:
             self._plans.heard(change)
 

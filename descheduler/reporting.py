@@ -8,15 +8,17 @@ over fixed sets of keys.
 
 import logging
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final
 
 from descheduler.decisions import CycleResult, DecisionKind, EvictionDecision
+from policies.values.handover import ClosedNode, ConsolidationReport
 from policies.values.plans import Plan
 from policies.values.status import State, Status
 from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
+from sources.kube.consolidation_report import encode_closed, encode_consolidation
 from sources.kube.custom_resources import encode_plan_status
 from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
 from sources.runtime import Clock, SystemClock
@@ -25,6 +27,7 @@ _LOG: Final = logging.getLogger(__name__)
 NAME: Final = "descheduler"
 MOST_DECISIONS: Final = 100
 _LONGEST_TEXT: Final = 512
+_CONSOLIDATION: Final = "consolidation"
 _TRIES: Final = 3
 # A report is stale after three missed runs. A CronJob does not know its schedule, so the last interval is used.
 _MISSED_RUNS: Final = 3
@@ -41,13 +44,17 @@ class Reporter:
         self._namespace = namespace
         self._written: dict[str, Any] | None = None  # saves a read: if it is outdated, the server refuses the write
 
-    def write(self, result: CycleResult) -> bool:
-        """Replace the last run and update the totals. Return False if the write failed, which is not fatal."""
+    def write(self, result: CycleResult, *, consolidating: bool = True) -> bool:
+        """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
+
+        Unless `consolidating` is set, what an earlier policy found about consolidation is removed.
+        """
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
             run = {"lastRun": last_run(result), "totals": updated_totals(status.get("totals") or {}, result)}
             state = {} if result.status is None else encode_state(result.status, status, at=result.at)
-            return status | run | state
+            kept = {name: value for name, value in status.items() if consolidating or name != _CONSOLIDATION}
+            return kept | run | state
 
         return self._change(change)
 
@@ -74,6 +81,19 @@ class Reporter:
     def withdraw_no_plan(self) -> bool:
         """Remove `noPlan` once no pod is pending; False if the write failed."""
         return self._change(_without_no_plan)
+
+    def write_consolidation(self, report: ConsolidationReport) -> bool:
+        """Replace what is reported about consolidation; False if the write failed."""
+        return self._change(lambda status: status | {_CONSOLIDATION: encode_consolidation(report)})
+
+    def write_closed(self, nodes: Sequence[ClosedNode]) -> bool:
+        """Replace only the list of closed nodes, if consolidation is reported; False if the write failed."""
+
+        def change(status: dict[str, Any]) -> dict[str, Any]:
+            known = status.get(_CONSOLIDATION)
+            return status | {_CONSOLIDATION: known | {"closed": encode_closed(nodes)}} if known else status
+
+        return self._change(change)
 
     def _change(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> bool:
         """Read, modify and write the report, retrying on conflicts: cycles and plans write it from separate threads."""

@@ -35,7 +35,7 @@ def status_of(
     if (blind := next(_blind_spots(state), None)) is not None:
         causes[State.BLIND] = blind
     pace = ""
-    for refusal in (*_halts(context), *_cluster_refusals(outcomes)):
+    for refusal in (*cluster_halts(context), *_cluster_refusals(outcomes)):
         if refusal.rail in _STATE_OF_RAIL:
             causes.setdefault(_STATE_OF_RAIL[refusal.rail], refusal.message)
         elif refusal.rail == LIMITS:  # an exhausted limit is the configured pace, not a fault
@@ -43,7 +43,7 @@ def status_of(
         elif not context.observing:
             causes.setdefault(State.STOPPED, str(refusal))
     if context.observing:
-        halt = next(_halts(replace(context, observing=False)), None)
+        halt = next(cluster_halts(replace(context, observing=False)), None)
         remark = "" if halt is None else f"; in enforce mode, evictions would be refused by {halt}"
         return Status(causes | {State.OBSERVING: f"eviction.mode is observe{remark}"})
     if rests := [refusal.message for refusal in resting_rules(context)]:
@@ -51,7 +51,7 @@ def status_of(
     return Status(causes or {State.ACTING: f"eviction.mode is enforce{pace}"})
 
 
-def _halts(context: EvictionContext) -> Iterator[Refusal]:
+def cluster_halts(context: EvictionContext) -> Iterator[Refusal]:
     """Check the cluster-wide rails with a dummy pod that has only a scheduler name."""
     for scheduler in context.policy.scope.scheduler_names:
         pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)

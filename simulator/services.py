@@ -8,6 +8,8 @@ from typing import Final
 
 from descheduler.decisions import CycleResult
 from descheduler.process import DeschedulerConfig, Process
+from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
+from descheduler.solver.consolidation.solving import consolidate
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Solution, Stop
@@ -17,6 +19,7 @@ from policies.model.plan import Plan
 from policies.model.policy import Policy
 from simulator.clock import CooperativeThreads
 from simulator.kube.objects import KINDS, Raw
+from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer, NonBlockingApi
 from simulator.prometheus import InProcessSlacks, Scraper, simulated_reader
 from sources.policy_file import PolicyFile
@@ -122,9 +125,10 @@ class SimulatedDescheduler:
     """One descheduler process, whose cycle and plan loops run as cooperative threads on virtual time.
 
     `name` is its API user name, which appears in the call log and in fault patterns. Give each process its own name.
+    Without `rights`, it may do everything.
     """
 
-    def __init__(
+    def __init__(  # noqa: PLR0913  # all but three are optional keywords
         self,
         server: ApiServer,
         scraper: Scraper,
@@ -133,13 +137,14 @@ class SimulatedDescheduler:
         seed: int = 1,
         pace: SolvePace | None = None,
         name: str = "descheduler",
+        rights: Rights | None = None,
     ) -> None:
         self._pace = pace or SolvePace()
         self._clock, self._scraper, self._trigger = server.clock, scraper, WatchPollTrigger(server)
         self._turns = CooperativeThreads(server.clock)
         self.process = Process(
             DeschedulerConfig(
-                api=NonBlockingApi(server, name),
+                api=NonBlockingApi(server, name, rights),
                 policy=policy,
                 open_signals=self._open,
                 namespace=OWN,
@@ -164,6 +169,7 @@ class SimulatedDescheduler:
         self._every(_RENEW_INTERVAL, "slot", plans.slot.renew)
         self._every(_PREPARE_INTERVAL, "plans", plans.prepare)
         self._every(_TRIGGER_INTERVAL, "triggers", plans.triggers.look)
+        self.process.handover.look()
         if not self._begun:
             self._begun = True
             self._turns.start("cycles", self._parts.runner.loop)
@@ -222,11 +228,22 @@ class PacedSolver:
 
         If the solver reports its `search` time, the wait shrinks to the share of `effort` that the search used.
         """
-        share = min(1.0, options.time_limit / self.seconds) if self.seconds else 1.0
-        repeatable = replace(options, deterministic=self.effort * share, time_limit=_SOLVE_TIME_LIMIT)
+        share, repeatable = self._repeatable(options)
         solution = self.solver.solve(problem, repeatable, stop)
         self.wait(self.seconds * min(share, solution.timings.get("search", self.effort) / self.effort))
         return solution
+
+    def consolidate(self, problem: ConsolidationProblem, options: Options, stop: Stop) -> Consolidation:
+        """Search for a consolidation, then wait in virtual time."""
+        share, repeatable = self._repeatable(options)
+        answer = consolidate(problem, repeatable, stop, solver=self.solver)
+        self.wait(self.seconds * share)
+        return answer
+
+    def _repeatable(self, options: Options) -> tuple[float, Options]:
+        """Return the share of a full solve that the time limit allows, and options that no real clock affects."""
+        share = min(1.0, options.time_limit / self.seconds) if self.seconds else 1.0
+        return share, replace(options, deterministic=self.effort * share, time_limit=_SOLVE_TIME_LIMIT)
 
     def close(self) -> None:
         """Close the wrapped solver."""

@@ -69,6 +69,9 @@ surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
 enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
   enabled: null  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler
 
+consolidation:  # Kubernetes 1.30; the policy needs plan.consolidation.mode: enforce
+  enabled: false  # the right to taint nodes, and the admission policy that fences it; makes the descheduler a Deployment
+
 page:
   enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
 

@@ -51,6 +51,9 @@ class PlanMetrics:
         self.pending = Gauge(
             "bayplan_descheduler_plan_pending_pods", "Number of pending pods in the last solver run.", registry=registry
         )
+        self.removable = Gauge(
+            "bayplan_descheduler_consolidation_removable_nodes", "Nodes that could be emptied.", registry=registry
+        )
         self.solve_seconds = Histogram(
             "bayplan_descheduler_plan_solve_seconds",
             "Duration of a solve, including building the problem.",

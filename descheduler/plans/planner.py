@@ -6,9 +6,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from descheduler import evictor
+from descheduler.handover import HandoverKeeper
 from descheduler.ledger import SETTLES_AFTER, Ledger, LedgerUnreadable
 from descheduler.plans import installation, outcome
 from descheduler.plans.context import PlanDependencies
@@ -39,9 +40,13 @@ from descheduler.solver.solution import Proof
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.values.plans import Plan, PlanPhase
+from policies.values.formatting import format_duration
+from policies.values.plans import CONSOLIDATION, Plan, PlanPhase
 from policies.values.pods import Pod
 from sources.kube import api
+
+if TYPE_CHECKING:
+    from descheduler.plans.consolidation.emptying import Consolidator
 
 _LOG: Final = logging.getLogger("descheduler.planning.attempt")
 
@@ -301,7 +306,9 @@ class Planner:
 
     deps: PlanDependencies
     solver: PlanSolver
+    handover: HandoverKeeper | None = None
     memory: PlannerState = field(init=False)
+    _consolidator: "Consolidator | None" = field(default=None, init=False)
     _explains_from: float = field(default=-math.inf, init=False)
     _unplanned: tuple[Pod, ...] = field(default=(), init=False)
 
@@ -341,11 +348,8 @@ class Planner:
             return PlanningResult(outcome=STANDBY)
         if (halted := self._check_controls(loaded.policy)) is not None:
             return halted
-        if not observing and self.memory.recovery.stopped_by_hand(self.deps.reader.now()):
-            return PlanningResult(outcome=RESTING, detail="an operator aborted a plan less than five minutes ago")
-        if purpose.background and self.memory.recovery.failed_lately(self.deps.reader.now(), request.trigger):
-            detail = f"a plan for {purpose.setting} failed less than five minutes ago"
-            return PlanningResult(outcome=RESTING, detail=detail)
+        if (why := self._why_resting(request, observing=observing)) is not None:
+            return PlanningResult(outcome=RESTING, detail=why)
         ledger = self._ledger()
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
@@ -358,9 +362,33 @@ class Planner:
             ledger=ledger,
             queue=queue,
         )
+        if purpose.name == CONSOLIDATION:
+            return self._consolidate(inquiry)
         attempt = PlanRun(inquiry)
         blocks = loaded.policy.plan.blocking and not observing and purpose.may_hold
         return attempt.blocking() if blocks else attempt.plain()
+
+    def _why_resting(self, request: PlanRequest, *, observing: bool) -> str | None:
+        recovery, now, purpose = self.memory.recovery, self.deps.reader.now(), request.purpose
+        if not observing and recovery.stopped_by_hand(now):
+            return "an operator aborted a plan less than five minutes ago"
+        if purpose.background and recovery.failed_lately(now, request.trigger):
+            return f"a plan for {purpose.setting} failed less than {format_duration(purpose.rest_after_failure)} ago"
+        return None
+
+    def _consolidate(self, inquiry: RequestSolver) -> PlanningResult:
+        """Take the next step of consolidation, which is a plan only while a closed node has pods that may move."""
+        from descheduler.plans.consolidation.emptying import Consolidator  # noqa: PLC0415  # few policies need it
+
+        if self.handover is None:
+            return PlanningResult(outcome=UNWANTED, detail="this planner cannot close nodes")
+        consolidator = self._consolidator = self._consolidator or Consolidator(self.handover)
+        decided = consolidator.decide(inquiry)
+        if isinstance(decided, PlanningResult):
+            return decided
+        result = PlanRun(replace(inquiry, request=replace(inquiry.request, purpose=decided))).plain()
+        consolidator.learn(result, by_hand=self.memory.recovery.stopped_by_hand(self.deps.reader.now()))
+        return result
 
     def _check_controls(self, policy: Policy) -> PlanningResult | None:
         """Return a result that skips planning if evictions are paused or the newest policy was rejected.

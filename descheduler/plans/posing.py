@@ -14,6 +14,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
 from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import ROOM_LIMITS
 from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS
 from policies.plans.purposes.swap import SwapPods
@@ -91,13 +92,20 @@ class GivenMoves:
 
 def given_moves(question: SolveInput) -> GivenMoves | ComputedPlan | None:
     """Return the moves if the request has already decided them, or a result if they are outdated. Otherwise None."""
-    if not isinstance(question.purpose, SwapPods):
+    purpose, pods = question.purpose, question.context.cluster.pods
+    if isinstance(purpose, SwapPods):
+        swap = purpose.swap_of(min(question.relief))
+        moves = GivenMoves(targets=swap.targets, surge_only=swap.surge_only)
+        names = {one.pod.uid: str(one.pod) for one in (swap.leaving, swap.partner)}
+    elif isinstance(purpose, EmptyNodes):
+        moves = GivenMoves(targets=purpose.targets, surge_only=purpose.surge_only)
+        names = dict.fromkeys(purpose.targets, f"a pod that moves to empty {purpose.node}")
+    else:
         return None
-    swap, pods = question.purpose.swap_of(min(question.relief)), question.context.cluster.pods
-    for one in (swap.leaving, swap.partner):
-        if (pod := pods.get(one.pod.uid)) is None or pod.terminating or pod.ended:
-            return ComputedPlan(why_none=GONE, refusal=Refusal(GONE, f"{one.pod} is gone"))
-    return GivenMoves(targets=swap.targets, surge_only=swap.surge_only)
+    for uid, name in names.items():
+        if (pod := pods.get(uid)) is None or pod.terminating or pod.ended:
+            return ComputedPlan(why_none=GONE, refusal=Refusal(GONE, f"{name} is gone"))
+    return moves
 
 
 Posed: TypeAlias = BuiltProblem | ComputedPlan

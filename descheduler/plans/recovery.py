@@ -14,6 +14,7 @@ from descheduler.plans.store import closed
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import lifecycle
+from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import Cluster
 from policies.values.plans import KEEP_ROOM, Plan, PlanPhase
 from sources.kube import api
@@ -22,7 +23,6 @@ _LOG: Final = logging.getLogger("descheduler.planning.succession")
 # Arbitrary. A paused predecessor's create call may arrive at any time and leave an abandoned plan.
 _RESCAN_SECONDS: Final = 60.0
 _PAUSE_AFTER_ABORT: Final = 300.0  # after a manual abort, time for the operator to change the policy
-_PAUSE_AFTER_FAILURE: Final = 300.0  # for background plans: the longest back-off of others, as no pod waits
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -95,7 +95,7 @@ class PlanRecovery:
         return any(
             plan.trigger == trigger
             and plan.phase in {PlanPhase.ABORTED, PlanPhase.TIMED_OUT}
-            and abs(now - (plan.finished_at or 0)) < _PAUSE_AFTER_FAILURE
+            and abs(now - (plan.finished_at or 0)) < purpose_of(trigger).rest_after_failure
             for plan in self._recent
         )
 

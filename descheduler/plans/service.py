@@ -11,12 +11,13 @@ from prometheus_client import CollectorRegistry
 
 from descheduler.events import EventWriter, MutedEventWriter
 from descheduler.evicting import EvictionGate
+from descheduler.handover import HandoverKeeper
 from descheduler.ledger import EmptyLedgerKeeper, LedgerKeeper
 from descheduler.plans.context import ClusterReader, PlanDependencies, PlanMetrics
 from descheduler.plans.planner import Planner
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers
-from descheduler.plans.solving import BUSY, RESTING, STANDBY, UNREADABLE, PlanningResult, PlanSolver
+from descheduler.plans.solving import BUSY, OBSERVED, RESTING, STANDBY, UNREADABLE, PlanningResult, PlanSolver
 from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting import Reporter
 from descheduler.solver.opening import GuardedSolver, open_solver
@@ -25,7 +26,7 @@ from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.plan import Plan
 from policies.plans.purposes.registry import enabled_purposes
-from policies.values.plans import PlanPhase
+from policies.values.plans import CONSOLIDATION, PlanPhase
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
 from sources.kube.informers import ObjectChange
@@ -149,6 +150,7 @@ class PlanServiceSettings:
     on_failed_event: Callable[[], None] = lambda: None
     rejection: Callable[[], str | None] = lambda: None
     installed: bool = True
+    handover: HandoverKeeper | None = None
 
 
 class PlanService:
@@ -165,7 +167,10 @@ class PlanService:
         self.planner = Planner(
             deps=self._deps(gate),
             solver=PlanSolver(solver=self._opened, clock=setting.clock),
+            handover=setting.handover,
         )
+        if setting.handover is not None:
+            setting.handover.on_work = self.continue_consolidation
         self.triggers = Triggers(queue=self.queue, policy=setting.policy, pods=setting.pods, clock=setting.clock)
         self.attempts = PlanLoop(
             queue=self.queue, planner=self.planner, policy=setting.policy, clock=setting.clock, pods=setting.pods
@@ -218,6 +223,11 @@ class PlanService:
         self._setting.reader.heard(change)
         self.triggers.heard(change)
 
+    def continue_consolidation(self) -> None:
+        """Ask for the next step of consolidation before its period is over, unless the planner has other work."""
+        if not self.queue.busy:
+            self.queue.ask(PlanRequest(trigger=CONSOLIDATION))
+
     def once(self) -> PlanningResult | None:
         """Make at most one plan for a `--once` run. Return None if no planning was requested.
 
@@ -233,7 +243,8 @@ class PlanService:
             if purpose.period(policy) is not None:
                 self.queue.ask(PlanRequest(trigger=purpose.name))
                 later = self._attempt_next()
-                result = later if result is None or (later is not None and later.plan is not None) else result
+                told = later is not None and (later.plan is not None or later.outcome == OBSERVED)
+                result = later if result is None or told else result
         return result
 
     def _attempt_next(self) -> PlanningResult | None:

@@ -253,7 +253,9 @@ class RequestSolver:
             relief = turns.pop(0)
             left = ends - self.deps.clock.monotonic()
             limit = min(self.loaded.policy.plan.time_limit, left / 2 if turns else left)
-            computed = self._compute(self._question(template, limit, relief, since=since), template, stop or self.queue)
+            computed = self._compute(
+                self.question(limit, relief, observing=template.observing, since=since), template, stop or self.queue
+            )
             if isinstance(computed, PlanningResult) or computed.plan is not None or (stop or self.queue).is_set():
                 return computed
             if not turns or ends - self.deps.clock.monotonic() < MIN_SOLVE_SECONDS:
@@ -283,7 +285,7 @@ class RequestSolver:
         """Return a result if there is nothing to solve, so that `plan.blocking` does not hold pods back needlessly."""
         idle = None
         for relief in (self.request.relief, *self.request.otherwise):
-            question = self._question(template, self.loaded.policy.plan.time_limit, relief)
+            question = self.question(self.loaded.policy.plan.time_limit, relief, observing=template.observing)
             if isinstance(question, PlanningResult):
                 return question
             posed = problem_to_solve(question)
@@ -303,8 +305,8 @@ class RequestSolver:
         finally:
             self.queue.solving("")
 
-    def _question(
-        self, template: Plan, limit: float, relief: frozenset[str], *, since: float = -math.inf
+    def question(
+        self, limit: float, relief: frozenset[str] = frozenset(), *, observing: bool, since: float = -math.inf
     ) -> SolveInput | PlanningResult:
         """Build a solve's input from a snapshot no older than `since` (monotonic seconds)."""
         deps = self.deps
@@ -319,7 +321,7 @@ class RequestSolver:
         context = EvictionContext(
             cluster=cluster,
             policy=self.loaded.policy,
-            observing=template.observing,
+            observing=observing,
             records=ledger.records,
             own_namespace=deps.namespace,
             measured=deps.measured_nodes(),

@@ -12,7 +12,7 @@ from policies.model.policy import Policy
 from policies.model.slos import Slo
 from policies.values.evictions import Action, EvictionRecord, RecordState, Verdict
 from policies.values.formatting import format_duration
-from policies.values.plans import Plan
+from policies.values.plans import CONSOLIDATION, Plan
 
 Json: TypeAlias = dict[str, Any]
 
@@ -176,8 +176,11 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
     if policy.plan.active:
         sections.append(("plan.eviction", policy.plan.eviction.limits, policy.carries_out_plans))
+    if policy.consolidates:
+        sections.append(("plan.consolidation", policy.plan.consolidation.limits, True))
     for section, limits, enforced in sections:
         counted = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
+        counted = [one for one in counted if one.rule != CONSOLIDATION or section == "plan.consolidation"]
         for limit in limits:
             sized = limit.for_size(pods) if pods and limit.scope == "cluster" else limit
             yield {"section": section} | _budget(sized, counted, now)

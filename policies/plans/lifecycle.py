@@ -14,7 +14,7 @@ from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.policy import Policy
 from policies.plans.progress import progress
 from policies.values.cluster import Cluster, Node, Pdb
-from policies.values.plans import Plan, PlanPhase
+from policies.values.plans import CONSOLIDATION, Plan, PlanPhase
 from policies.values.pods import Pod
 from policies.values.volumes import Claim
 
@@ -72,8 +72,11 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
 
 
 def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
-    """Yield the workload and source node of each disruption; nothing for a plan made in observe mode."""
-    for entry in () if plan.observing else plan.disruptions:
+    """Yield the workload and source node of each disruption; nothing for a plan made in observe mode.
+
+    Consolidation yields nothing either. It retries until its node's deadline, and then the whole node rests.
+    """
+    for entry in () if plan.observing or plan.trigger == CONSOLIDATION else plan.disruptions:
         yield entry.workload, entry.source or ""
 
 

@@ -16,9 +16,7 @@ from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECA
 CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/bayplan", "", "NoSchedule")
 # Cluster Autoscaler's soft taint, on a node that it will remove if the node stays unneeded.
 DELETION_CANDIDATE: Final = "DeletionCandidateOfClusterAutoscaler"
-
-NODE_REST: Final = 48 * 3600.0  # seconds; longer than `CLUSTER_REST`, so that another node is tried first
-CLUSTER_REST: Final = 12 * 3600.0  # seconds; a node group that is at its minimum tonight is tried again tomorrow
+_HOUR: Final = 3600.0
 
 
 class OpenCause(StrEnum):
@@ -32,12 +30,21 @@ class OpenCause(StrEnum):
     PAUSED = "paused"
     SWITCHED_OFF = "switched-off"
     POLICY_REJECTED = "policy-rejected"
+    BLIND = "blind"
     SHUTDOWN = "shutdown"
     ABANDONED = "abandoned"
     GIVEN_BACK = "given-back"
 
 
-_FAILURES: Final = frozenset({OpenCause.NOT_REMOVED, OpenCause.NOT_EMPTIED, OpenCause.CANNOT_EMPTY})
+# After a failed hand-over: for how many seconds no node is closed, and for how many that node is not. A node group
+# that is at its minimum tonight is thus tried again tomorrow, beginning with another node.
+CLUSTER_RESTS: Final[Mapping[str, float]] = {OpenCause.NOT_REMOVED: 12 * _HOUR, OpenCause.NOT_EMPTIED: _HOUR}
+_NODE_RESTS: Final[Mapping[str, float]] = {
+    OpenCause.NOT_REMOVED: 48 * _HOUR,
+    OpenCause.NOT_EMPTIED: 6 * _HOUR,
+    OpenCause.CANNOT_EMPTY: 6 * _HOUR,
+}
+LONGEST_REST: Final = max(_NODE_RESTS.values())
 
 
 def is_closed(node: Node) -> bool:
@@ -72,8 +79,8 @@ def opened_at(node: Node) -> float | None:
 
 def rests_until(node: Node) -> float | None:
     """Return the time until which a node is not closed again because its hand-over failed, or None."""
-    at = opened_at(node)
-    return at + NODE_REST if at is not None and node.annotations.get(OPENED_BECAUSE) in _FAILURES else None
+    at, rest = opened_at(node), _NODE_RESTS.get(node.annotations.get(OPENED_BECAUSE, ""))
+    return None if at is None or rest is None else at + rest
 
 
 def format_time(seconds: float) -> str:

@@ -362,9 +362,9 @@ class ApiServer:
 class NonBlockingApi:
     """A `KubeApi` for clients without background threads. Watches yield pending events and end without blocking."""
 
-    def __init__(self, server: ApiServer, user: str) -> None:
+    def __init__(self, server: ApiServer, user: str, rights: Rights | None = None) -> None:
         self._server = server
-        self._api = server.connect(user)
+        self._api = server.connect(user, rights)
 
     def request(
         self,

@@ -1,6 +1,6 @@
 """Encodes and decodes `status.consolidation` of the DeschedulerReport."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from itertools import islice
 from typing import Any, Final
 
@@ -24,12 +24,14 @@ def encode_consolidation(report: ConsolidationReport) -> dict[str, Any]:
             for node in report.staying[:MOST_NODES]
         ],
         "stayingByReason": dict(report.staying_by_reason),
-        "closed": [
-            {"name": node.name, "deadline": rfc3339(node.deadline), "pods": node.pods}
-            for node in report.closed[:MOST_NODES]
-        ],
+        "closed": encode_closed(report.closed),
         "waiting": report.waiting[:_LONGEST_TEXT],
     } | ({} if report.bound is None else {"bound": report.bound})
+
+
+def encode_closed(nodes: Sequence[ClosedNode]) -> list[dict[str, Any]]:
+    """Return the closed nodes as they are stored."""
+    return [{"name": node.name, "deadline": rfc3339(node.deadline), "pods": node.pods} for node in nodes[:MOST_NODES]]
 
 
 def decode_consolidation(status: Mapping[str, Any]) -> ConsolidationReport | None:

@@ -1,27 +1,35 @@
 {{- /*
-Gives all detached pods back when the release is uninstalled, or upgraded to surge.enabled=false. It runs afterwards,
-when the descheduler has lost the right to detach another pod, so it brings its own account, rights and fence.
+Gives detached pods back and opens closed nodes when the release is uninstalled, or upgraded to do without the component.
+A hook runs afterwards, when the descheduler has lost the right, so it brings its own account, rights and fence.
 */ -}}
-{{- $enabled := eq (include "bayplan.surge" .) "true" -}}
-{{- if or $enabled (and .Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "bayplan-surge")) -}}
-  {{- $name := "bayplan-give-back" -}}
-  {{- $hook := dict "helm.sh/hook" (ternary "post-delete" "post-upgrade" $enabled) -}}
+{{- /* Cluster-wide, because the scope may have been wider when a pod was detached. */ -}}
+{{- $pods := dict "rules" (list (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get" "list" "patch"))) -}}
+{{- $records := dict "rules" (list (dict "apiGroups" (list "bayplan.dev") "resources" (list "evictionrecords") "verbs" (list "list" "patch"))) -}}
+{{- $_ := set $records "namespaces" (list .Release.Namespace) -}}
+{{- $nodes := dict "rules" (list (dict "apiGroups" (list "") "resources" (list "nodes") "verbs" (list "list" "patch"))) -}}
+{{- $surge := dict "component" "surge" "name" "bayplan-give-back" "args" (list "give-back") "grants" (list $pods $records) -}}
+{{- $_ := set $surge "enabled" (eq (include "bayplan.surge" .) "true") -}}
+{{- $consolidation := dict "component" "consolidation" "name" "bayplan-open-nodes" "args" (list "give-back" "--only=nodes") "grants" (list $nodes) -}}
+{{- $_ := set $consolidation "enabled" (not (empty (.Values.consolidation).enabled)) -}}
+
+{{- range list $surge $consolidation -}}
+  {{- $role := print "bayplan-" .component -}}
+  {{- if not (or .enabled (and $.Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" $role))) }}{{ continue }}{{ end -}}
+  {{- $hook := dict "helm.sh/hook" (ternary "post-delete" "post-upgrade" .enabled) -}}
   {{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 
-  {{- range .Files.Get "files/components/surge/fence.yaml" | replace "bayplan-surge" $name | splitList "\n---\n" -}}
+  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" .component) | replace $role .name | splitList "\n---\n" -}}
     {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook -}}
     {{- include "bayplan.print" (dict "root" $ "object" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first)))) -}}
   {{- end -}}
 
-  {{- $metadata := dict "name" $name "namespace" .Release.Namespace "annotations" $hook -}}
+  {{- $metadata := dict "name" .name "namespace" $.Release.Namespace "annotations" $hook -}}
   {{- include "bayplan.print" (dict "root" $ "object" (dict "apiVersion" "v1" "kind" "ServiceAccount" "metadata" $metadata)) -}}
-  {{- $own := dict "root" . "account" $name "annotations" $hook -}}
-  {{- /* Cluster-wide, because the scope may have been wider when a pod was detached. */ -}}
-  {{- $pods := dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get" "list" "patch") -}}
-  {{- include "bayplan.grant" (merge (dict "name" $name "rules" (list $pods)) $own) -}}
-  {{- $records := dict "apiGroups" (list "bayplan.dev") "resources" (list "evictionrecords") "verbs" (list "list" "patch") -}}
-  {{- include "bayplan.grant" (merge (dict "name" $name "rules" (list $records) "namespaces" (list .Release.Namespace)) $own) -}}
+  {{- $own := dict "root" $ "name" .name "account" .name "annotations" $hook -}}
+  {{- range .grants -}}
+    {{- include "bayplan.grant" (merge . $own) -}}
+  {{- end -}}
 
   {{- $last := merge (dict "helm.sh/hook-weight" "1") $hook -}}
-  {{- include "bayplan.hookJob" (dict "root" . "name" $name "account" $name "args" (list "give-back") "annotations" $last) -}}
+  {{- include "bayplan.hookJob" (dict "root" $ "name" .name "account" .name "args" .args "annotations" $last) -}}
 {{- end -}}

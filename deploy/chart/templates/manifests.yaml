@@ -5,13 +5,16 @@
 {{- $omitted := list -}}
 {{- $kubelets := eq (dig "signals" "source" "" $policy) "kubelet" -}}
 {{- if $kubelets }}{{ $folders = append $folders "components/kubelet-stats" }}{{ end -}}
-{{- /* The kubelets keep no history, so a single run could never move a pod for load. */ -}}
-{{- if or $kubelets (eq .Values.descheduler.kind "Deployment") -}}
+{{- $consolidation := (.Values.consolidation).enabled -}}
+{{- if $consolidation }}{{ $folders = append $folders "components/consolidation" }}{{ end -}}
+{{- /* A single run could never move a pod for load, as the kubelets keep no history, and it closes no node. */ -}}
+{{- if or $kubelets $consolidation (eq .Values.descheduler.kind "Deployment") -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
 {{- $alone := eq .Values.layout "descheduler" -}}
 {{- if and $alone $kubelets }}{{ fail "moves for the kubelets' load need the extender, and layout=descheduler has none" }}{{ end -}}
+{{- if and $alone $consolidation }}{{ fail "consolidation needs the extender, and layout=descheduler has none" }}{{ end -}}
 {{- if and $alone (.Values.page).enabled }}{{ fail "the extender serves the page, and layout=descheduler has none" }}{{ end -}}
 {{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}

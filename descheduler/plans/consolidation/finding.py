@@ -9,7 +9,7 @@ from descheduler.plans.consolidation.problem import PosedConsolidation, pose
 from descheduler.plans.consolidation.survey import ConsolidationInput, Survey, pinned
 from descheduler.solver.consolidation import problem as solved
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
-from descheduler.solver.consolidation.solving import consolidate
+from descheduler.solver.consolidation.solving import Consolidating, consolidate
 from descheduler.solver.solution import Options, Solver, Stop
 from policies.eviction.destinations import NO_DESTINATION
 from policies.plans.consolidation.pace import time_needed
@@ -24,7 +24,9 @@ __all__ = ["ConsolidationInput", "find_consolidation"]
 BY_REQUESTS: Final = "Load is not measured, so this answer goes by requests alone"
 
 
-def find_consolidation(question: ConsolidationInput, stop: Stop, *, solver: Solver | None = None) -> Consolidation:
+def find_consolidation(
+    question: ConsolidationInput, stop: Stop, *, solver: Solver | Consolidating | None = None
+) -> Consolidation:
     """Return the nodes that could be emptied together. If `solver` has a resident worker, the search runs there."""
     survey = Survey(question)
     survey.reserve_for_pods_without_node()

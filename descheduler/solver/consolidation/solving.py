@@ -4,22 +4,30 @@ import logging
 import time
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Final
+from typing import Final, Protocol, runtime_checkable
 
 from descheduler.solver import validation
 from descheduler.solver.checker.consolidation import check_consolidation
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.opening import GuardedSolver
 from descheduler.solver.solution import Options, Solver, Stop
-from descheduler.solver.worker import ResidentSolver
 
 _LOG = logging.getLogger("descheduler.optimiser.guarding")
 _MAX_REPORTED: Final = 20
 _HEAVIEST: Final = 2**31  # keeps sums over all nodes exact, also with the bonus for closed nodes
 
 
+@runtime_checkable
+class Consolidating(Protocol):
+    """A solver that runs the search for a consolidation itself, as a resident worker does."""
+
+    def consolidate(self, consolidation: ConsolidationProblem, options: Options, stop: Stop, /) -> Consolidation:
+        """Return the best consolidation found, unchecked."""
+        ...
+
+
 def consolidate(
-    consolidation: ConsolidationProblem, options: Options, stop: Stop, *, solver: Solver | None = None
+    consolidation: ConsolidationProblem, options: Options, stop: Stop, *, solver: Solver | Consolidating | None = None
 ) -> Consolidation:
     """Return the best consolidation found. If anything fails, the answer empties no node and says why.
 
@@ -33,7 +41,7 @@ def consolidate(
     if faults:
         return _failed("invalid consolidation problem", faults)
     inner = solver.unchecked if isinstance(solver, GuardedSolver) else solver
-    if isinstance(inner, ResidentSolver):
+    if isinstance(inner, Consolidating):
         answer = inner.consolidate(consolidation, options, stop)
     else:
         from descheduler.solver.consolidation.stages import search  # noqa: PLC0415 - it imports OR-Tools

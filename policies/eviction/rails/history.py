@@ -9,6 +9,7 @@ from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope, Verdict
 from policies.values.formatting import format_duration
+from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Pod
 
 RECORDED: Final = "recorded"
@@ -152,7 +153,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
         record
         for record in records
         if record.node == candidate.node and context.counts(record) and record.pod_uid not in together
-        if record.action is Action.MOVE
+        if record.action is Action.MOVE and not record.rule == candidate.rule == CONSOLIDATION  # all must leave
     ]
     if not pair:
         return None

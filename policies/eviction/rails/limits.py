@@ -12,6 +12,7 @@ from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex
+from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Phase, Pod
 
 PER_CYCLE: Final = "victims-per-node"
@@ -47,6 +48,8 @@ def evictions_in_window(
     cleans = candidate.action is Action.CLEAN_UP
     counts = context.counts_as_clean_up if cleans else context.uses_limits
     counted = (record for record in recent if counts(record) and rule in {None, record.rule})
+    if candidate.rule != CONSOLIDATION:
+        counted = (record for record in counted if record.rule != CONSOLIDATION)
     at = limit_usage(limit, counted, now=context.now).get(key, [])
     chosen = (victim.candidate for victim in context.unrecorded_victims() if rule in {None, victim.candidate.rule})
     at += [
@@ -114,6 +117,7 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
     """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
     A rule's own `limits` count only that rule's evictions. Clean-ups are counted apart from other evictions.
+    Consolidation's moves count only against its own limits.
     All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
     Evictions with an unknown outcome count; observed ones count only while observing.
     The refusal names the exhausted limit and when it allows the next eviction.
@@ -139,6 +143,7 @@ def _check_limit(limit: Limit, candidate: Candidate, context: EvictionContext, *
     if len(used) < limit.max:
         return None
     section = context.section if rule is None else f"rules.{rule}"
+    section = "plan.consolidation" if candidate.rule == CONSOLIDATION else section
     window = f"{limit.max} per {format_duration(limit.window)} in {section}.limits"
     frees = frees_at(limit, used)
     if frees is None:

@@ -7,7 +7,11 @@ from policies.eviction.rails.order import under_plan
 
 
 def under_consolidation(context: EvictionContext) -> EvictionContext:
-    """Return the context of a plan in which `plan.consolidation.limits` replace `plan.eviction.limits`."""
+    """Return the context of a plan in which `plan.consolidation.limits` replace `plan.eviction.limits`.
+
+    A workload keeps a Ready replica whatever `plan.eviction` says: no saving is worth an outage.
+    """
     plan = context.policy.plan
-    plan = plan.model_copy(update={"eviction": plan.eviction.model_copy(update={"limits": plan.consolidation.limits})})
+    changes = {"limits": plan.consolidation.limits, "min_ready_replicas": max(1, plan.eviction.min_ready_replicas)}
+    plan = plan.model_copy(update={"eviction": plan.eviction.model_copy(update=changes)})
     return under_plan(replace(context, policy=context.policy.model_copy(update={"plan": plan})))

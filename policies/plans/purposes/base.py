@@ -34,6 +34,8 @@ class PlanPurpose:
     # Whether no pod waits for the plan. Any other request then cancels its solve, and finding none is not reported.
     # A failure delays only plans of the same purpose.
     background: ClassVar[bool] = False
+    # For how many seconds a failure delays them: by default, the longest back-off of other plans.
+    rest_after_failure: ClassVar[float] = 300.0
     # The refusals of its checks that mean that the cluster has changed, rather than that the plan has failed.
     overtaken_by: ClassVar[frozenset[str]] = frozenset()
     # For how many seconds its checks need eviction records, beyond the windows of the limits.

@@ -4,13 +4,21 @@ from typing import Final
 
 from policies.model.policy import Policy
 from policies.plans.purposes.base import PlacePendingPods, PlanPurpose, RelieveNodes
+from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import KeepRoomFree
 from policies.plans.purposes.swap import SwapPods
 from policies.plans.purposes.violations import MendViolations
 
 PENDING_PODS: Final = PlacePendingPods()
 KEPT_ROOM: Final = KeepRoomFree()
-PURPOSES: Final[tuple[PlanPurpose, ...]] = (PENDING_PODS, RelieveNodes(), MendViolations(), KEPT_ROOM, SwapPods())
+PURPOSES: Final[tuple[PlanPurpose, ...]] = (
+    PENDING_PODS,
+    RelieveNodes(),
+    MendViolations(),
+    KEPT_ROOM,
+    SwapPods(),
+    EmptyNodes(),
+)
 
 
 def purpose_of(trigger: str) -> PlanPurpose:

@@ -1,0 +1,16 @@
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: bayplan-consolidation
+rules:
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [patch]  # fenced by fence.yaml
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: bayplan-consolidation
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-consolidation}
+subjects:
+- {kind: ServiceAccount, name: bayplan-descheduler, namespace: bayplan-system}

@@ -1,0 +1,96 @@
+"""Decides when a closed node is opened again."""
+
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, replace
+from typing import Final
+
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import why_infeasible
+from policies.feasibility.replacement import Replacements
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster, Node
+from policies.values.controls import Controls
+from policies.values.formatting import format_count, format_duration
+from policies.values.handover import CLOSED_TAINT, OpenCause, closed_by, closed_until, is_closed
+from policies.values.index import ClusterIndex
+from policies.values.pods import Pod
+
+_FOREIGN_GRACE: Final = 60.0  # seconds past the deadline, for another installation to open its own node
+_AUTOSCALER_SHARE: Final = 1 / 3  # of `removeWithin`: by default, the 10 minutes that Cluster Autoscaler waits
+
+
+@dataclass(frozen=True, slots=True)
+class Opening:
+    """Why a node is opened, as a cause and in words."""
+
+    cause: OpenCause
+    message: str
+
+
+def why_abandoned(node: Node, *, namespace: str, now: float) -> Opening | None:
+    """Return why a node that this process did not close is opened, or None while another installation holds it."""
+    by, until = closed_by(node), closed_until(node)
+    if by.partition("/")[0] not in {namespace, ""} and until is not None and now < until + _FOREIGN_GRACE:
+        return None
+    if not is_closed(node):
+        return Opening(OpenCause.GIVEN_BACK, "its taint was removed")
+    return Opening(OpenCause.ABANDONED, f"it was left closed by {by or 'an unknown process'}")
+
+
+def why_halted(policy: Policy, controls: Controls) -> Opening | None:
+    """Return why no node may stay closed, or None."""
+    if not policy.consolidates:
+        return Opening(OpenCause.SWITCHED_OFF, "the policy no longer enforces plan.consolidation")
+    if controls.rejection is not None:
+        return Opening(OpenCause.POLICY_REJECTED, "the newest policy was rejected")
+    return None if controls.pause is None else Opening(OpenCause.PAUSED, str(controls.pause))
+
+
+def why_overdue(node: Node, policy: Policy, *, now: float, pods: int, empty_for: float) -> Opening | None:
+    """Return what failed if a node has reached its deadline, or None. `pods` have yet to leave it."""
+    if now < (closed_until(node) or now):
+        return None
+    if pods:
+        return Opening(OpenCause.NOT_EMPTIED, f"it still had {format_count(pods, 'pod')} at its deadline")
+    empty = format_duration(empty_for)
+    if empty_for < _AUTOSCALER_SHARE * policy.plan.consolidation.remove_within:
+        return Opening(OpenCause.NOT_EMPTIED, f"it was emptied only {empty} before its deadline")
+    return Opening(OpenCause.NOT_REMOVED, f"it was empty for {empty}, but no autoscaler removed it")
+
+
+def is_waiting(pod: Pod) -> bool:
+    """Return whether kube-scheduler has found no node for a pod, which makes an autoscaler add one."""
+    return pod.node is None and pod.unschedulable_since is not None and not (pod.ended or pod.terminating or pod.gated)
+
+
+def needed_nodes(
+    cluster: Cluster, policy: Policy, closed: Collection[str], *, stranded: Iterable[str] = ()
+) -> Iterator[tuple[str, Opening]]:
+    """Yield each closed node on which a waiting pod would fit, once the pods that are terminating there are gone.
+
+    `stranded` has the UIDs of pods that should leave a hot node, but have no destination.
+    """
+    wanted = list(_wanting_room(cluster, policy, stranded))
+    if not wanted:
+        return
+    opened = {name: _without_taint(cluster.nodes[name]) for name in closed if name in cluster.nodes}
+    view = ClusterIndex(replace(cluster, nodes={**cluster.nodes, **opened}), ())
+    occupancy = Occupancy(view).vacated_by(
+        pod for name in opened for pod in view.pods_on.get(name, ()) if pod.terminating
+    )
+    for name in opened:
+        found = next((why for pod, why in wanted if why_infeasible(pod, name, occupancy) is None), None)
+        if found is not None:
+            yield name, replace(found, message=f"{found.message}, and would fit here")
+
+
+def _wanting_room(cluster: Cluster, policy: Policy, stranded: Iterable[str]) -> Iterator[tuple[Pod, Opening]]:
+    for pod in filter(is_waiting, cluster.pods.values()):
+        yield pod, Opening(OpenCause.POD_PENDING, f"{pod} is pending")
+    replacements = Replacements(cluster, policy.scheduler)
+    for pod in filter(None, map(cluster.pods.get, stranded)):
+        yield replacements.of(pod), Opening(OpenCause.HOT_NODE, f"{pod} should leave the hot node {pod.node}")
+
+
+def _without_taint(node: Node) -> Node:
+    return replace(node, taints=tuple(taint for taint in node.taints if taint.key != CLOSED_TAINT.key))
