@@ -3,6 +3,7 @@
 The choice is only a score, so it never keeps a pod pending, and the pod's own preferences still outweigh it.
 """
 
+import heapq
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
@@ -14,8 +15,7 @@ from policies.values.pods import Pod
 # The other nodes score 1, or 0 if they are congested. The lead is then that of the best node over the worst by load:
 # more than kube-scheduler gives an empty node, and less than it gives a preferred affinity.
 CHOSEN_SCORE: Final = HIGHEST_SCORE + 1
-_LEAST_SCORE: Final = 2  # over a quarter of buoyancy: if the node gets hot, this pod cannot leave
-_AMPLE_SCORE: Final = 3  # over half of it
+_AMPLE_SCORE: Final = 3  # a buoyancy above 0.5, because no move can relieve a node of such pods
 _MOST_FORECASTS: Final = 10  # bounds the time of a call
 
 
@@ -43,15 +43,14 @@ def choose_pinned_node(
     pinned one wins, so that nodes with few such pods become free as those are replaced.
     """
     shut, zones = {*avoid, *gathering.replicas, *ratings.below.copy()}, _emptiest_zones(names, gathering)
-    ranked = []
+    # If a signal is missing on every node, the pod gets a partly measured one wherever it goes.
+    scores, ranked = ratings.scores or ratings.capped, []
     for name in filter(gathering.pinned.__contains__, names):
-        score = ratings.scores.get(name, 0) if gathering.measured else _AMPLE_SCORE
-        if score < _LEAST_SCORE or name in shut or name in ratings.left_out:
+        if (gathering.measured and scores.get(name, 0) < _AMPLE_SCORE) or name in shut or name in ratings.left_out:
             continue
         if zones is None or gathering.zones.get(name) in zones:
-            weight = gathering.pinned.get(name, 0)
-            ranked.append((not weight, score < _AMPLE_SCORE, -weight, name))
-    best = (name for *_, name in sorted(ranked)[:_MOST_FORECASTS])
+            ranked.append((-gathering.pinned.get(name, 0), name))
+    best = (name for _, name in heapq.nsmallest(_MOST_FORECASTS, ranked))
     return next((name for name in best if _has_room_at_peak(pod, name, ratings)), None)
 
 

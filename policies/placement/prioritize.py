@@ -32,9 +32,10 @@ def decide_prioritize(pod: Pod, names: Collection[str], view: PlacementView) -> 
 def pinned_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> str | None:
     """Return the pinned node that a pod should join because it can never move, or None.
 
-    It is never a node that a plan, a reservation, steering or kept room has a claim on, even if the filter passed it.
+    It is never a node that a plan, a reservation or kept room has a claim on, even if the filter passed it. Pods of a
+    workload that a rule has just moved, as one may despite `plan.maxGrace`, go where the load is least.
     """
-    if view.gathering is None or view.scope.exemption(pod) is not None or pod.nominated_node:
+    if view.gathering is None or view.scope.exemption(pod) is not None or pod.nominated_node or view.steered:
         return None
     claimed = special_nodes(pod, view)
     return None if claimed is None else choose_pinned_node(pod, names, view.gathering, view.ratings, avoid=claimed)

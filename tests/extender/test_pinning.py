@@ -6,17 +6,23 @@ import pytest
 
 from extender.memory import ReplicaState
 from extender.state import CompiledPolicy
+from policies.eviction.context import EvictionContext
 from policies.eviction.reservations import ReservedNodes
 from policies.model.loading import load
 from policies.placement.filter import PlacementView
+from policies.placement.gathering import Gathering, choose_pinned_node
 from policies.placement.prioritize import decide_prioritize, pinned_node_for
+from policies.placement.verdicts import ask_filter, describe_placement, view_of_snapshot
 from policies.plans.consolidation.immovable import ImmovablePods
 from policies.scoring.node_scores import Ratings
 from policies.values.cluster import Taint
 from policies.values.handover import CLOSED_TAINT
 from policies.values.pods import NO_EVICT, SCALE_DOWN_DISABLED
 from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections, decode_pod
-from tests.builders import NOW, make_node, make_pod
+from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.extender.test_ranking import Extender
+from tests.extender.test_ranking import pod as ranked_pod
+from tests.policies.situations import make_standing
 from tests.sources.kube.raw import raw_pod
 
 ZONE = "topology.kubernetes.io/zone"
@@ -71,9 +77,11 @@ def test_the_most_pinned_node_leads_and_a_congested_one_stays_last():
         pytest.param({"offered": "cd"}, None, id="no pinned node offered"),
         pytest.param({"ratings": Ratings(scores=SCORES, below={"a": 0.0})}, "b", id="congested"),
         pytest.param({"ratings": Ratings(scores=SCORES | {"a": 2})}, "b", id="less than half is left"),
-        pytest.param({"ratings": Ratings(scores=SCORES | {"a": 1, "b": 1})}, None, id="less than a quarter is left"),
-        pytest.param({"ratings": Ratings(scores={"b": 4})}, "b", id="not measured"),
-        pytest.param({"steered": {"a": NOW}}, "b", id="steered away"),
+        pytest.param({"ratings": Ratings(scores=SCORES | {"a": 2, "b": 2})}, None, id="on both"),
+        pytest.param({"ratings": Ratings(scores={"b": 4}, capped={"a": 4})}, "b", id="partly measured"),
+        pytest.param({"ratings": Ratings(capped=SCORES)}, "a", id="all are partly measured"),
+        pytest.param({"ratings": Ratings()}, None, id="none is measured"),
+        pytest.param({"steered": {"a": NOW}}, None, id="steered"),
         pytest.param({"kept_room": ["a"]}, "b", id="kept room"),
         pytest.param({"reserved": ReservedNodes(others=frozenset("a"))}, "b", id="reserved"),
         pytest.param({"confined_to": frozenset("abc")}, None, id="confined by a surge"),
@@ -113,6 +121,27 @@ def test_replicas_share_no_node_even_before_they_are_seen_bound():
 def test_replicas_share_no_zone_while_another_has_fewer():
     state = tracking(**{name: {"labels": {ZONE: zone}} for name, zone in zip("abcd", "1122", strict=True)})
     assert (chosen(pinning("x-1"), state), chosen(pinning("x-1"), state, "ab")) == (None, "b")
+
+
+def test_a_node_is_not_preferred_if_the_pod_would_overload_it_at_its_peak():
+    ratings = Extender({"n1": 0.3, "n2": 0.3}).board.ratings
+    gathering = Gathering(rail="veto", pinned={"n1": 2, "n2": 1}, zones={}, replicas={}, measured=True)
+    peaks = {name: ratings.ranking.describe(name, ranked_pod("shop"))["cpu"]["peak"] for name in ("n1", "n2")}
+
+    assert peaks["n1"] > 0.9 > peaks["n2"]
+    assert choose_pinned_node(ranked_pod("shop"), ["n1", "n2"], gathering, ratings, avoid=()) == "n2"
+
+
+def test_explain_on_a_snapshot_names_the_rail_and_the_pinned_node():
+    pod, policy = pinning("new-0"), compiled().policy
+    cluster = make_cluster([*map(make_node, "ab")], [pinning("x-0", "b"), pod])
+    standings = {name: make_standing(name, 0.4) for name in "ab"}
+    view = view_of_snapshot(pod, EvictionContext(cluster=cluster, policy=policy, observing=False), standings)
+
+    found = describe_placement(ask_filter(pod, [*"ab"], view, standings.get), cluster.nodes, standings.get)
+
+    assert found["immovable"] == {"rail": "veto", "pinnedNode": "b"}
+    assert [row["score"] for row in found["nodes"]] == [1, 5]
 
 
 def test_pins_follow_pods_nodes_and_the_policy():
