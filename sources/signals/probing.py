@@ -4,7 +4,8 @@ It only reports. A failed query does not affect the others, and no decision depe
 """
 
 import logging
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+import sys
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import Final
@@ -42,14 +43,15 @@ class Targets:
     """The objects that exist at time `at`, and the subset for which the queries should return series.
 
     `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO. Nothing is expected of the nodes
-    in `left_out`, nor of their pods.
+    in `left_out`, nor of their pods. `by_node` has, under the same keys, the names that each node contributes. It holds
+    no pods, because sending 150,000 of them to the probing process takes seconds and 60 MiB.
     """
 
     at: float
     inventory: Inventory
     expected: Mapping[str, Collection[str]] = field(default_factory=dict)
     left_out: Mapping[str, str] = field(default_factory=dict)
-    running: Mapping[str, Pod] = field(default_factory=dict)
+    by_node: Mapping[str, Mapping[str | None, Collection[str]]] = field(default_factory=dict)
 
     @staticmethod
     def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
@@ -58,26 +60,38 @@ class Targets:
         Series are expected for Ready nodes, and for their pods that are in scope and have run for five minutes.
         """
         live = {str(pod): pod for pod in pods if not pod.ended}
-        running = {name: pod for name, pod in live.items() if _warm(pod, at)}
-        targets = Targets(at=at, inventory=Inventory(nodes=nodes, pods=set(live)), running=running)
-        return targets._without(excluded_nodes(nodes, policy), policy)
+        by_node = _names_by_node({name: pod for name, pod in live.items() if _warm(pod, at)}, policy)
+        targets = Targets(at=at, inventory=Inventory(nodes=nodes, pods=set(live)), by_node=by_node)
+        return targets._without(excluded_nodes(nodes, policy))
 
     def given(self, history: SignalHistory, policy: Policy) -> "Targets":
         """Return the targets without the nodes that the policy excludes because `history` has no series for them."""
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
-        return self if left_out == self.left_out or not self.expected else self._without(left_out, policy)
+        return self if left_out == self.left_out or not self.expected else self._without(left_out)
 
-    def _without(self, left_out: Mapping[str, str], policy: Policy) -> "Targets":
+    def _without(self, left_out: Mapping[str, str]) -> "Targets":
         ready = {name for name, node in self.inventory.nodes.items() if node.ready and name not in left_out}
-        running = {name: pod for name, pod in self.running.items() if pod.node in ready}
-        scoped = [name for name, pod in running.items() if policy.scope.namespaces.cover(pod.namespace)]
-        workloads = {workload_of(running[name]) for name in scoped}
-        expected: dict[str, Collection[str]] = {"node": ready, "pod": scoped, "workload": workloads}
-        for slo in policy.slos:
-            selected = filter(slo_matcher(slo, policy), running.values())
-            names = {workload_of(pod) if slo.per == "workload" else str(pod) for pod in selected}
-            expected[queries.slo_name(slo.name)] = names
-        return replace(self, expected=expected, left_out=left_out)
+        expected = {
+            key: {name for node in ready for name in names.get(node, ())} for key, names in self.by_node.items()
+        }
+        return replace(self, expected={"node": ready, **expected}, left_out=left_out)
+
+
+def _names_by_node(pods: Mapping[str, Pod], policy: Policy) -> dict[str, dict[str | None, list[str]]]:
+    """Return the names of the pods or workloads that each query should have a series for, by node."""
+
+    def is_in_scope(pod: Pod) -> bool:
+        return policy.scope.namespaces.cover(pod.namespace)
+
+    def names(per: str, selects: Callable[[Pod], bool]) -> dict[str | None, list[str]]:
+        found: dict[str | None, list[str]] = {}
+        for name, pod in pods.items():
+            if selects(pod):
+                found.setdefault(pod.node, []).append(sys.intern(workload_of(pod)) if per == "workload" else name)
+        return found
+
+    of_slos = {queries.slo_name(slo.name): names(slo.per, slo_matcher(slo, policy)) for slo in policy.slos}
+    return {"pod": names("pod", is_in_scope), "workload": names("workload", is_in_scope), **of_slos}
 
 
 def _warm(pod: Pod, at: float) -> bool:

@@ -1,5 +1,6 @@
 """What a check of the queries finds, and when a service repeats it."""
 
+import pickle
 import threading
 import time
 from dataclasses import replace
@@ -182,3 +183,10 @@ def test_a_selector_that_leaves_out_every_node_is_an_error():
     policy = POLICY.model_copy(update={"scope": Scope(exclude_nodes=(everything,))})
 
     assert checked(policy).errors == ["every node matches scope.excludeNodes"]
+
+
+def test_the_probing_process_is_sent_names_and_no_pods():
+    sent = pickle.dumps(TARGETS)
+
+    assert b"default/web-0" in sent
+    assert b"policies.values.pods" not in sent
