@@ -22,7 +22,7 @@ from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.opening import (
     Opening,
     is_waiting,
-    needed_nodes,
+    pods_that_fit,
     why_abandoned,
     why_halted,
     why_overdue,
@@ -96,7 +96,9 @@ class HandoverKeeper:
         self.on_work: Callable[[], None] = lambda: None
         self._closed: dict[str, Node] = {}
         self._opened_at: dict[str, float] = {}
-        self._own: set[str] = set()  # closed by this process, or perhaps so if the call got no answer
+        # The nodes that this process has closed, or tried to. Each has the pods that waited although they seemed to fit
+        # there while it was open: something else keeps those pending.
+        self._own: dict[str, frozenset[str]] = {}
         self._given_up: dict[str, Opening] = {}
         self._emptied_at: dict[str, float] = {}
         self._stranded: tuple[str, ...] = ()
@@ -144,13 +146,13 @@ class HandoverKeeper:
                 self._see(node)
             self.look()
 
-    def close(self, node: Node, *, moves: int) -> bool:
-        """Close a node, unless it has changed since it was chosen. Return whether it is closed now.
+    def close(self, name: str, cluster: Cluster, *, moves: int) -> bool:
+        """Close a node, unless it has changed since this snapshot. Return whether it is closed now.
 
         Raises:
             ApiError: the node may or may not be closed.
         """
-        deps = self._deps
+        deps, node = self._deps, cluster.nodes[name]
         until = deps.now() + deps.policy().plan.consolidation.remove_within
 
         def is_unchanged(fresh: Node) -> bool:
@@ -160,14 +162,14 @@ class HandoverKeeper:
             )
 
         self._given_up.pop(node.name, None)
-        self._own.add(node.name)
+        self._own[node.name] = frozenset(pod.uid for _, pod, _ in pods_that_fit(cluster, deps.policy(), [node.name]))
         closed = closing.close_node(deps.api, node.name, by=self._identity, until=until, only_if=is_unchanged)
         if closed is None:
             return False
         self._see(closed)
         deps.metrics.handovers.labels("closed").inc()
-        pods = format_count(moves, "move")
-        self._tell(node, "NodeClosed", f"closed until {format_time(until)}, to be emptied in {pods} and then removed")
+        work = f"; emptying it takes {format_count(moves, 'move')}" if moves else ""
+        self._tell(node, "NodeClosed", f"closed until {format_time(until)}, so that an autoscaler can remove it{work}")
         return True
 
     def give_up(self, name: str, why: str) -> None:
@@ -237,7 +239,8 @@ class HandoverKeeper:
         if at < self._fits_at or not (self._stranded or any(map(is_waiting, watch.values(PODS).values()))):
             return {}
         self._fits_at = at + _FIT_EVERY
-        needed = dict(needed_nodes(watch.snapshot(), self._deps.policy(), own, stranded=self._stranded))
+        fitting = pods_that_fit(watch.snapshot(), self._deps.policy(), own, stranded=self._stranded)
+        needed = {name: opening for name, pod, opening in fitting if pod.uid not in self._own.get(name, ())}
         if needed:  # to try again at the next look, should the patch fail
             self._fits_at = -math.inf
         return needed
@@ -260,7 +263,7 @@ class HandoverKeeper:
             return
         if node is not None:
             self._see(node)
-            self._own.discard(name)
+            self._own.pop(name, None)
             deps.metrics.openings.labels(opening.cause).inc()
             self._tell(node, "NodeOpened", f"opened again: {opening.message}", warning=opening.cause in _WARNINGS)
 
@@ -324,7 +327,7 @@ class HandoverKeeper:
         if self._closed.pop(name, None) is not None and name in self._own:
             _LOG.info("node %s was removed", name)
             self._deps.metrics.handovers.labels("removed").inc()
-        self._own.discard(name)
+        self._own.pop(name, None)
 
     def _nudge(self) -> None:
         self._fits_at = -math.inf

@@ -10,6 +10,7 @@ import click
 
 from bayplan.common import kubeconfig_option, namespace_option, output_option
 from bayplan.doctor import (
+    consolidation,
     crds,
     enrolment,
     installation,
@@ -62,6 +63,10 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         state.check_pause,
         surge.check_component,
         surge.check_detached,
+        consolidation.check_component,
+        consolidation.check_nodes,
+        consolidation.check_karpenter,
+        consolidation.check_other_descheduler,
         pods.check_evictable,
         rules.check_rule_scopes,
     ),

@@ -36,19 +36,22 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                 f"{account} is not allowed to {', '.join(missing)}",
                 _INSTALL,
             )
-        if any(right.verb == "patch" for right in granted) and (why := _why_unfenced(installation, account)):
+        if any(right.verb == "patch" for right in granted) and (
+            why := why_unfenced(installation, account, fence=_NAME)
+        ):
             finding = error if policy.eviction.surge.enabled else warning
             yield finding(f"{account} may patch any field of a pod, even its image: {why}", f"{_INSTALL}, unchanged")
 
 
-def _why_unfenced(installation: InstallationReader, account: str) -> str | None:
-    if installation.find(f"{_ADMISSION}/validatingadmissionpolicies/{_NAME}") is None:
-        return f"the ValidatingAdmissionPolicy {_NAME} does not exist"
-    binding = installation.find(f"{_ADMISSION}/validatingadmissionpolicybindings/{_NAME}")
+def why_unfenced(installation: InstallationReader, account: str, *, fence: str) -> str | None:
+    """Return why the ValidatingAdmissionPolicy named `fence` does not restrict an account, or None if it does."""
+    if installation.find(f"{_ADMISSION}/validatingadmissionpolicies/{fence}") is None:
+        return f"the ValidatingAdmissionPolicy {fence} does not exist"
+    binding = installation.find(f"{_ADMISSION}/validatingadmissionpolicybindings/{fence}")
     if binding is None or "Deny" not in binding["spec"].get("validationActions", ()):
-        return f"the ValidatingAdmissionPolicyBinding {_NAME} is missing or does not deny"
+        return f"the ValidatingAdmissionPolicyBinding {fence} is missing or does not deny"
     if account != _FENCED_ACCOUNT:
-        return f"the ValidatingAdmissionPolicy {_NAME} applies only to the ServiceAccount {_FENCED_ACCOUNT}"
+        return f"the ValidatingAdmissionPolicy {fence} applies only to the ServiceAccount {_FENCED_ACCOUNT}"
     return None
 
 

@@ -35,6 +35,7 @@ def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     yield [*_head(status, now)]
     yield _hot_nodes(status["load"], most, users)
     yield [*_under_way(status, now, most), *_last_moves(status["moves"], now, most)]
+    yield _consolidation(status.get("consolidation"), now, most)
     yield [*_budgets(status["budgets"], now, most), *_refusals(status["refusals"], most)]
     causes: dict[str, list[str]] = {}
     for part, cause in status["missing"].items():
@@ -115,6 +116,25 @@ def _under_way(status: _Json, now: float, most: int) -> Iterator[str]:
         return
     rows = [(*_move_cells(one, now), one["message"]) for one in status["moves"]["underWay"]]
     yield from _section(f"Moves under way: {len(rows)}", rows, most) or ["Moves under way: none"]
+
+
+def _consolidation(found: _Json | None, now: float, most: int) -> list[str]:
+    if found is None:
+        return []
+    count, moves = found["nodeCount"], format_count(found["moves"], "move")
+    answer = f"{format_count(count, 'node')} could go, for {moves}" if count else "no node could go"
+    title = f"Consolidation ({found['mode']}, {_age(found['at'], now)} ago): {answer}"
+    rows = [(node["name"], _describe_closed(node, now)) for node in found["closed"]]
+    return [
+        *(_section(title, rows, most) or [title]),
+        *([f"  Waiting: {found['waiting']}"] if found["waiting"] else []),
+    ]
+
+
+def _describe_closed(node: _Json, now: float) -> str:
+    state = f"{format_count(node['pods'], 'pod')} left" if node["pods"] else "empty, waits for the autoscaler"
+    left = round(unix_seconds(node["deadline"]) - now)
+    return f"closed, {state}; " + (f"opens again in {format_duration(left)}" if left > 0 else "past its deadline")
 
 
 def _last_moves(moves: _Json | None, now: float, most: int) -> list[str]:

@@ -74,6 +74,7 @@ class StatusReader:
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
             "noPlan": (report or {}).get("noPlan"),
+            "consolidation": (report or {}).get("consolidation"),
             "budgets": None if policy is None or records is None else _budgets(policy, records, now),
             "refusals": None if report is None else _refusals(report),
             "missing": self._missing,

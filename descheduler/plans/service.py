@@ -280,6 +280,8 @@ class PlanService:
     def measure(self) -> None:
         """Bring the gauges up to date before they are read."""
         self.metrics.in_force.set(float(self.slot.held is not None))
+        if not (self._setting.leads() and self._setting.policy().policy.plan.consolidation.enabled):
+            self.metrics.removable.set(0)
 
     def close(self) -> None:
         """Close the solver; call this after the threads have stopped."""

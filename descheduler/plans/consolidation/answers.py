@@ -111,14 +111,21 @@ class _RememberingSolver:
     searched: _Search | None
 
     def consolidate(self, problem: ConsolidationProblem, options: Options, stop: Stop) -> Solved:
-        if self.searched is not None and self.searched[0] == problem:
+        timeless = _without_ages(problem)
+        if self.searched is not None and self.searched[0] == timeless:
             return self.searched[1]
         began, metrics = self.deps.clock.monotonic(), self.deps.metrics
         found = consolidate(problem, options, stop, solver=self.solver)
         metrics.solves.labels(CONSOLIDATION, "proven" if found.proven else "unproven").inc()
         metrics.solve_seconds.observe(self.deps.clock.monotonic() - began)
-        self.searched = None if found.troubles else (problem, found)
+        self.searched = None if found.troubles else (timeless, found)
         return found
+
+
+def _without_ages(consolidation: ConsolidationProblem) -> ConsolidationProblem:
+    """Return a problem without the pods' ages, which only break ties."""
+    items = tuple(replace(item, keep_first=0.0) for item in consolidation.problem.items)
+    return replace(consolidation, problem=replace(consolidation.problem, items=items))
 
 
 def _input_of(question: SolveInput, closed: Collection[str]) -> ConsolidationInput:

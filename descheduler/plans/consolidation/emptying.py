@@ -22,7 +22,7 @@ from policies.plans.consolidation.quiet import why_not_quiet
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.values.consolidation import Consolidation, Move
 from policies.values.formatting import format_count, format_duration
-from policies.values.handover import ConsolidationReport, closed_until, is_closed, rests_until
+from policies.values.handover import closed_until, is_closed, rests_until
 from policies.values.plans import PlanPhase
 from sources.kube import api
 
@@ -32,7 +32,7 @@ NODE_CLOSED: Final = "node-closed"
 SINGLE_RUN: Final = "a single run closes no node, because it could not open it again in time; run a Deployment"
 NO_RIGHT: Final = "the descheduler may not taint nodes: install the component consolidation"
 
-_CHECK_EVERY: Final = 60.0  # seconds, while there is no move to make
+_CHECK_EVERY: Final = 60.0  # seconds, while the same rails hold the moves back, or none is left
 _RETRY_FORBIDDEN: Final = 300.0
 _MOST_TRIED: Final = 10  # nodes of an answer; each costs a check of the whole cluster
 _MOST_FAILURES: Final = 3  # plans in a row
@@ -51,10 +51,10 @@ class Consolidator:
     _moves: dict[str, tuple[Move, ...]] = field(default_factory=dict)
     _doubted_at: dict[str, float] = field(default_factory=dict)
     _planned: str = ""  # the node that the last plan was for
+    _waits_for: tuple[str, ...] = ()  # the rails that hold the next moves back
     _failures: int = 0
     _checked_at: float = -math.inf
     _forbidden_until: float = -math.inf
-    _published: ConsolidationReport | None = None
 
     def decide(self, inquiry: RequestSolver) -> EmptyNodes | PlanningResult:
         """Return the moves of the next plan, or else what was done or is awaited."""
@@ -104,8 +104,8 @@ class Consolidator:
     ) -> EmptyNodes | PlanningResult | None:
         """Return the next plan for the closed nodes, or why it must wait. Return None if they are all empty."""
         at = inquiry.deps.clock.monotonic()
-        decided = self._next_plan(context)
-        if isinstance(decided, EmptyNodes) or at - self._checked_at >= _CHECK_EVERY:
+        waited_for, decided = self._waits_for, self._next_plan(context)
+        if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
             if self._is_outdated(question, self._moves):
                 return self._next_plan(context) if self._repair(inquiry, question) else _waiting("a node is in doubt")
@@ -114,7 +114,7 @@ class Consolidator:
 
     def _next_plan(self, context: EvictionContext) -> EmptyNodes | PlanningResult | None:
         """Return the next moves of one node. The nodes take turns only while one has to wait."""
-        waiting = None
+        waiting, self._waits_for = None, ()
         for name, moves in list(self._moves.items()):
             if not moves:
                 continue
@@ -132,6 +132,7 @@ class Consolidator:
                     surge_only=frozenset(move.uid for move in found.moves if move.surge_only),
                     node=name,
                 )
+            self._waits_for += () if found.refusal is None else (found.refusal.rail,)
             waiting = waiting or _waiting(f"{name} is not empty yet: {found.refusal}")
         return waiting
 
@@ -206,8 +207,9 @@ class Consolidator:
         self, inquiry: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]
     ) -> PlanningResult:
         self._moves[name] = moves  # first, as a call that gets no answer may close the node all the same
+        self._failures = 0
         try:
-            closed = self.keeper.close(context.cluster.nodes[name], moves=len(moves))
+            closed = self.keeper.close(name, context.cluster, moves=len(moves))
         except api.ApiError as error:
             if not isinstance(error, api.Forbidden):
                 _LOG.warning("failed to close node %s: %s", name, error)
@@ -228,8 +230,7 @@ class Consolidator:
             waiting = SINGLE_RUN
         report = replace(to_report(answer, policy), closed=self.keeper.closed, waiting=waiting)
         deps.metrics.removable.set(report.node_count)
-        if report != self._published and deps.reporter.write_consolidation(report):
-            self._published = report
+        deps.reporter.write_consolidation(report)
 
 
 def _why_too_slow(name: str, moves: Sequence[Move], context: EvictionContext) -> str | None:

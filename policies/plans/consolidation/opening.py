@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
+from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import Replacements
@@ -63,33 +64,32 @@ def is_waiting(pod: Pod) -> bool:
     return pod.node is None and pod.unschedulable_since is not None and not (pod.ended or pod.terminating or pod.gated)
 
 
-def needed_nodes(
-    cluster: Cluster, policy: Policy, closed: Collection[str], *, stranded: Iterable[str] = ()
-) -> Iterator[tuple[str, Opening]]:
-    """Yield each closed node on which a waiting pod would fit, once the pods that are terminating there are gone.
+def pods_that_fit(
+    cluster: Cluster, policy: Policy, nodes: Collection[str], *, stranded: Iterable[str] = ()
+) -> Iterator[tuple[str, Pod, Opening]]:
+    """Yield each of these nodes with each waiting pod that would fit there if it were open.
 
-    `stranded` has the UIDs of pods that should leave a hot node, but have no destination.
+    Terminating pods count as gone. `stranded` has the UIDs of pods that should leave a hot node, but have no
+    destination.
     """
     wanted = list(_wanting_room(cluster, policy, stranded))
     if not wanted:
         return
-    opened = {name: _without_taint(cluster.nodes[name]) for name in closed if name in cluster.nodes}
+    opened = {name: _without_taint(cluster.nodes[name]) for name in nodes if name in cluster.nodes}
     view = ClusterIndex(replace(cluster, nodes={**cluster.nodes, **opened}), ())
-    occupancy = Occupancy(view).vacated_by(
-        pod for name in opened for pod in view.pods_on.get(name, ()) if pod.terminating
-    )
-    for name in opened:
-        found = next((why for pod, why in wanted if why_infeasible(pod, name, occupancy) is None), None)
-        if found is not None:
-            yield name, replace(found, message=f"{found.message}, and would fit here")
+    ending = (pod for name in opened for pod in view.pods_on.get(name, ()) if pod.terminating)
+    occupancy = Occupancy(view, ignored=ignored_resources(cluster, policy.scheduler)).vacated_by(ending)
+    for pod, opening in wanted:
+        yield from ((name, pod, opening) for name in opened if why_infeasible(pod, name, occupancy) is None)
 
 
 def _wanting_room(cluster: Cluster, policy: Policy, stranded: Iterable[str]) -> Iterator[tuple[Pod, Opening]]:
     for pod in filter(is_waiting, cluster.pods.values()):
-        yield pod, Opening(OpenCause.POD_PENDING, f"{pod} is pending")
+        yield pod, Opening(OpenCause.POD_PENDING, f"{pod} is pending, and would fit here")
     replacements = Replacements(cluster, policy.scheduler)
     for pod in filter(None, map(cluster.pods.get, stranded)):
-        yield replacements.of(pod), Opening(OpenCause.HOT_NODE, f"{pod} should leave the hot node {pod.node}")
+        message = f"{pod} should leave the hot node {pod.node}, and would fit here"
+        yield replacements.of(pod), Opening(OpenCause.HOT_NODE, message)
 
 
 def _without_taint(node: Node) -> Node:

@@ -1,0 +1,114 @@
+"""Checks consolidation: the permission to close nodes, nodes left closed, and tools that work against it."""
+
+from collections.abc import Iterator
+from typing import Any, Final
+
+from bayplan.doctor.findings import Finding, error, warning
+from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.doctor.surge import why_unfenced
+from bayplan.importing.finding import find_policies
+from bayplan.importing.profiles import read_profiles
+from bayplan.importing.settings import CannotImportError, Settings
+from policies.values.handover import CLOSED_TAINT, OpenCause, closed_until, is_being_removed, is_closed, rests_until
+from policies.values.pods import OPENED_BECAUSE
+from sources.signals.reader import first_and_count
+
+_NAME: Final = "bayplan-consolidation"
+_INSTALL: Final = "set `consolidation.enabled=true` with Helm, or add deploy/components/consolidation with Kustomize"
+_GRACE_SECONDS: Final = 60.0
+_NODE_POOLS: Final = "/apis/karpenter.sh/v1/nodepools"
+_CHART_LABEL: Final = "app.kubernetes.io/name=descheduler"
+_KUSTOMIZE_POLICY: Final = "/api/v1/namespaces/kube-system/configmaps/descheduler-policy-configmap"
+_TAINTS_PLUGIN: Final = "RemovePodsViolatingNodeTaints"
+
+
+def check_component(installation: InstallationReader) -> Iterator[Finding]:
+    """Report a descheduler that should close nodes but cannot, or that may change anything in a node."""
+    enforced = installation.policy.consolidates
+    for container in (one for one in installation.containers if one.service == DESCHEDULER):
+        account = container.account
+        if enforced and "--once" in container.words:
+            yield error(
+                f"plan.consolidation.mode is enforce, but {container} closes no node, as it runs only once",
+                "set `descheduler.kind=Deployment` with Helm, or add deploy/components/descheduler-deployment",
+            )
+        if not is_allowed(installation, account, NeededRight("patch", "nodes")):
+            if enforced:
+                yield error(
+                    f"plan.consolidation.mode is enforce, but {account} is not allowed to patch nodes", _INSTALL
+                )
+        elif why := why_unfenced(installation, account, fence=_NAME):
+            finding = error if enforced else warning
+            yield finding(f"{account} may patch any field of a node: {why}", f"{_INSTALL}, unchanged")
+
+
+def check_nodes(installation: InstallationReader) -> Iterator[Finding]:
+    """Report nodes that are still closed after their deadline, and emptied nodes that no autoscaler removed."""
+    nodes, now = installation.cluster().nodes.values(), installation.clock.now()
+    give_back = f"bayplan give-back --only nodes --namespace {installation.namespace}"
+    closed = (node for node in nodes if is_closed(node) and not is_being_removed(node))
+    if overdue := sorted(node.name for node in closed if (closed_until(node) or 0.0) + _GRACE_SECONDS < now):
+        yield error(f"nodes still closed after their deadline take no pods: {first_and_count(overdue)}", give_back)
+    resting = (node for node in nodes if (rests_until(node) or 0.0) > now)
+    kept = sorted(node.name for node in resting if node.annotations[OPENED_BECAUSE] == OpenCause.NOT_REMOVED)
+    if kept and installation.policy.consolidates:
+        yield warning(
+            f"consolidation rests, because no autoscaler removed the nodes that it emptied: {first_and_count(kept)}",
+            "check the node group's minimum size, and limit plan.consolidation.nodeSelector to nodes that may go; "
+            f"then end the rest with `{give_back}`",
+        )
+
+
+def check_karpenter(installation: InstallationReader) -> Iterator[Finding]:
+    """Report NodePools that pack nodes by themselves, or that never remove an empty node."""
+    if not installation.policy.consolidates:
+        return
+    selector = installation.policy.plan.consolidation.node_selector.compiled()
+    labels = (node.labels for node in installation.cluster().nodes.values() if selector.matches(node.labels))
+    covered = {one["karpenter.sh/nodepool"] for one in labels if "karpenter.sh/nodepool" in one}
+    for pool in (installation.find(_NODE_POOLS) or {}).get("items", ()) if covered else ():
+        name, disruption = pool["metadata"]["name"], pool["spec"].get("disruption") or {}
+        if name not in covered:
+            continue
+        if disruption.get("consolidateAfter") == "Never" or "replicas" in pool["spec"]:
+            yield warning(
+                f"Karpenter never removes an empty node of the NodePool {name}",
+                "leave its nodes out of plan.consolidation.nodeSelector",
+            )
+        elif disruption.get("consolidationPolicy") != "WhenEmpty":
+            yield warning(
+                f"Karpenter packs the NodePool {name} too, so pods may be moved twice",
+                "set its `consolidationPolicy: WhenEmpty`, or leave its nodes out of plan.consolidation.nodeSelector",
+            )
+
+
+def check_other_descheduler(installation: InstallationReader) -> Iterator[Finding]:
+    """Report plugins of kubernetes-sigs/descheduler that would drain a closed node, or spread the pods out again."""
+    if not installation.policy.consolidates:
+        return
+    labelled = installation.api.request("GET", "/api/v1/configmaps", query={"labelSelector": _CHART_LABEL}).body
+    for raw in filter(None, (*(labelled.get("items") or ()), installation.find(_KUSTOMIZE_POLICY))):
+        where = f"the descheduler policy in ConfigMap {raw['metadata']['namespace']}/{raw['metadata']['name']}"
+        for name, args in _plugins((raw.get("data") or {}).get("policy.yaml", "")):
+            if name == "LowNodeUtilization":
+                yield warning(f"{where} spreads out the pods that consolidation packs", f"disable {name} there")
+            elif name == _TAINTS_PLUGIN and _selects_taint(args):
+                yield warning(
+                    f"{where} evicts the pods of a closed node without Bayplan's checks",
+                    f"add {CLOSED_TAINT.key} to excludedTaints of {name}",
+                )
+
+
+def _plugins(text: str) -> list[tuple[str, dict[str, Any]]]:
+    """Return the enabled plugins of a DeschedulerPolicy with their arguments, or nothing if the text is none."""
+    try:
+        profiles = [one for found in find_policies(text) for one in read_profiles(Settings(found.policy, "", []))]
+    except CannotImportError:
+        return []
+    return [(name, args.values) for profile in profiles for name, args in profile.plugins.items()]
+
+
+def _selects_taint(args: dict[str, Any]) -> bool:
+    included = args.get("includedTaints") or [CLOSED_TAINT.key]
+    return CLOSED_TAINT.key in included and CLOSED_TAINT.key not in (args.get("excludedTaints") or ())
