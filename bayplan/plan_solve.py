@@ -6,6 +6,7 @@ from typing import Any, Final, Literal
 
 import click
 
+from bayplan import consolidation
 from bayplan.common import (
     BadSnapshot,
     NotInstalled,
@@ -19,6 +20,7 @@ from bayplan.common import (
 )
 from bayplan.live import ClusterAccess, live_snapshot, policy_or_default
 from bayplan.terminal import echo, echo_document, progress
+from descheduler.plans.consolidation.dry_run import consolidate_snapshot
 from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.printing import as_json, print_room, print_tables
 from descheduler.solver import protocol
@@ -81,6 +83,9 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     is_eager=True,
     help="Read the live cluster instead of a snapshot.",
 )
+@click.option(
+    "--consolidate", is_flag=True, help="Find the nodes that could be emptied, instead of placing pending pods."
+)
 @policy_option
 @live_kubeconfig_option
 @namespace_option
@@ -116,6 +121,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     snapshot: Path | None,
     *,
     live: bool,
+    consolidate: bool,
     policy: Path | None,
     kubeconfig: Path | None,
     namespace: str,
@@ -133,10 +139,14 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 
     If the policy reserves spare capacity with plan.keepRoom, the output shows how much is free, and a plan to free more
     if needed.
+
+    With --consolidate, prints the nodes that could go, the moves that empty them, and why the other nodes stay.
     """
     if (snapshot is None) == (not live):
         given = "both" if live else "neither"
         raise click.UsageError(f"expected either SNAPSHOT or --live, got {given}")
+    if consolidate:
+        _refuse_with_consolidate({"--order": order, "--price": price, "--solver": solver, "--no-curve": alone or None})
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
     wanted = with_plan_overrides(policy_or_default(policy).policy, changes)
     taken = (
@@ -144,6 +154,9 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         if snapshot
         else live_snapshot(ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), wanted)
     )
+    if consolidate:
+        _consolidate(taken, wanted, namespace=namespace, seed=seed, output=output)
+        return
     stop = stop_on_signals()
     bench = DryRunner(
         snapshot=taken,
@@ -164,6 +177,23 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         print_tables(computed, points, console(), verdict)
         if room is not None:
             print_room(room, console())
+
+
+def _refuse_with_consolidate(options: Mapping[str, object]) -> None:
+    for name, value in options.items():
+        if value is not None:
+            raise click.UsageError(f"{name} applies to plans for pending pods, not to --consolidate")
+
+
+def _consolidate(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, output: str) -> None:
+    with progress("solving"):
+        answer = consolidate_snapshot(snapshot, policy, own_namespace=namespace, stop=stop_on_signals(), seed=seed)
+    if answer.failure:
+        raise click.ClickException(f"the search failed: {answer.failure}")
+    if output == "json":
+        echo_document(consolidation.as_json(answer, snapshot.cluster))
+    else:
+        echo(*consolidation.answer_lines(answer, priced=bool(policy.plan.consolidation.prices)))
 
 
 def _read(path: Path) -> Snapshot:

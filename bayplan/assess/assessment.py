@@ -7,14 +7,17 @@ from typing import Any, Final
 import numpy as np
 from pydantic.alias_generators import to_camel
 
+from bayplan.assess.fewer_nodes import find_fewer_nodes
 from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.inputs import AssessInputs, Basis
 from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
 from bayplan.assess.pods import Mobility, PodTrouble, find_misplaced, find_mobility, find_stuck, find_waiting
 from bayplan.policy import with_prometheus
 from bayplan.terminal import Task, progress
+from descheduler.plans.consolidation.dry_run import consolidation_as_dict
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
+from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count
 from policies.values.index import ClusterIndex
 from policies.values.pods import live_pods
@@ -31,7 +34,7 @@ _EXPLAINED: Final = 20  # overloads whose causes are looked up
 class Assessment:
     """What was found. `seconds` is how far back there are samples, and `gain` is None if nothing was estimated.
 
-    `has_nodes` is false if the nodes were only inferred from the pods.
+    `has_nodes` is false if the nodes were only inferred from the pods. `consolidation` is then None.
     """
 
     at: float
@@ -48,6 +51,7 @@ class Assessment:
     gain: Gain | None
     mobility: Mobility
     unknown: list[str]
+    consolidation: Consolidation | None = None
 
     @property
     def knows_nodes(self) -> bool:
@@ -85,6 +89,11 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
                 gain = estimate_gain(present, use, inputs.source, policy)
     except QueryError as error:
         unknown.append(f"the pods' use cannot be read: {error}")
+    with progress("looking for nodes that could go"):
+        fewer = find_fewer_nodes(cluster, policy, None if inputs.basis == "requests" else use) if real_nodes else None
+    if fewer is not None and fewer.failure:
+        unknown.append(f"the search for nodes that could go failed: {fewer.failure}")
+        fewer = None
     return Assessment(
         at=cluster.now,
         pods=len(live_pods(cluster.pods.values())),
@@ -100,6 +109,7 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
         gain=gain,
         mobility=mobility,
         unknown=unknown,
+        consolidation=fewer,
     )
 
 
@@ -126,6 +136,7 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict
         "waiting": [*map(_members, assessment.waiting)],
         "estimate": gain and _members(gain) | {"start": rfc3339(gain.start), "end": rfc3339(gain.end)},
         "mobility": _members(assessment.mobility),
+        "consolidation": assessment.consolidation and consolidation_as_dict(assessment.consolidation),
         "unknown": assessment.unknown,
         "policy": policy,
         "next": commands,

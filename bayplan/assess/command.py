@@ -75,8 +75,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
-    Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, and an estimate of the gain. Use comes
-    from Prometheus, else from metrics-server; without either, requests are shown.
+    Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, an estimate of the gain, and the nodes
+    that could go. Use comes from Prometheus, else from metrics-server; without either, requests are shown.
 
     With FILES, reads the output of `kubectl get -o json`, `-o yaml` or `cluster-info dump`, or a snapshot, instead of a
     cluster. `-` is standard input.

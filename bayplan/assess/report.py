@@ -11,6 +11,7 @@ import numpy as np
 
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.wording import NEXT_STEPS, Detail, Section, describe_source, in_hours, moment, sections
+from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_duration, format_share, printable
 from policies.values.resources import CPU
 from policies.values.signals import Floats
@@ -83,12 +84,14 @@ def _tiles(assessment: Assessment) -> str:
     """Return the few figures that a reader takes in at a glance. What is not known has no tile."""
     mobility, nodes = assessment.mobility, len({one.node for one in assessment.overloads})
     full = "nodes over 90% requested" if assessment.basis == "requests" else "nodes overloaded"
+    fewer = assessment.consolidation or Consolidation()
     tiles = (
         (assessment.knows_nodes, nodes, f"{nodes:,} of {len(assessment.use.nodes):,}", full),
         (assessment.has_nodes and assessment.pods, count := len(assessment.misplaced), f"{count:,}", "pods misplaced"),
         (assessment.pods, count := len(assessment.stuck), f"{count:,}", "pods stuck"),
         (assessment.has_nodes and assessment.pods, count := len(assessment.waiting), f"{count:,}", "pods waiting"),
         (mobility.pods, 0, format_share(mobility.movable / max(1, mobility.pods)), "of the pods may move"),
+        (assessment.consolidation, 0, f"{len(fewer.nodes):,} of {len(assessment.use.nodes):,}", "nodes could go"),
     )
     shown = (
         f'<section class="{"bad" if bad else ""}"><b>{figure}</b>{label}</section>'

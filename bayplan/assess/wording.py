@@ -10,11 +10,13 @@ from bayplan.assess.assessment import PRESET, Assessment
 from bayplan.assess.gain import Gain
 from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import Hold, PodTrouble
+from bayplan.consolidation import headline, pins_by_rail
+from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count, format_duration, format_number, format_quantity, format_share
 from policies.values.resources import CPU
 
 _WORTHWHILE: Final = 0.9  # of the overload may remain for the estimate to count as a gain
-
+_NODES_NAMED: Final = 3
 
 NEXT_STEPS: Final = "To observe with Bayplan, from its repository and with its images in REGISTRY"
 
@@ -57,6 +59,7 @@ def sections(assessment: Assessment) -> list[Section]:
         *_pods(assessment),
         Section(_gain(assessment)),
         *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
+        *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
         *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
     ]
 
@@ -77,11 +80,11 @@ def _overloads(assessment: Assessment) -> Section:
     count = len({one.node for one in assessment.overloads})
     nodes = format_count(count, "node") if count else "No node"
     is_, was = ("is", "was") if count <= 1 else ("are", "were")
-    headline = {
+    title = {
         "prometheus": f"{nodes} {was} overloaded (above 90% for 10 minutes or more)",
         "requests": f"{nodes} {is_} more than 90% requested",
     }.get(assessment.basis, f"{nodes} {is_} overloaded now (above 90%)")
-    return Section(headline, [_overload(one, measured=assessment.basis != "requests") for one in assessment.overloads])
+    return Section(title, [_overload(one, measured=assessment.basis != "requests") for one in assessment.overloads])
 
 
 def _overload(overload: Overload, *, measured: bool) -> Detail:
@@ -147,6 +150,26 @@ def _estimate(gain: Gain, *, recorded: bool) -> str:
     before, after = in_hours(gain.overload_without), in_hours(gain.overload_with)
     moves = format_count(gain.moves, "move")
     return f"Estimate for {when}: {moves} would cut CPU overload from {before} to {after} node-hours"
+
+
+def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
+    measured = "at each node's highest use" if assessment.basis == "prometheus" else "at the present use"
+    basis = f"{measured if answer.by_load else 'by requests alone'}, with {format_share(answer.margin)} left free"
+    details = []
+    if answer.nodes:
+        first = ", ".join(f"{one.name} ({format_count(one.moves, 'move')})" for one in answer.nodes[:_NODES_NAMED])
+        more = f" and {len(answer.nodes) - _NODES_NAMED} more" if len(answer.nodes) > _NODES_NAMED else ""
+        details.append(Detail("", first + more))
+    for rail, pins in pins_by_rail(answer).items():
+        node, pin, _ = pins[0]
+        passing = "" if any(one.lasting for _, one, _ in pins) else " for now"
+        details.append(
+            Detail(
+                f"{format_count(len(pins), 'node')} pinned{passing} by the rail {rail}",
+                f", such as {node} by {pin.pod}",
+            )
+        )
+    return Section(f"{headline(answer)} ({basis})", details)
 
 
 def _hold(hold: Hold) -> Detail:

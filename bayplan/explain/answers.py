@@ -46,6 +46,10 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         rules = replacement_differences(pod, cluster, scheduler)
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
     case = inputs.case([pod], [pod.node], placement)
+    if inputs.loaded.policy.plan.consolidation.enabled:
+        from bayplan.explain.consolidation import explain_pin  # noqa: PLC0415  # imports the solver, which is slow
+
+        answer["consolidation"] = explain_pin(case.context, pod)
     return answer | {
         "eviction": _eviction(case, pod) | {"whatIf": [asdict(one) for one in nearest_changes(case, pod.uid)]},
         "replacement": replacement_differences(pod, case.context.cluster, scheduler),
@@ -78,7 +82,12 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         users = users or reported_users(inputs.report, name, resource, pods=pods, policy=policy, now=case.context.now)
         if users:
             inputs.missing.pop("usage of pods", None)
-    return _policy(inputs) | {
+    answer = _policy(inputs)
+    if policy.plan.consolidation.enabled:
+        from bayplan.explain.consolidation import explain_emptying  # noqa: PLC0415  # imports the solver, which is slow
+
+        answer["consolidation"] = explain_emptying(inputs, case.context, name)
+    return answer | {
         "load": load,
         "loadWithoutEvicted": _scores_without_evicted(case, name),
         "topUsers": users,

@@ -360,7 +360,7 @@ class SavedInputs:
         self.traces: Mapping[str, Traces | None] = {}
         self.report: Json = {}
         self.controls = Controls()
-        self._snapshot = snapshot
+        self.snapshot = snapshot
         self._context = _context(
             snapshot.cluster, self.loaded.policy, self.records, namespace, measured=snapshot.standings
         )
@@ -369,22 +369,22 @@ class SavedInputs:
 
     def find(self, _kind: str, _namespace: str, _name: str) -> Cluster:
         """Return the whole cluster."""
-        return self._snapshot.cluster
+        return self.snapshot.cluster
 
     def placement(self, pod: Pod | None) -> Json | None:
         """Run the extender's filter and scoring on the saved node scores. Return None if the policy needs neither."""
         if not self.loaded.policy.needs_extender:
             return None
         self.missing["extender state"] = "a snapshot has no active plan and no holds"
-        standings, nodes = self._snapshot.standings, self._snapshot.cluster.nodes
+        standings, nodes = self.snapshot.standings, self.snapshot.cluster.nodes
         if not standings:
             self.missing["node scores"] = (
                 "none were saved, so destinations are not evaluated; save the snapshot with --policy"
             )
         if pod is not None:
-            pod = replace(pod, scheduler_name=next_scheduler(pod, self._snapshot.cluster))
+            pod = replace(pod, scheduler_name=next_scheduler(pod, self.snapshot.cluster))
         view = view_of_snapshot(pod, self._context, standings)
-        ranking = rank_snapshot(self._context, standings, use=self._snapshot.use, deviations=self._snapshot.deviations)
+        ranking = rank_snapshot(self._context, standings, use=self.snapshot.use, deviations=self.snapshot.deviations)
         view = replace(view, ratings=replace(view.ratings, ranking=ranking))
         if pod is None:
             return {"nodes": describe_nodes(nodes, view.ratings, standings.get)}
@@ -396,11 +396,11 @@ class SavedInputs:
             self.missing["history"] = "a snapshot has no events or descheduler report"
             return EvictionCase(context=self._context, standings={})
         self.missing["rules and history"] = "a snapshot has no signal history, events or descheduler report"
-        return EvictionCase(context=self._context, standings=self._snapshot.standings or None, use=self._snapshot.use)
+        return EvictionCase(context=self._context, standings=self.snapshot.standings or None, use=self.snapshot.use)
 
     def pod_use(self, _case: EvictionCase, _pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
         """Return the saved usage of a resource by pod UID."""
-        return self._snapshot.use.get(resource, {})
+        return self.snapshot.use.get(resource, {})
 
     def events(self, _pod: Pod) -> list[Json]:
         """Return nothing: a snapshot has no events."""
@@ -408,7 +408,7 @@ class SavedInputs:
 
     def scheduling(self, pod: Pod) -> str:
         """Run kube-scheduler's filters for a pending pod."""
-        cluster = self._snapshot.cluster
+        cluster = self.snapshot.cluster
         view = ClusterIndex(cluster, ())  # kube-scheduler leaves no node out
         occupancy = Occupancy(view, ignored=ignored_resources(cluster, self.loaded.policy.scheduler))
         pod = Replacements(cluster, self.loaded.policy.scheduler).of(pod)
@@ -428,7 +428,7 @@ class SavedInputs:
             self.missing["plan"] = error.message
             return []
         runner = DryRunner(
-            snapshot=self._snapshot, policy=policy, own_namespace=self.namespace, solver=solver, clock=SystemClock()
+            snapshot=self.snapshot, policy=policy, own_namespace=self.namespace, solver=solver, clock=SystemClock()
         )
         computed = runner.attempt(stop)
         entries = () if computed.plan is None else computed.plan.entries

@@ -47,6 +47,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
             "What would change that", [*_what_if(eviction["whatIf"])] or ["none of the changes that were tested"]
         )
         yield from _section("Its replacement", answer.get("replacement", ()))
+    yield from _section("Consolidation", _consolidation(answer.get("consolidation"), most))
     if answer.get("standing"):
         yield from _section("Scores", columns([_node_cells(answer["standing"])]))
     yield from _section("Signals (^ marks values beyond the threshold)", _sparklines(answer.get("series", ())))
@@ -62,6 +63,17 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     list_records = _record_titles if answer["kind"] == "node" and not everything else _records
     yield from _section("Evictions", list_records(answer.get("records", ()), most))
     yield from _section("Not known", (f"{what}: {why}" for what, why in answer["missing"].items()))
+
+
+def _consolidation(found: _Json | None, most: int | None) -> Iterator[str]:
+    if found is None:
+        return
+    yield found["message"]
+    pins = found.get("pinnedBy", ())
+    rails = (one["rail"] + ("" if one["lasting"] else " (for now)") for one in pins)
+    yield from columns([("", one["pod"], rail, one["message"]) for one, rail in zip(pins[:most], rails, strict=False)])
+    if most is not None and len(pins) > most:
+        yield f"  and {len(pins) - most} more (--all)"
 
 
 def _node_state(answer: _Json) -> str | None:

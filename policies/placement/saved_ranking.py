@@ -42,7 +42,7 @@ def rank_snapshot(
     nodes = tuple(name for name in standings if name not in context.view.left_out)
     saturation = _saturation([standings[name] for name in nodes], sorted(policy.signals.resources), now=cluster.now)
     slacks = NodeSlacks(any={name: slack for name in nodes if (slack := standings[name].slack) is not None})
-    replicas = {name: _replica_use(cluster.pods, by_uid, deviations.get(name, {})) for name, by_uid in use.items()}
+    replicas = saved_replica_use(cluster.pods, use=use, deviations=deviations)
     ranking = RiskRanking(
         score_nodes(saturation, include_slack=policy.buoyancy.include_slack, slacks=slacks),
         LoadEstimator(saturation=saturation, signals=policy.signals, nodes=cluster.nodes, replicas=replicas),
@@ -50,6 +50,11 @@ def rank_snapshot(
         policy.buoyancy,
     )
     return ranking if ranking.usable else None
+
+
+def saved_replica_use(pods: Mapping[str, Pod], *, use: Use, deviations: Deviations) -> dict[str, ReplicaUse]:
+    """Return the workloads' history that a snapshot holds, by resource."""
+    return {name: _replica_use(pods, by_uid, deviations.get(name, {})) for name, by_uid in use.items()}
 
 
 def _replica_use(

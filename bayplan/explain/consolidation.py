@@ -1,0 +1,81 @@
+"""Whether a pod pins its node, and whether a node could be emptied. Imported only if the policy asks for that."""
+
+import threading
+
+from bayplan.explain.inputs import Inputs, Json, SavedInputs
+from descheduler.plans.consolidation.dry_run import consolidate_snapshot, pin_as_dict
+from descheduler.plans.consolidation.survey import ConsolidationInput, Survey
+from policies.eviction.context import EvictionContext
+from policies.plans.consolidation.immovable import goes_with_node
+from policies.values.consolidation import Stay, StayReason
+from policies.values.formatting import format_count
+from policies.values.handover import closed_until, format_time, is_closed
+from policies.values.pods import Pod
+from sources.kube.consolidation_report import decode_consolidation
+
+
+def explain_pin(context: EvictionContext, pod: Pod) -> Json:
+    """Explain whether a bound pod keeps its node from being emptied. `pins` is None if the node stays anyway."""
+    stay = _own_stay(context, pod.node or "", {pod.uid})
+    pin = next((one for one in stay.pins if one.uid == pod.uid), None) if stay else None
+    if pin is not None:
+        message = f"it pins {pod.node}{'' if pin.lasting else ' for now'}: {pin.rail}: {pin.message}"
+        return {"pins": True, "rail": pin.rail, "lasting": pin.lasting, "message": message}
+    if stay is not None and not stay.pins:
+        return {"pins": None, "message": f"{pod.node} stays anyway: {stay.message}"}
+    why = "it goes with its node" if goes_with_node(pod) else "no rail keeps it there"
+    return {"pins": False, "message": f"it does not pin {pod.node}: {why}"}
+
+
+def explain_emptying(inputs: Inputs, context: EvictionContext, name: str) -> Json:
+    """Explain whether a node could be emptied. `couldGo` is None if that is not known."""
+    node = context.cluster.nodes[name]
+    if is_closed(node):
+        until = closed_until(node)
+        deadline = "" if until is None else f", or opened again by {format_time(until)}"
+        return _answer(f"it is closed, to be emptied and removed{deadline}", could_go=True)
+    if isinstance(inputs, SavedInputs):
+        return _from_snapshot(inputs, name)
+    stay = _own_stay(context, name, {pod.uid for pod in context.view.pods_on.get(name, ())})
+    return _from_report(inputs, name) if stay is None else _staying(stay)
+
+
+def _own_stay(context: EvictionContext, node: str, uids: set[str]) -> Stay | None:
+    """Return why a node stays, as far as it and these pods show. Kept room depends on the whole cluster."""
+    closed = frozenset({node} if node in context.cluster.nodes and is_closed(context.cluster.nodes[node]) else ())
+    stay = Survey(ConsolidationInput(context=context, time_limit=0, must_empty=closed), moving=uids).stays.get(node)
+    return stay if stay is not None and stay.reason is not StayReason.KEPT_ROOM else None
+
+
+def _from_snapshot(inputs: SavedInputs, name: str) -> Json:
+    policy, namespace = inputs.loaded.policy, inputs.namespace
+    answer = consolidate_snapshot(inputs.snapshot, policy, own_namespace=namespace, stop=threading.Event())
+    if name in answer.stays:
+        return _staying(answer.stays[name])
+    moves = {node.name: node.moves for node in answer.nodes}
+    return _going(moves[name]) if name in moves else _answer(f"the search failed: {answer.failure}", could_go=None)
+
+
+def _from_report(inputs: Inputs, name: str) -> Json:
+    report = decode_consolidation(inputs.report)
+    if report is not None and name in report.removable:
+        return _going(report.removable[name], waiting=report.waiting)
+    for one in report.staying if report else ():
+        if one.name == name and not one.pod:  # its pins have just been looked for
+            return _answer(f"it stays: {one.message}", could_go=False) | {"reason": one.reason}
+    return _answer("no pod pins it; `bayplan plan solve --consolidate --live` tells if there is room", could_go=None)
+
+
+def _going(moves: int, *, waiting: str = "") -> Json:
+    later = f"; not yet, because {waiting}" if waiting else ""
+    return _answer(f"it could go, for {format_count(moves, 'move')}{later}", could_go=True) | {"moves": moves}
+
+
+def _staying(stay: Stay) -> Json:
+    message = f"it stays: {format_count(len(stay.pins), 'pod')} {'pins' if len(stay.pins) == 1 else 'pin'} it"
+    found = _answer(message if stay.pins else f"it stays: {stay.message}", could_go=False)
+    return found | {"reason": stay.reason, "pinnedBy": [*map(pin_as_dict, stay.pins)]}
+
+
+def _answer(message: str, *, could_go: bool | None) -> Json:
+    return {"couldGo": could_go, "message": message}

@@ -1,0 +1,158 @@
+"""What `plan solve --consolidate`, `assess` and `explain` say about the nodes that could go."""
+
+import json
+import subprocess
+import sys
+from dataclasses import replace
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.common import Exit
+from policies.scoring.expected_use import HISTORY_POINTS
+from policies.values.handover import CLOSED_TAINT
+from policies.values.signals import Confidence, NodeStanding
+from sources.snapshots.masking import mask
+from sources.snapshots.snapshot import Snapshot, write_snapshot
+from tests.builders import NOW
+from tests.descheduler.plans.consolidation.clusters import QUARTER_FULL, cluster_of
+
+PINNED = cluster_of(pods={"web-0": {"local_storage": ("data",)}, "db-0": {"ready_since": NOW - 20}})
+THREE = cluster_of({"n1": "web", "n2": "web", "n3": "web"})
+OBSERVE = "plan: {consolidation: {mode: observe}}"
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Run a command in which FILE stands for a snapshot, and return its text or JSON."""
+
+    def invoke(command, saved=None, *, policy=None, code=Exit.OK):
+        saved = saved or cluster_of()
+        write_snapshot(saved if isinstance(saved, Snapshot) else Snapshot(cluster=saved), tmp_path / "saved")
+        arguments = [str(tmp_path / "saved") if word == "FILE" else word for word in command.split()]
+        if policy is not None:
+            (tmp_path / "policy").write_text(f"apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n{policy}\n")
+            arguments += ["--policy", str(tmp_path / "policy")]
+        runner = CliRunner(env={"KUBECONFIG": None, "BAYPLAN_POLICY": None})
+        result = runner.invoke(main, arguments, catch_exceptions=False)
+        assert result.exit_code == code, result.output
+        return json.loads(result.stdout) if "-ojson" in arguments else " ".join(result.output.split())
+
+    return invoke
+
+
+@pytest.mark.parametrize("policy", [None, "preset: recommended", "plan: {solver: command, command: [nothing]}"])
+def test_the_nodes_and_moves_are_printed_with_any_policy(run, policy):
+    found = run("plan solve --consolidate FILE --time-limit 20s --seed 7 -ojson", policy=policy)
+
+    answer = found["consolidation"]
+    assert (len(answer["nodes"]), answer["moves"], answer["margin"], answer["basis"]) == (2, 4, 0.1, "requests")
+    assert answer["bound"]["nodes"] >= 2
+    assert {step["from"] for step in found["plan"]} == set(answer["nodes"]) == QUARTER_FULL.keys() - answer["stays"]
+
+
+def test_the_table_names_the_pins_and_the_time_that_the_limits_need(run):
+    slow = "plan: {consolidation: {limits: [{scope: cluster, max: 1, window: 1h}]}}"
+
+    text = run("plan solve --consolidate FILE", PINNED, policy=slow)
+
+    assert text.startswith("2 of 4 nodes could be emptied with 4 moves")
+    assert "spread the moves over at least 3 h Load is not measured, so this answer goes by requests alone" in text
+    assert "n1 default/web-0 local-storage local storage on n1: data n2 default/db-0 min-age (for now)" in text
+
+
+def test_a_large_answer_is_summed_up(run):
+    cluster = cluster_of({f"n{at}": f"solo{at}" for at in range(40)})
+
+    text = run("plan solve --consolidate FILE", cluster)
+
+    assert text.startswith("No node could be emptied")
+    assert "ready-floor 40 40 default/solo0-0 on n0" in text
+    assert "and 10 more (-o json)" in text
+
+
+@pytest.mark.parametrize("option", ["--order frozen", "--price 0", "--solver bayplan", "--no-curve"])
+def test_options_for_pending_pods_are_refused(run, option):
+    assert "not to --consolidate" in run(f"plan solve --consolidate FILE {option}", code=Exit.USAGE)
+
+
+def test_pods_of_another_scheduler_pin_only_once_some_are_enrolled(run):
+    other = {"scheduler_name": "default-scheduler"}
+    before = cluster_of(pods=dict.fromkeys(("web", "api", "db"), other))
+
+    assumed = run("plan solve --consolidate FILE -ojson", before)["consolidation"]
+    mixed = run("plan solve --consolidate FILE -ojson", cluster_of(pods={"web": other}))["consolidation"]
+
+    assert (len(assumed["nodes"]), "enrolled" in assumed["notes"][-1]) == (2, True)
+    assert (mixed["nodes"], {pin["rail"] for pin in mixed["pins"]}) == (["n4"], {"scope"})
+
+
+def test_a_closed_node_is_part_of_the_answer(run):
+    cluster = cluster_of(nodes={"n4": {"taints": (CLOSED_TAINT,)}})
+
+    assert run("plan solve --consolidate FILE -ojson", cluster)["consolidation"]["nodes"][0] == "n4"
+    assert "it is closed" in run("explain node n4 --snapshot FILE", cluster, policy=OBSERVE)
+
+
+@pytest.mark.parametrize(("rise", "nodes"), [(0.5, 1), (1.8, 0)])
+def test_a_snapshots_history_counts_even_when_masked(run, rise, nodes):
+    standings = {name: NodeStanding(node=name, confidence=Confidence.FULL, scores={"cpu": 0.1}) for name in THREE.nodes}
+    saved = Snapshot(
+        cluster=THREE,
+        standings=standings,
+        use={"cpu": dict.fromkeys(THREE.pods, 0.2)},
+        deviations={"cpu": {"uid-web-0": (rise, *[0.0] * (HISTORY_POINTS - 1))}},
+    )
+
+    found = run("plan solve --consolidate FILE -ojson", mask(saved, salt="s"), policy="preset: recommended")
+
+    assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
+
+
+def test_assess_says_which_nodes_could_go_and_what_pins_the_others(run, tmp_path):
+    text = run(f"assess FILE --html {tmp_path / 'report'}", PINNED)
+    answer = run("assess FILE -ojson", PINNED)["consolidation"]
+
+    assert "2 of 4 nodes could be emptied with 4 moves (by requests alone, with 10% left free)" in text
+    assert "1 node pinned by the rail local-storage, such as n1 by default/web-0" in text
+    assert "<b>2 of 4</b>nodes could go" in (tmp_path / "report").read_text()
+    assert (sorted(answer["nodes"]), [pin["lasting"] for pin in answer["pins"]]) == (["n3", "n4"], [True, False])
+
+
+@pytest.mark.parametrize(("cores", "nodes"), [(1.0, 1), (2.5, 0)])
+def test_assess_empties_no_node_into_overload(run, cores, nodes):
+    use = {uid: cores for uid in THREE.pods if "web" in uid}
+    pods = {uid: pod for uid, pod in THREE.pods.items() if uid in use}
+
+    found = run("assess FILE -ojson", Snapshot(cluster=replace(THREE, pods=pods), use={"cpu": use}))
+
+    assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
+
+
+def test_assess_answers_without_or_tools(tmp_path):
+    write_snapshot(Snapshot(cluster=cluster_of()), tmp_path / "saved")
+    code = "import sys; sys.modules['ortools'] = None\nfrom bayplan.cli import main\nmain(['assess', sys.argv[1]])"
+
+    done = subprocess.run([sys.executable, "-c", code, tmp_path / "saved"], capture_output=True, text=True, check=True)
+
+    assert "2 of 4 nodes could be emptied" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("subject", "words"),
+    [
+        ("pod default/web-0", "it pins n1: local-storage"),
+        ("pod default/db-0", "it pins n2 for now: min-age"),
+        ("pod default/api-0", "it does not pin n1: no rail keeps it there"),
+        ("pod default/logs-n1", "it does not pin n1: it goes with its node"),
+        ("node n1", "it stays: 1 pod pins it default/web-0 local-storage"),
+        ("node n3", "it could go, for 2 moves"),
+    ],
+)
+def test_explain_says_whether_a_pod_pins_and_a_node_could_go(run, subject, words):
+    assert f"Consolidation {words}" in run(f"explain {subject} --snapshot FILE", PINNED, policy=OBSERVE)
+
+
+def test_explain_leaves_consolidation_out_while_it_is_off(run):
+    assert "consolidation" not in run("explain node n1 --snapshot FILE -ojson")
