@@ -111,9 +111,18 @@ def _pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
             yield f"PVC {name} cannot be used on two nodes"
 
 
+def _selectors_on_hash(view: ClusterIndex) -> Mapping[str, Mapping[str, LabelSelector]]:
+    """Return the PDBs' selectors that name a label which detaching changes, by namespace."""
+    found: dict[str, dict[str, LabelSelector]] = {}
+    for pdb in view.cluster.pdbs:
+        if pdb.selector is not None and any(one.key in {TEMPLATE_HASH, DETACHED} for one in pdb.selector.requirements):
+            found.setdefault(pdb.namespace, {})[f"PDB {pdb}"] = pdb.selector
+    return found
+
+
 def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
-    budgets = (pdb for pdb in view.cluster.pdbs if pdb.namespace == pod.namespace)
-    if why := why_selection_changes(pod, {f"PDB {pdb}": pdb.selector for pdb in budgets if pdb.selector is not None}):
+    selectors = view.memo(_selectors_on_hash, lambda: _selectors_on_hash(view))
+    if why := why_selection_changes(pod, selectors.get(pod.namespace, {})):
         yield why
     for pdb in view.pdbs_of(pod):
         if pdb.never_allows:

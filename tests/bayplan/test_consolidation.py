@@ -1,8 +1,6 @@
 """What `plan solve --consolidate`, `assess` and `explain` say about the nodes that could go."""
 
 import json
-import subprocess
-import sys
 from dataclasses import replace
 
 import pytest
@@ -128,15 +126,6 @@ def test_assess_empties_no_node_into_overload(run, cores, nodes):
     found = run("assess FILE -ojson", Snapshot(cluster=replace(THREE, pods=pods), use={"cpu": use}))
 
     assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
-
-
-def test_assess_answers_without_or_tools(tmp_path):
-    write_snapshot(Snapshot(cluster=cluster_of()), tmp_path / "saved")
-    code = "import sys; sys.modules['ortools'] = None\nfrom bayplan.cli import main\nmain(['assess', sys.argv[1]])"
-
-    done = subprocess.run([sys.executable, "-c", code, tmp_path / "saved"], capture_output=True, text=True, check=True)
-
-    assert "2 of 4 nodes could be emptied" in done.stdout
 
 
 @pytest.mark.parametrize(

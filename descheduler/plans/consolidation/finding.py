@@ -18,6 +18,7 @@ from policies.values.consolidation import Consolidation, EmptiedNode, Move, Stay
 from policies.values.evictions import Refusal
 from policies.values.formatting import format_count, format_share
 from policies.values.resources import CPU, MEMORY
+from sources.runtime import COLLECTOR
 
 __all__ = ["ConsolidationInput", "find_consolidation"]
 
@@ -28,9 +29,11 @@ def find_consolidation(
     question: ConsolidationInput, stop: Stop, *, solver: Solver | Consolidating | None = None
 ) -> Consolidation:
     """Return the nodes that could be emptied together. If `solver` has a resident worker, the search runs there."""
-    survey = Survey(question)
-    survey.reserve_for_pods_without_node()
-    survey.reserve_for_rollouts()
+    with COLLECTOR.paused():
+        survey = Survey(question)
+        survey.reserve_for_pods_without_node()
+        survey.reserve_for_rollouts()
+        posed = pose(survey) if len(survey.stays) < len(survey.context.cluster.nodes) else None
     answer = Consolidation(
         at=survey.context.now,
         stays=dict(sorted(survey.stays.items())),
@@ -40,9 +43,8 @@ def find_consolidation(
         by_load=survey.load.in_force,
         notes=tuple(_notes(survey)),
     )
-    if len(survey.stays) == len(survey.context.cluster.nodes):
+    if posed is None:
         return answer
-    posed = pose(survey)
     found = consolidate(posed.problem, Options(time_limit=question.time_limit, seed=question.seed), stop, solver=solver)
     if found.troubles:
         return replace(answer, proven=False, failure=found.troubles[0])

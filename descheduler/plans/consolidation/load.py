@@ -3,15 +3,14 @@
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-
-import numpy as np
+from statistics import fmean
+from typing import NamedTuple
 
 from descheduler.plans.layout import Amounts, ProblemLayout
 from descheduler.plans.measurements import LoadMeasurements
 from policies.eviction.context import EvictionContext
 from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.expected_use import ReplicaUse
 from policies.scoring.node_scores import rate_node
 from policies.scoring.resource_scores import Anchors, amount, per_unit
 from policies.values.pods import Pod
@@ -28,12 +27,46 @@ class _Peaks:
     capacity: dict[str, float] = field(default_factory=dict)
 
 
-def _rises(table: ReplicaUse | None) -> dict[str, float]:
-    """Return by how much the highest past use per replica exceeds the present, for each workload with a history."""
-    if table is None:
-        return {}
-    rises = np.where(np.isnan(table.present), np.nan, table.deviations.max(axis=1, initial=0.0)).tolist()
-    return {workload: rises[row] for workload, row in table.row.items() if not math.isnan(rises[row])}
+class _Outlook(NamedTuple):
+    """What is known about a workload's pods: their request, their use if measured, and how far above it they peak."""
+
+    request: float
+    use: float | None
+    rise: float | None
+
+    def peak(self, now: float) -> float:
+        return max(now, self.request) if self.rise is None else now + self.rise
+
+
+class _Outlooks:
+    """Looks up one resource's `_Outlook`, once for all pods that have the same controller and requests."""
+
+    def __init__(self, measured: LoadMeasurements, resource: str) -> None:
+        self._measured, self._resource = measured, resource
+        self._known: dict[tuple[str, int], _Outlook] = {}
+
+    def of(self, pod: Pod) -> _Outlook:
+        key = pod.uid if pod.owner is None else pod.owner.uid, pod.requests[self._resource]
+        if key not in self._known:
+            measured, resource, workload = self._measured, self._resource, workload_of(pod)
+            request, past = amount(pod.requests, resource), measured.has_history(workload, resource)
+            by_ratio = request > 0 and (workload, resource) in measured.ratios
+            self._known[key] = _Outlook(
+                request=request,
+                use=measured.present(pod, workload, resource) if past or by_ratio else None,
+                rise=float(measured.deviation(workload, resource).max(initial=0.0)) if past else None,
+            )
+        return self._known[key]
+
+
+def _filled_in(uses: Sequence[float | None], expected: Sequence[_Outlook], *, load: float) -> list[float]:
+    """Return the use of a node's pods. Unmeasured pods share, by their requests, what the others leave of `load`."""
+    requests = [one.request for one, use in zip(expected, uses, strict=True) if use is None]
+    usual = fmean([*filter(None, requests)] or [1.0])  # stands in for a missing request
+    weights = [request or usual for request in requests]
+    rest, whole = max(0.0, load - sum(filter(None, uses))), sum(weights)
+    shares = (rest * weight / whole for weight in weights)
+    return [next(shares) if use is None else use for use in uses]
 
 
 class PeakLoad:
@@ -63,47 +96,26 @@ class PeakLoad:
 
     def _of_resource(self, resource: str, anchors: Anchors) -> _Peaks:
         context, peaks = self._context, _Peaks(resource=resource)
-        rises = _rises(self._measured.replicas.get(resource))
+        outlooks, own = _Outlooks(self._measured, resource), self._measured.use.get(resource, {})
         for name, node in context.cluster.nodes.items():
             pods, full = context.view.pods_on.get(name, ()), full_capacity(node, resource, anchors)
             if not full > 0:
                 continue
             standing = self._measured.standings.get(name)
             score = None if standing is None else standing.scores.get(resource)
-            load = None if score is None else score * full
-            growth = 0.0
-            for pod, now in zip(pods, self._present(pods, resource, load), strict=True):
-                rise = rises.get(workload_of(pod))
-                peak = max(now, amount(pod.requests, resource)) if rise is None else now + rise
-                peaks.pods[pod.uid] = peak
-                growth += peak - now
+            expected = [*map(outlooks.of, pods)]
+            uses = [own.get(pod.uid, one.use) for pod, one in zip(pods, expected, strict=True)]
+            if score is None:
+                blind = zip(pods, uses, expected, strict=True)
+                self.unknown.update(pod.uid for pod, use, one in blind if use is None and not one.request)
+            present = _filled_in(uses, expected, load=(score or 0.0) * full)
+            highest = [one.peak(now) for one, now in zip(expected, present, strict=True)]
+            peaks.pods.update(zip((pod.uid for pod in pods), highest, strict=True))
             peaks.capacity[name] = full
-            if load is not None:
-                total = max(load + growth, sum(peaks.pods[pod.uid] for pod in pods))
+            if score is not None:
+                total = sum(highest) + max(0.0, score * full - sum(present))
                 peaks.spare[name] = (1 - context.policy.buoyancy.filter_below) * full - total
         return peaks
-
-    def _present(self, pods: Sequence[Pod], resource: str, load: float | None) -> list[float]:
-        """Return the present use of a node's pods. Unmeasured pods share what the others leave of `load`."""
-        uses = [self._measured.use_of(pod, resource) if self._is_measured(pod, resource) else None for pod in pods]
-        requests = [amount(pod.requests, resource) for pod, use in zip(pods, uses, strict=True) if use is None]
-        if load is None or not requests:
-            blind = (pod for pod, use in zip(pods, uses, strict=True) if use is None)
-            self.unknown.update(pod.uid for pod in blind if not pod.requests[resource])
-            return [use or 0.0 for use in uses]
-        rest = max(0.0, load - sum(use or 0.0 for use in uses))
-        usual = float(np.mean([one for one in requests if one] or [1.0]))
-        weights = [one or usual for one in requests]
-        shares = iter((rest * np.array(weights) / sum(weights)).tolist())
-        return [next(shares) if use is None else use for use in uses]
-
-    def _is_measured(self, pod: Pod, resource: str) -> bool:
-        measured = self._measured
-        if pod.uid in measured.use.get(resource, ()):
-            return True
-        workload = workload_of(pod)
-        by_ratio = (workload, resource) in measured.ratios and pod.requests[resource] > 0
-        return by_ratio or measured.has_history(workload, resource)
 
     def spare(self, coming: Sequence[Pod]) -> list[Mapping[str, float]]:
         """Return for each resource what the measured nodes have left at their peak, once the pods `coming` run too."""

@@ -94,7 +94,4 @@ def _margins(survey: Survey, problem: Problem) -> Iterator[Margin]:
         sites = tuple(np.flatnonzero(pool.nodes).tolist())
         for name in (CPU, MEMORY):
             credit = sum(requests[name] for node, requests in survey.for_rollouts.items() if pool.nodes[rows[node]])
-            covered = Fraction(
-                10_000 * credit // max(1, int(survey.occupancy.allocatable(name)[pool.nodes].sum())), 10_000
-            )
-            yield Margin(resource=problem.resources.index(name), share=max(Fraction(0), share - covered), sites=sites)
+            yield Margin(resource=problem.resources.index(name), share=share, sites=sites, credit=credit)

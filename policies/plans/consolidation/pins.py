@@ -3,8 +3,9 @@
 import inspect
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from dataclasses import fields, replace
 from functools import cached_property
+from operator import attrgetter
 from typing import Final
 
 from policies.eviction.context import EvictionContext
@@ -20,11 +21,12 @@ from policies.eviction.rails.window import WINDOW
 from policies.eviction.surge import explain_no_surge, why_never_surges, why_no_surge
 from policies.model.plan import DAY
 from policies.plans.consolidation.immovable import goes_with_node
+from policies.values.cluster import WorkloadRef
 from policies.values.consolidation import Pin
 from policies.values.evictions import Candidate, Refusal
 from policies.values.formatting import format_duration
 from policies.values.plans import CONSOLIDATION
-from policies.values.pods import DO_NOT_DISRUPT, Pod
+from policies.values.pods import DO_NOT_DISRUPT, Owner, Pod
 
 NOMINATED: Final = "nominated"
 # These rails decide when a pod moves, not whether. Nodes are judged as a whole, before their pods.
@@ -43,6 +45,8 @@ _PASSING: Final = frozenset(
 )
 _NEVER_WAITED_FOR: Final = frozenset({JOB, VETOES})  # they pass, but may take days
 _FAR_AHEAD: Final = 365 * DAY
+_OWN_FIELDS: Final = frozenset({"name", "uid", "node", "created_at", "bound_at", "started_at", "ready_since"})
+_shared_fields: Final = attrgetter(*(one.name for one in fields(Pod) if one.name not in _OWN_FIELDS))
 
 
 def is_leaving(pod: Pod, context: EvictionContext) -> bool:
@@ -63,7 +67,7 @@ def pin_by(pod: Pod, refusal: Refusal, *, lasting: bool = True) -> Pin:
 
 
 class PinFinder:
-    """Asks the rails about pods. The context comes from `under_consolidation`.
+    """Asks the rails about pods. The context comes from `under_consolidation`, and their nodes have no veto.
 
     `surge_only` collects the UIDs of the pods that were found to need a surge.
     """
@@ -71,6 +75,7 @@ class PinFinder:
     def __init__(self, context: EvictionContext, *, resting: Mapping[order.WorkloadOnNode, float]) -> None:
         self._context = context
         self._resting = resting
+        self._cleared: dict[Owner | None, tuple[object, str]] = {}  # by controller: a pod that no rail refused
         self.surge_only: set[str] = set()
 
     def pin_of(self, pod: Pod) -> Pin | None:
@@ -82,12 +87,35 @@ class PinFinder:
             return self._veto_of_daemon(candidate)
         if self._context.cluster.pods[pod.uid].node is None:
             return pin_by(pod, Refusal(NOMINATED, f"{pod} is about to be placed there"), lasting=False)
+        likeness = self._likeness(pod)
+        like, sibling = self._cleared.get(pod.owner, (None, ""))
+        if likeness is not None and likeness == like and workload.check_min_age(candidate, self._context) is None:
+            if sibling in self.surge_only:
+                self.surge_only.add(pod.uid)
+            return None
         first = None
         for pin in self._pins(candidate):
             if not can_wait_for(pin):
                 return pin
             first = first or pin
+        if first is None:
+            self._cleared[pod.owner] = likeness, pod.uid
         return first
+
+    def _likeness(self, pod: Pod) -> object:
+        """Return what the rails other than `min-age` see of a pod, or None if they may tell it from its siblings.
+
+        Asking them about one pod for many makes a large cluster several times faster.
+        """
+        context = self._context
+        ref = context.cluster.workload_of.get(pod.uid)
+        if pod.claims or DO_NOT_DISRUPT in pod.annotations or ref in self._with_history:
+            return None
+        return ref, _shared_fields(pod)
+
+    @cached_property
+    def _with_history(self) -> set[WorkloadRef | None]:
+        return {*self._context.view.records_of, *(ref for ref, _ in self._resting)}
 
     def _veto_of_daemon(self, candidate: Candidate) -> Pin | None:
         """Karpenter heeds its annotation on DaemonSet and static pods too. Cluster Autoscaler ignores its own there."""

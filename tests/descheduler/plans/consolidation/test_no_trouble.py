@@ -121,7 +121,7 @@ def test_no_node_goes_that_could_provide_missing_room():
     assert {stay.reason for stay in answer.stays.values()} == {"kept-room"}
 
 
-@pytest.mark.parametrize(("margin", "nodes"), [("45%", 2), ("53%", 1), ("69%", 0)])
+@pytest.mark.parametrize(("margin", "nodes"), [("52%", 2), ("53%", 1), ("69%", 0)])
 def test_the_margin_stays_free(margin, nodes):
     assert len(find(cluster_of(), consolidation={"margin": margin}).nodes) == nodes
 
