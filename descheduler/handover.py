@@ -248,8 +248,11 @@ class HandoverKeeper:
     def _open(self, name: str, opening: Opening) -> None:
         deps, known = self._deps, self._closed.get(name)
         holder = self._identity if known is None else closed_by(known)
+        exists = False
 
         def is_due(fresh: Node) -> bool:
+            nonlocal exists
+            exists = True
             self._see(fresh)
             held = _is_marked_closed(fresh) and closed_by(fresh) == holder
             return held and _may_open(fresh, opening) and deps.leads()
@@ -261,7 +264,9 @@ class HandoverKeeper:
             if isinstance(error, Forbidden):
                 self._forbidden_until = deps.clock.monotonic() + _RETRY_FORBIDDEN
             return
-        if node is not None:
+        if not exists:
+            self._forget(name)
+        elif node is not None:
             self._see(node)
             self._own.pop(name, None)
             deps.metrics.openings.labels(opening.cause).inc()

@@ -177,6 +177,8 @@ class Consolidator:
             return f"{format_count(len(closed), 'node')} closed, plan.consolidation.maxNodes is {most}"
         if leaving := sorted({*closed} - self._moves.keys()):
             return f"{leaving[0]} is about to be removed or opened"
+        if not inquiry.deps.replicas.live():
+            return "no extender replica is alive"
         halt = next(cluster_halts(context), None)
         return why_not_quiet(context, self.keeper.disturbances) if halt is None else str(halt)
 
@@ -191,6 +193,8 @@ class Consolidator:
             self.answers.expire()
         tried = 0
         for name in names:
+            if inquiry.queue.waits:  # in a large cluster, each check takes seconds
+                raise CancelledError
             moves = outstanding(grouped[name], context)
             if (why := _why_too_slow(name, moves, context)) is not None:
                 reasons.append(f"{name} stays open: {why}")
