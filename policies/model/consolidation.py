@@ -35,6 +35,9 @@ class ConsolidationSettings(Section):
     margin: Share = Field(
         default=0.1, description="The share of the remaining nodes' CPU and memory that stays unrequested. Default 10%."
     )
+    peak_window: Seconds = Field(
+        default=3600.0, description="A node goes only if the margin would have held throughout this time. Default 1h."
+    )
     prices: dict[LabelValue, Annotated[Number, Field(gt=0)]] = Field(
         default={},
         description="A node's price by instance type. Unlisted types count as the cheapest. Default: all equal.",

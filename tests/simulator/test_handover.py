@@ -13,6 +13,7 @@ from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
 from policies.values.pods import CLOSED_BY
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import deployment, node
+from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.faults import Before, Fail, LostAnswer, LostRequest
 from simulator.kube.objects import Failure, merged
 from simulator.services import OWN
@@ -70,6 +71,17 @@ def test_node_is_emptied_over_several_plans_and_removed_by_the_autoscaler(site):
     assert (site.gaps, site.waited, autoscaler.log.ordered, autoscaler.log.evicted) == (set(), set(), [], set())
     assert (site.events(), site.report().closed) == (["NodeClosed", "NodeEmptied"], ())
     assert site.metric("consolidation_nodes_total", step="removed") == 1
+
+
+def test_node_is_still_emptied_if_a_deployment_is_scaled_during_its_surge():
+    with SpareNode(web=()) as site:
+        site.start().hurry().until(site.detached)
+        with site.server.writing() as writer:
+            writer.patch(DEPLOYMENTS, ("shop", "solo"), {"spec": {"replicas": 2}})
+
+        site.until(site.is_empty)
+
+        assert (site.is_closed(), site.gaps) == (True, set())
 
 
 def test_node_that_no_autoscaler_removes_is_opened_and_nothing_more_is_emptied_even_after_a_restart():

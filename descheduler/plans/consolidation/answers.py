@@ -4,10 +4,12 @@ import logging
 import math
 from collections import Counter
 from collections.abc import Collection
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final
 
 from descheduler.plans.consolidation.finding import ConsolidationInput, find_consolidation
+from descheduler.plans.consolidation.surge_checks import find_checking_surges_last
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.requests import StopOnRequest
@@ -17,6 +19,7 @@ from descheduler.solver.consolidation.problem import ConsolidationProblem
 from descheduler.solver.consolidation.solving import consolidate
 from descheduler.solver.solution import Options, Solver, Stop
 from policies.model.policy import Policy
+from policies.plans.consolidation.peaks import RequestPeaks, explain_dip, with_wider_margin
 from policies.plans.lifecycle import SolveConditions, state_hash
 from policies.values.cluster import Node, newly_ready
 from policies.values.consolidation import Consolidation, Stay, StayReason
@@ -48,6 +51,7 @@ class Answers:
     _solved_at: float = -math.inf
     _due_at: float = -math.inf
     _searched: _Search | None = None
+    _peaks: RequestPeaks = field(default_factory=RequestPeaks)
 
     def expire(self) -> None:
         """Solve at the next opportunity, if the cluster has changed."""
@@ -60,11 +64,15 @@ class Answers:
             CancelledError: the solve gave way to another plan.
         """
         at, latest = inquiry.deps.clock.monotonic(), self.latest
+        dip = self._peaks.record(question.context, at=at)
         if latest is not None and question.policy_hash == self._policy_hash and at < self._due_at:
             return latest
-        state = _state_of(question)
+        state = f"{_state_of(question)} {dip}"
         if latest is None or state != self._state or _may_pass(latest) or at - self._solved_at >= _SOLVE_ANYWAY:
-            answer = self._find(inquiry, _input_of(question, closed))
+            widened = replace(question, context=with_wider_margin(question.context, dip))
+            answer = explain_dip(self._find(inquiry, _input_of(widened, closed)), dip)
+            if dip and not {*closed} <= {*answer.names}:  # closed nodes need only the plain margin
+                answer = self._find(inquiry, replace(_input_of(question, closed), only=frozenset(closed)))
             if latest is None or answer.names != latest.names:
                 _LOG.info("consolidation: %s", summarize(answer))
             self.latest = latest = answer
@@ -93,7 +101,7 @@ class Answers:
         solver = _RememberingSolver(inquiry.solver.solver(), inquiry.deps, self._searched)
         queue.solving(CONSOLIDATION)
         try:
-            answer = find_consolidation(question, stop, solver=solver)
+            answer = find_checking_surges_last(question, partial(find_consolidation, stop=stop, solver=solver))
         finally:
             queue.solving("")
         if stop.is_set():

@@ -9,7 +9,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import LimitKey
 from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT
-from policies.eviction.rails.history import REFUSED_LATELY, in_flight
+from policies.eviction.rails.history import in_flight
 from policies.eviction.rails.limits import LIMITS, evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rails.order import first_plan_refusal
 from policies.eviction.rails.surge import FAILED_SURGE
@@ -24,7 +24,7 @@ from policies.values.consolidation import Consolidation, Move
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.plans import CONSOLIDATION
 
-_FAILURES: Final = frozenset({FAILED_SURGE, FAILED_REPLACEMENT, REFUSED_LATELY})
+_FAILURES: Final = frozenset({FAILED_SURGE, FAILED_REPLACEMENT})
 _START_SECONDS: Final = 30.0  # a guess: installing a plan and starting a pod
 
 
