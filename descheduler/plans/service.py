@@ -243,8 +243,7 @@ class PlanService:
             if purpose.period(policy) is not None:
                 self.queue.ask(PlanRequest(trigger=purpose.name))
                 later = self._attempt_next()
-                told = later is not None and (later.plan is not None or later.outcome == OBSERVED)
-                result = later if result is None or told else result
+                result = later if _says_more(later, result) else result
         return result
 
     def _attempt_next(self) -> PlanningResult | None:
@@ -326,3 +325,10 @@ class PlanService:
 
     def _open_resident(self, section: Plan) -> GuardedSolver:
         return open_solver(section, resident=True, folder=self._setting.failed_solves)
+
+
+def _says_more(later: PlanningResult | None, earlier: PlanningResult | None) -> bool:
+    """Return whether a single run reports a later attempt. A plan comes first, then why pods stay pending."""
+    if earlier is None or later is None:
+        return earlier is None
+    return later.plan is not None or (later.outcome == OBSERVED and not earlier.detail)

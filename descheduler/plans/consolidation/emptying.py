@@ -12,10 +12,12 @@ from typing import Final
 from descheduler.handover import HandoverKeeper
 from descheduler.plans.consolidation.answers import Answers, CancelledError, summarize, to_report
 from descheduler.plans.consolidation.recheck import check_moves
+from descheduler.plans.consolidation.survey import UNMEASURED
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
 from descheduler.status import cluster_halts
 from policies.eviction.context import EvictionContext
+from policies.eviction.destinations import NO_DESTINATION
 from policies.model.fields import duration_text
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, seconds_needed
 from policies.plans.consolidation.quiet import why_not_quiet
@@ -36,6 +38,7 @@ _CHECK_EVERY: Final = 60.0  # seconds, while the same rails hold the moves back,
 _RETRY_FORBIDDEN: Final = 300.0
 _MOST_TRIED: Final = 10  # nodes of an answer; each costs a check of the whole cluster
 _MOST_FAILURES: Final = 3  # plans in a row
+_DEPEND_ON_LOAD: Final = frozenset({NO_DESTINATION, UNMEASURED})
 _EMPTYING_SHARE: Final = 0.5  # of `removeWithin`; the rest is the autoscaler's
 
 
@@ -89,6 +92,8 @@ class Consolidator:
         policy = question.context.policy
         if not policy.consolidates or not self.keeper.can_close:
             found = summarize(self.answers.refresh(inquiry, question, ()))
+            if policy.consolidates:
+                _LOG.warning("%s", SINGLE_RUN)
             return PlanningResult(outcome=OBSERVED, detail=f"{found}; {SINGLE_RUN}" if policy.consolidates else found)
         context = replace(question.context, controls=inquiry.deps.controls.read(policy))
         if self._moves and (decided := self._empty_closed(inquiry, question, context)) is not None:
@@ -108,7 +113,8 @@ class Consolidator:
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
             if self._is_outdated(question, self._moves):
-                return self._next_plan(context) if self._repair(inquiry, question) else _waiting("a node is in doubt")
+                repaired = self._repair(inquiry, question)
+                return self._next_plan(context) if repaired else _waiting("no safe moves were found for a closed node")
             self._doubted_at.clear()
         return decided
 
@@ -132,8 +138,9 @@ class Consolidator:
                     surge_only=frozenset(move.uid for move in found.moves if move.surge_only),
                     node=name,
                 )
-            self._waits_for += () if found.refusal is None else (found.refusal.rail,)
-            waiting = waiting or _waiting(f"{name} is not empty yet: {found.refusal}")
+            elif found.refusal is not None:
+                self._waits_for += (found.refusal.rail,)
+                waiting = waiting or _waiting(f"{name} is not empty yet: {found.refusal}")
         return waiting
 
     def _is_outdated(self, question: SolveInput, moves: dict[str, tuple[Move, ...]]) -> bool:
@@ -158,7 +165,8 @@ class Consolidator:
         self._doubted_at = {name: self._doubted_at.get(name, at) for name in closed if name not in answer.names}
         for name, since in self._doubted_at.items():
             stay = answer.stays.get(name)
-            if at - since >= _CHECK_EVERY or (stay is not None and any(pin.lasting for pin in stay.pins)):
+            pins = () if stay is None else stay.pins
+            if at - since >= _CHECK_EVERY or any(pin.lasting and pin.rail not in _DEPEND_ON_LOAD for pin in pins):
                 self._give_up(name, "no moves were found" if stay is None else stay.message)
         return not self._doubted_at
 
@@ -189,7 +197,7 @@ class Consolidator:
         nodes, reasons = context.cluster.nodes, []
         grouped = group_by_node(answer)
         names = [name for name in answer.names if name in nodes and name not in self._moves]
-        if not names:
+        if nodes.keys().isdisjoint(answer.names):  # all have been removed
             self.answers.expire()
         tried = 0
         for name in names:
@@ -211,7 +219,7 @@ class Consolidator:
         self, inquiry: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]
     ) -> PlanningResult:
         self._moves[name] = moves  # first, as a call that gets no answer may close the node all the same
-        self._failures = 0
+        self._failures, self._doubted_at = 0, {}
         try:
             closed = self.keeper.close(name, context.cluster, moves=len(moves))
         except api.ApiError as error:
