@@ -4,24 +4,26 @@ This makes the choice of nodes a knapsack problem. Its linear relaxation also sa
 """
 
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Final, NamedTuple
 
 import numpy as np
-from ortools.linear_solver import linear_solver_pb2, pywraplp
 
 from descheduler.solver.arrays import Bools, Ints
-from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows
-from descheduler.solver.consolidation.small_models import SmallSolver
-from descheduler.solver.cpsat.variables import ModelBuilder, Sum
+from descheduler.solver.consolidation.cluster import Cluster, Reals
+from descheduler.solver.constraints.domains import IdentityMemo
+from descheduler.solver.problem import Domains
+
 
 _POOLS: Final = 12  # sets of eligible nodes that get rows of their own, the most requested first
 _BUDGETS: Final = 50  # budgets that get a row, the tightest first
-_MAX_WHOLE: Final = 400  # candidates up to which the knapsack is solved in whole nodes
-_FINE: Final = 10**6  # units in a row for that
+_GROUPS: Final = 30  # groups of pods that need a node each and get a row, the tightest first
+_HALVINGS: Final = 50
 _SLACK: Final = 1e-9  # relative allowance for rounding errors, always in favour of a weaker bound
 
 _Row = tuple[Reals, float]
+LinearSolver = Callable[[Reals, Reals, Reals], tuple[Reals, Reals]]
+"""Maximises `values @ x` with `uses @ x <= limits` and x from 0 to 1; returns the rows' prices and x."""
 
 
 class Relaxation(NamedTuple):
@@ -44,11 +46,13 @@ class Choice(NamedTuple):
 class Knapsack:
     """Linear limits that every plan obeys: `uses @ emptied <= limits`, with a column for each candidate.
 
-    The first `rooms` rows are about room on nodes, and the others about margins, budgets and the number of nodes.
+    The first `rooms` rows are about room on nodes, and the others about margins, budgets and numbers of nodes.
     """
 
-    def __init__(self, cluster: Cluster) -> None:
-        self._cluster, self._candidates = cluster, cluster.candidates
+    def __init__(self, cluster: Cluster, solve: LinearSolver) -> None:
+        self._solve = solve
+        self._candidates = cluster.candidates
+        self.weights, self.costs = cluster.weight[self._candidates], cluster.cost[self._candidates]
         rooms, others = self._binding(_room_rows(cluster)), self._binding(_limit_rows(cluster))
         self.rooms, rows = len(rooms), rooms + others
         self.uses: Reals = np.array([uses for uses, _ in rows]).reshape(len(rows), len(self._candidates))
@@ -70,62 +74,40 @@ class Knapsack:
         fits: Bools = (self.uses <= left[:, None]).all(axis=0) & ~chosen
         return fits
 
-    def most(self, weights: Ints, required: Bools) -> tuple[int, Relaxation]:
+    def most(self, weights: Ints, required: Bools) -> int:
         """Return a bound on the weight of the plans that empty the `required` candidates."""
         unit = max(1, int(np.gcd.reduce(weights, initial=0)))
         relaxed = self._relax(weights / unit, self.uses, self.limits, required)
-        return unit * math.floor(relaxed.bound), relaxed
+        return unit * math.floor(relaxed.bound)
 
     def cheapest(self, weight: int, required: Bools) -> tuple[int, Relaxation]:
         """Return a lower bound on the cost of the plans that empty `weight` or more, and the `required` candidates."""
-        weights = self._cluster.weight[self._candidates]
-        most = weights.max(initial=1)
-        uses, limits = np.vstack([self.uses, -weights / most]), np.append(self.limits, -weight / most)
-        relaxed = self._relax(-self._cluster.cost[self._candidates].astype(np.float64), uses, limits, required)
+        most = self.weights.max(initial=1)
+        uses, limits = np.vstack([self.uses, -self.weights / most]), np.append(self.limits, -weight / most)
+        relaxed = self._relax(-self.costs.astype(np.float64), uses, limits, required)
         return max(0, math.ceil(-relaxed.bound)), relaxed
-
-    def choose(self, allowed: Bools, required: Bools, solve: SmallSolver) -> Choice | None:
-        """Choose whole candidates among those `allowed`, or return None if there are too many or no choice is found."""
-        free = np.flatnonzero(self.possible & allowed & ~required)
-        if len(free) > _MAX_WHOLE:
-            return None
-        weights, costs = (each[self._candidates] for each in (self._cluster.weight, self._cluster.cost))
-        builder = ModelBuilder()
-        variables = list(builder.variables([1] * len(free)))
-        for uses, limit in zip(self.uses * _FINE, (self.limits - self.uses @ required) * _FINE, strict=True):
-            builder.at_most(Sum(variables, np.floor(uses[free]).astype(np.int64).tolist()), math.floor(limit))
-        loss = Sum(variables, (-weights[free]).tolist(), -int(weights @ required))
-        heaviest, least_loss = solve(builder, loss)
-        if heaviest is None:
-            return None
-        builder.at_most(loss, loss.value(heaviest))
-        cheapest, least_cost = solve(builder, Sum(variables, costs[free].tolist(), int(costs @ required)))
-        chosen = required.copy()
-        chosen[free] = cheapest or heaviest
-        return Choice(chosen, -loss.value(heaviest), -least_loss, least_cost)
 
     def _relax(self, values: Reals, uses: Reals, limits: Reals, required: Bools) -> Relaxation:
         """Solve the linear program. The bound follows from its prices alone, so it holds whatever their accuracy."""
         free = np.flatnonzero(self.possible & ~required)
         limits = limits - uses @ required
-        kind, first = distinct_rows(np.vstack([uses, values])[:, free].T)
-        request = linear_solver_pb2.MPModelRequest(solver_type=linear_solver_pb2.MPModelRequest.GLOP_LINEAR_PROGRAMMING)
-        request.model.maximize = True
-        counts = np.bincount(kind)
-        for value, count in zip(values[free[first]].tolist(), counts.tolist(), strict=True):
-            request.model.variable.add(lower_bound=0, upper_bound=count, objective_coefficient=value)
-        for row, limit in zip(uses[:, free[first]], limits.tolist(), strict=True):
-            used = row.nonzero()[0]
-            request.model.constraint.add(var_index=used.tolist(), coefficient=row[used].tolist(), upper_bound=limit)
-        response = linear_solver_pb2.MPSolutionResponse()
-        pywraplp.Solver.SolveWithProto(request, response)
-        prices, taken = np.zeros(len(limits)), required.astype(np.float64)
-        if response.status == linear_solver_pb2.MPSOLVER_OPTIMAL and len(response.dual_value) == len(limits):
-            prices = np.maximum(response.dual_value, 0)
-            taken[free] = (np.array(response.variable_value) / counts)[kind]
+        taken = required.astype(np.float64)
+        prices, taken[free] = self._solve(values[free], uses[:, free], limits)
         gain = values - prices @ uses
         terms = np.array([values @ required, prices @ limits, np.maximum(gain[free], 0).sum()])
         return Relaxation(float(terms.sum() + _SLACK * (1 + np.abs(terms).sum())), taken, gain)
+
+
+def solve_by_tightest_row(values: Reals, uses: Reals, limits: Reals) -> tuple[Reals, Reals]:
+    """Solve a linear program as if it had only the row that bounds it most. This needs no OR-Tools."""
+    low, high = np.zeros(len(limits)), np.full(len(limits), 1e3 * np.abs(values).max(initial=1))
+    for _ in range(_HALVINGS):
+        price = (low + high) / 2
+        exceeded = (uses * (values > price[:, None] * uses)).sum(axis=1) > limits
+        low, high = np.where(exceeded, price, low), np.where(exceeded, high, price)
+    bounds = high * limits + np.maximum(values - high[:, None] * uses, 0).sum(axis=1)
+    prices = high * (np.arange(len(limits)) == (bounds.argmin() if len(limits) else 0))
+    return prices, (values > prices @ uses).astype(np.float64)
 
 
 def _room_rows(cluster: Cluster) -> Iterator[_Row]:
@@ -149,6 +131,23 @@ def _limit_rows(cluster: Cluster) -> Iterator[_Row]:
         yield np.array(margin.room, dtype=np.float64), margin.spare + relief
     if cluster.consolidation.max_nodes is not None:
         yield np.ones(cluster.nodes), cluster.consolidation.max_nodes
+    yield from _apart_rows(cluster)
     budgets = sorted(zip(cluster.allowed, cluster.members, strict=True), key=lambda each: each[0] - len(each[1]))
     for allowed, members in budgets[:_BUDGETS]:
         yield np.bincount(origin[members], minlength=cluster.nodes).astype(np.float64), allowed
+
+
+def _apart_rows(cluster: Cluster) -> Iterator[_Row]:
+    """Yield a row for groups of pods that must not share a node: each that moves needs a node that has none of them."""
+    problem, tables = cluster.problem, cluster.tables
+    groups = [port.members for port in problem.exclusives]
+    labelled = IdentityMemo[Domains, bool](lambda domains: min(domains) >= 0)
+    groups += [
+        term.carriers for term in problem.separations if term.carriers == term.others and labelled.of(term.domains)
+    ]
+    eligible = cluster.masks.sum(axis=1)[tables.mask_of].tolist()
+    for group in sorted(filter(None, groups), key=lambda group: eligible[group[0]] - len(group))[:_GROUPS]:
+        pods = np.unique(group)
+        present = np.bincount(tables.origin[pods], minlength=cluster.nodes)
+        vacant = cluster.masks[np.unique(tables.mask_of[pods])].any(axis=0) & (present == 0)
+        yield (present + vacant).astype(np.float64), float(vacant.sum())

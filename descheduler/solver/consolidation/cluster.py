@@ -1,5 +1,6 @@
 """A consolidation problem as arrays, with the nodes that no plan can empty left out of the candidates."""
 
+import itertools
 from collections import Counter
 from dataclasses import dataclass
 from typing import Any, Final, TypeAlias
@@ -64,6 +65,7 @@ class Cluster:
         self.size_of, self.samples = distinct_rows(np.column_stack([tables.requests, tables.mask_of]))
         self._set_prices()
         self._set_budgets()
+        self._scaled: dict[tuple[int, int], list[int]] = {}
         self.margins = [self._margin(margin) for margin in consolidation.margins]
         self.movable: Bools = np.append(self._has_destination(), False)
         self.obstacles = {node: found for node in consolidation.weights if (found := self._obstacle(node))}
@@ -113,9 +115,11 @@ class Cluster:
             (whole * site.room[resource] - kept * site.allocatable[resource]) * counted
             for site, counted in zip(problem.sites, counts, strict=True)
         ]
-        request = [whole * item.requests[resource] for item in problem.items]
+        if (resource, whole) not in self._scaled:
+            self._scaled[resource, whole] = [whole * item.requests[resource] for item in problem.items]
+        request = self._scaled[resource, whole]
         spare = whole * margin.credit + sum(room)
-        spare -= sum(amount for amount, node in zip(request, self.home, strict=True) if counts[node])
+        spare -= sum(itertools.compress(request, inside[self.tables.origin].tolist()))
         others = np.flatnonzero(self.receiving & ~inside).tolist()
         return MarginRoom(
             name=problem.resources[resource],

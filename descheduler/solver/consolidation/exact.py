@@ -13,7 +13,7 @@ import numpy as np
 from descheduler.solver.arrays import Ints, assign_within_classes, classify
 from descheduler.solver.consolidation.cluster import Cluster, MarginRoom
 from descheduler.solver.consolidation.packing import Score
-from descheduler.solver.consolidation.small_models import SmallSolver
+from descheduler.solver.consolidation.programs import SmallSolver
 from descheduler.solver.consolidation.ties import SpreadArea
 from descheduler.solver.cpsat.model import Model
 from descheduler.solver.cpsat.variables import MOST, PreparedProblem, Sum, full_subproblem

@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 import numpy as np
 
 from descheduler.solver.arrays import NOWHERE, Bools, Ints
-from descheduler.solver.consolidation.cluster import Cluster, Reals
+from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows
 from descheduler.solver.consolidation.ties import Ties
 
 _NODE: Final = -1  # in the undo log, in place of a pod
@@ -46,6 +46,8 @@ class Packing:
             for slot, pod in enumerate(pods):
                 self._slot[pod] = slot
         self._weights = cluster.tables.weight.tolist()
+        inside = [np.zeros(cluster.nodes, dtype=np.bool_), *(margin.inside for margin in cluster.margins)]
+        self._pools = distinct_rows(np.array(inside).T)[0].tolist()  # equal for nodes that count in the same margins
         self._log: list[tuple[int, int]] = []
 
     @property
@@ -172,7 +174,7 @@ class Packing:
         old, new = home if old < 0 else old, home if new < 0 else new
         if old != new:
             self.ties.change(pod, old, new)
-            for at, margin in enumerate(cluster.margins):
+            for at, margin in enumerate(cluster.margins) if self._pools[old] != self._pools[new] else ():
                 if margin.inside[old] != margin.inside[new]:
                     self.spare[at] += margin.request[pod] if margin.inside[old] else -margin.request[pod]
 

@@ -44,7 +44,7 @@ def consolidate(
     if isinstance(inner, Consolidating):
         answer = inner.consolidate(consolidation, options, stop)
     else:
-        from descheduler.solver.consolidation.stages import search  # noqa: PLC0415 - it imports OR-Tools
+        from descheduler.solver.consolidation.stages import search  # noqa: PLC0415 - a worker may do the search
 
         answer = search(consolidation, options, stop)
     began = time.monotonic()
