@@ -83,6 +83,8 @@ def _check_budgets(problem: Problem, moved: frozenset[int]) -> Iterator[Violatio
 
 
 def _skew(spread: Spread, replay: Replay, domains: frozenset[int]) -> int:
+    if not domains:
+        return 0
     counts = replay.spread_counts(spread)
     most = max((pods for domain, pods in counts.items() if domain in domains), default=0)
     return most - least_count(spread, counts, domains)
@@ -90,10 +92,10 @@ def _skew(spread: Spread, replay: Replay, domains: frozenset[int]) -> int:
 
 def _check_spreads(replay: Replay, emptied: frozenset[int], skews: list[int]) -> Iterator[Violation]:
     """Report spread constraints that hold less well without the emptied nodes than they do today."""
-    remaining: dict[tuple[int, int], frozenset[int]] = {}  # thousands of constraints share their domains
+    remaining: dict[tuple[int, frozenset[int]], frozenset[int]] = {}  # thousands of constraints share their domains
     for spread, before in zip(replay.problem.spreads, skews, strict=True):
-        key, today = (id(spread.domains), id(spread.least_over)), replay.set_of(spread.least_over)
-        if key not in remaining:
+        today = replay.set_of(spread.least_over)
+        if (key := (id(spread.domains), today)) not in remaining:
             kept = {domain for node, domain in enumerate(spread.domains) if node not in emptied}
             remaining[key] = today - ({spread.domains[node] for node in emptied} - kept)
         domains = remaining[key]

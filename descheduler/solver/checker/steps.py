@@ -19,8 +19,9 @@ class Replay:
         self.problem = problem
         self.places = [item.node or 0 for item in problem.items]
         self.free = [list(site.room) for site in problem.sites]
-        for item, node in zip(problem.items, self.places, strict=True):
-            self._take(node, item.requests, 1)
+        for resource in range(len(problem.resources)):
+            for item, node in zip(problem.items, self.places, strict=True):
+                self.free[node][resource] -= item.requests[resource]
         self.free_today = [list(free) for free in self.free]
         self._sets: dict[int, frozenset[int]] = {}
         self._counts: dict[tuple[int, int], Counter[int]] = {}
@@ -40,10 +41,12 @@ class Replay:
             counts[domains[self.places[pod]]] -= 1
             counts[domains[node]] += 1
         self.places[pod] = node
-        return [
-            Violation(rule=rule, where=f"{item.key} to {site.name}", seen=seen, allowed=allowed)
-            for rule, allowed, seen in (*self._check_node(pod, node), *self._check_constraints(pod, node))
+        broken = [
+            *self._check_node(pod, node),
+            *(self._check_constraints(pod, node) if pod in self._constraints else ()),
         ]
+        where = f"{item.key} to {site.name}" if broken else ""
+        return [Violation(rule=rule, where=where, seen=seen, allowed=allowed) for rule, allowed, seen in broken]
 
     def count(self, members: tuple[int, ...], domains: Domains) -> Counter[int]:
         """Return how many of the members are in each topology domain. The result follows later moves."""
@@ -62,7 +65,8 @@ class Replay:
 
     def spread_counts(self, spread: Spread) -> Counter[int]:
         """Return the pods that a spread constraint counts in each topology domain, fixed ones included."""
-        counts = self.count(spread.counted, spread.domains).copy()
+        counts = self.count(spread.counted, spread.domains)
+        counts = counts.copy() if spread.fixed else counts
         for domain, pods in spread.fixed:
             counts[domain] += pods
         return counts

@@ -14,7 +14,6 @@ from descheduler.solver.consolidation.cluster import Cluster, Reals
 from descheduler.solver.constraints.domains import IdentityMemo
 from descheduler.solver.problem import Domains
 
-
 _POOLS: Final = 12  # sets of eligible nodes that get rows of their own, the most requested first
 _BUDGETS: Final = 50  # budgets that get a row, the tightest first
 _GROUPS: Final = 30  # groups of pods that need a node each and get a row, the tightest first
@@ -57,6 +56,7 @@ class Knapsack:
         self.rooms, rows = len(rooms), rooms + others
         self.uses: Reals = np.array([uses for uses, _ in rows]).reshape(len(rows), len(self._candidates))
         self.limits: Reals = np.array([limit for _, limit in rows])
+        self._gains = np.minimum(self.uses, 0)
         self.possible: Bools = self.fitting(np.zeros(len(self._candidates), dtype=np.bool_))
 
     def _binding(self, rows: Iterator[_Row]) -> list[_Row]:
@@ -70,7 +70,7 @@ class Knapsack:
 
     def fitting(self, chosen: Bools) -> Bools:
         """Return a mask of the candidates that could be emptied in addition to the chosen ones."""
-        left = self.limits - self.uses @ chosen - np.minimum(self.uses, 0) @ ~chosen
+        left = self.limits - self.uses @ chosen - self._gains @ ~chosen
         fits: Bools = (self.uses <= left[:, None]).all(axis=0) & ~chosen
         return fits
 

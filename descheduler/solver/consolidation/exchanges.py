@@ -13,6 +13,7 @@ _BATCH: Final = 4_000  # pods that are placed together; if time runs out, only t
 _FAILURES: Final = 40  # nodes in a row that cannot be emptied before a pass ends
 _FILL_DISPLACEMENTS: Final = 100  # for a batch
 _FEW: Final = 6  # displacements in a quick attempt to empty a node
+_DOUBLINGS: Final = 6  # of those, at most, in a hard attempt
 _IN_EXCHANGE: Final = 3  # nodes tried in place of one that is kept
 
 
@@ -95,7 +96,7 @@ class NodeSearch:
     def grow(self) -> None:
         """Try hard to empty one more node."""
         if len(options := self._open()):
-            self.add(self._pick(options), int(4 * 2 ** self._random.uniform(0, 6)))
+            self.add(self._pick(options), int(_FEW * 2 ** self._random.uniform(0, _DOUBLINGS)))
 
     def exchange(self) -> None:
         """Keep one emptied node and try to empty others instead."""

@@ -20,6 +20,7 @@ _CHOICES: Final = 4  # of nodes by the totals
 _CHOOSING: Final = 3_000  # work after which no further choice is tried
 # Local search stops after so much work without a gain: a base, an amount for each pod, and at most.
 _PATIENCE, _PATIENCE_PER_POD, _MOST_PATIENCE = 150, 8, 12_000
+_GAIN: Final = 200  # a gain in moves counts from one in so many
 _LEAST_STEP: Final = 10  # work that a step of local search counts as when the kinds of step take turns
 
 
@@ -88,15 +89,15 @@ class HeuristicSearch:
         nodes, packing, placer, incumbent = self.nodes, self.packing, self.placer, self.incumbent
         patience = min(_PATIENCE + (0 if self.settled else _PATIENCE_PER_POD * len(packing.where)), _MOST_PATIENCE)
         self._rank(min(incumbent.limit.weight, packing.score.weight + 1), incumbent.closed)
-        score, gained_at = packing.score, placer.work
+        score, gained_at = packing.score, placer.work  # of the last gain that counts
         spent = dict.fromkeys((nodes.grow, nodes.exchange, nodes.trim), 0)
-        while score < incumbent.limit and placer.work - gained_at < patience and not placer.is_over():
+        while packing.score < incumbent.limit and placer.work - gained_at < patience and not placer.is_over():
             step, before = min(spent, key=spent.__getitem__), placer.work
             step()
             packing.commit()
             placer.work += 1
             spent[step] += max(placer.work - before, _LEAST_STEP)
-            if packing.score > score:
+            if packing.score > score._replace(saving=score.saving + -score.saving // _GAIN):
                 if score[:2] < incumbent.limit[:2] <= packing.score[:2]:
                     incumbent.offer()  # for the bound on the moves
                 score, gained_at = packing.score, placer.work

@@ -1,6 +1,7 @@
 """The whole search: the heuristic stages, and those that need OR-Tools."""
 
 from collections.abc import Callable
+from typing import Final
 
 from descheduler.solver.arrays import Bools
 from descheduler.solver.clock import SolveClock
@@ -12,6 +13,8 @@ from descheduler.solver.consolidation.pattern_program import PatternProgram, fol
 from descheduler.solver.consolidation.patterns import Sizes
 from descheduler.solver.consolidation.programs import SmallSolver, solve_linear
 from descheduler.solver.solution import Stop
+
+_CLOSE: Final = 0.99  # a plan so close to its bounds is left to local search
 
 
 class OptimisingSearch(HeuristicSearch):
@@ -48,9 +51,11 @@ class OptimisingSearch(HeuristicSearch):
             incumbent.tighten(found.bound, found.score)
 
     def _follow_patterns(self) -> None:
-        if self.settled or (sizes := Sizes.of(self.cluster)) is None:
+        score, limit = self.incumbent.best.score, self.incumbent.limit
+        close = score.weight >= _CLOSE * limit.weight and limit.saving <= _CLOSE**2 * score.saving
+        if self.settled or close or (sizes := Sizes.of(self.cluster)) is None:
             return
-        program = PatternProgram(sizes, self.knapsack, self.placer, self.incumbent.limit.weight)
+        program = PatternProgram(sizes, self.knapsack, self.placer, limit.weight, self._clock)
         if patterns := program.solve():
             follow(patterns, sizes, self.placer, self.nodes.may_empty)
             self.incumbent.offer()

@@ -68,11 +68,12 @@ class _Replay:
         self._packing, self._cluster = packing, packing.cluster
         self.nodes = _cheapest_first(packing)
         self.moves: list[Move] = []
-        self._free = self._cluster.free.copy()
         self._left = dict(packing.away)
         self._leaving: dict[int, list[int]] = defaultdict(list)
         for pod in self._left:
             self._leaving[self._cluster.home[pod]].append(pod)
+        # On a node that gives up no pods, there is room at every step if there is in the end.
+        self._free = {node: self._cluster.free[:, node].copy() for node in self._leaving if packing.stays[node]}
 
     def run(self) -> list[int]:
         """Make all moves that can be made, and return the pods of the others."""
@@ -101,18 +102,23 @@ class _Replay:
         if pod not in self._left:
             return True
         packing, home, node = self._packing, self._cluster.home[pod], self._packing.where[pod]
-        request = self._cluster.requests[:, pod]
-        for other in self._leaving.get(node, ()) if node not in path and len(path) < _LONGEST_CHAIN else ():
-            if (self._free[:, node] < request).any() or not packing.ties.allow(pod, home, node):
-                self._move(other, serves, (*path, home))
-        if (self._free[:, node] < request).any() or not packing.ties.allow(pod, home, node):
-            return False
-        self._free[:, node] -= request
-        self._free[:, home] += request
+        leaving = iter(self._leaving.get(node, ()) if node not in path and len(path) < _LONGEST_CHAIN else ())
+        while not self._is_possible(pod, node):
+            if (other := next(leaving, None)) is None:
+                return False
+            self._move(other, serves, (*path, home))
+        if node in self._free:
+            self._free[node] -= self._cluster.requests[:, pod]
+        if home in self._free:
+            self._free[home] += self._cluster.requests[:, pod]
         packing.ties.change(pod, home, node)
         del self._left[pod]
         self.moves.append(Move(pod, node, serves))
         return True
+
+    def _is_possible(self, pod: int, node: int) -> bool:
+        fits = node not in self._free or bool((self._free[node] >= self._cluster.requests[:, pod]).all())
+        return fits and self._packing.ties.allow(pod, self._cluster.home[pod], node)
 
     def _exchange_destinations(self) -> bool:
         """Let pods of one size exchange destinations where that allows a move, as when replicas would trade zones."""
@@ -134,8 +140,7 @@ class _Replay:
             bool(self.nodes)
             and home[pod] != node
             and home[other] != packing.where[pod]
-            and bool((self._free[:, node] >= self._cluster.requests[:, pod]).all())
-            and packing.ties.allow(pod, home[pod], node)
+            and self._is_possible(pod, node)
         )
 
     def _exchange(self, pod: int, other: int) -> None:

@@ -13,6 +13,7 @@ import numpy as np
 from ortools.linear_solver import linear_solver_pb2, pywraplp
 
 from descheduler.solver.arrays import NOWHERE
+from descheduler.solver.clock import SolveClock
 from descheduler.solver.consolidation.bounds import Knapsack
 from descheduler.solver.consolidation.cluster import Reals
 from descheduler.solver.consolidation.patterns import Pattern, Sizes
@@ -20,6 +21,7 @@ from descheduler.solver.consolidation.placing import Placer
 
 _WORTH: Final = 30  # of the lightest node, in multiples of the cost of emptying an average node
 _CLOSED: Final = 5  # of a closed node, in multiples of the heaviest node's worth
+_WORK: Final = 25_000  # in placements
 _ROUNDS: Final = 40  # of new patterns
 _STALLED: Final = 3  # rounds without progress that end them
 _NEW: Final = 400  # patterns in a round
@@ -31,7 +33,8 @@ _WHOLE: Final = 1e-4
 class PatternProgram:
     """The linear program. Its rows are the sizes, the groups of nodes, the knapsack's limits and the total weight."""
 
-    def __init__(self, sizes: Sizes, knapsack: Knapsack, placer: Placer, most_weight: int) -> None:
+    def __init__(self, sizes: Sizes, knapsack: Knapsack, placer: Placer, most_weight: int, clock: SolveClock) -> None:
+        self._clock, self._began = clock, (placer.work, min(clock.used(), clock.limit - 1e-3))
         self._sizes, self._cluster, self._placer = sizes, sizes.cluster, placer
         cluster = sizes.cluster
         self._lp = pywraplp.Solver.CreateSolver("GLOP")
@@ -74,11 +77,11 @@ class PatternProgram:
         slot = self._worth * bulk / (cluster.price @ cluster.room).mean()
         for prices in (slot / self._worth, slot):
             self._extend(prices, np.zeros(len(sizes.groups)), len(sizes.groups))
-        if not self._generate(_ROUNDS):
+        if not self._generate(_ROUNDS, 0.6):
             return None
         step = int(np.gcd.reduce(self._weights))
         self._rows[-1].SetUb(step * math.floor(self.weight / step + _WHOLE) / self._unit)
-        if self._generate(_ROUNDS):
+        if self._generate(_ROUNDS, 0.8):
             self._dive()
         counts = np.floor(self._amounts + _WHOLE).astype(np.int64).tolist()
         return [pattern for pattern, count in zip(self._columns, counts, strict=False) for _ in range(count)]
@@ -89,21 +92,28 @@ class PatternProgram:
             amounts, value, variables = self._amounts, self._value, list(self._columns.values())
             whole = np.floor(amounts + _WHOLE)
             parts = amounts - whole
-            if not (fractional := int((parts > _WHOLE).sum())):
+            if not (fractional := int((parts > _WHOLE).sum())) or self._used() > 1:
                 return
             best = np.argsort(-parts, kind="stable")[: 1 + fractional // (2 * (_DIVES - dive))].tolist()
             before = [variables[at].lb() for at in best]
             for at in best:
                 variables[at].SetLb(whole[at] + 1)
-            if not self._generate(2) or self._value < value - self._worth / 100:
+            if not self._generate(2, 0.9) or self._value < value - self._worth / 100:
                 for at, least in zip(best, before, strict=True):
                     variables[at].SetLb(least)
                 variables[best[0]].SetUb(whole[best[0]])
-                if not self._generate(2):
+                if not self._generate(2, 0.9):
                     return
 
-    def _generate(self, rounds: int) -> bool:
-        """Solve the program, adding patterns while that pays. Return whether it has a solution."""
+    def _used(self) -> float:
+        """Return the share of this stage's work or time that is used. It may take half of the time that was left."""
+        work, seconds = self._began
+        return max(
+            (self._placer.work - work) / _WORK, 2 * (self._clock.used() - seconds) / (self._clock.limit - seconds)
+        )
+
+    def _generate(self, rounds: int, until: float) -> bool:
+        """Solve the program, adding patterns that pay until that share is used. Return whether it is solved."""
         stalled = 0
         for turn in range(rounds):
             before = self._value
@@ -111,7 +121,7 @@ class PatternProgram:
                 return bool(turn)
             stalled = stalled + 1 if abs(self._value - before) < 0.05 + 1e-5 * self._value else 0
             slot, node = prices[: self._first_group], prices[self._first_group : self._first_limit]
-            if stalled >= _STALLED or turn == rounds - 1 or not self._extend(slot, node, _NEW):
+            if stalled >= _STALLED or turn == rounds - 1 or self._used() > until or not self._extend(slot, node, _NEW):
                 break
         return True
 
@@ -119,7 +129,7 @@ class PatternProgram:
         """Solve the program as it is and return its prices, or None if it has no solution or time runs out."""
         while not self._placer.is_over():
             status = self._lp.Solve()
-            self._placer.work += 10 + len(self._columns) // 40 + self._lp.iterations()
+            self._placer.work += 10 + len(self._columns) // 40 + self._lp.iterations() * len(self._rows) // 300
             if status == pywraplp.Solver.OPTIMAL:
                 response = linear_solver_pb2.MPSolutionResponse()
                 self._lp.FillSolutionResponseProto(response)

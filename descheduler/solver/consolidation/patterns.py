@@ -13,7 +13,7 @@ import numpy as np
 from descheduler.solver.arrays import Bools, Ints
 from descheduler.solver.consolidation.cluster import Cluster, Reals, distinct_rows, usable_amounts
 
-MAX_SIZES: Final = 100
+_EXACT_SIZES, _MERGED_SIZES = 64, 40  # the most sizes that are kept apart, and the most after merging
 _MANY_PODS: Final = 15  # on a node; if their sizes differ too, they fill the gaps without patterns
 _CHOICES: Final = 25_000  # sets of pods that may leave, over all groups of nodes
 _KINDS: Final = 7  # kinds of pods on a node among which those that leave are chosen
@@ -80,13 +80,15 @@ class Sizes:
         size_of, samples = cluster.size_of, cluster.samples
         # A request counts by its root, so that large pods are told apart more finely than small ones.
         roots = np.sqrt(cluster.price[:, None] * cluster.requests[:, samples])
-        for steps in (32, 24, 16, 12, 8, 6, 4, 3, 2):
-            if size_of.max() < MAX_SIZES:
+        most = _EXACT_SIZES
+        for steps in (32, 24, 16, 12, 8, 6, 4, 3, 2, 0):
+            if size_of.max(initial=0) < most:
+                return Sizes(cluster, size_of)
+            if not steps or len(size_of) > _MANY_PODS * cluster.nodes:
                 break
             rows = np.vstack([np.ceil(roots / roots.max() * steps), cluster.tables.mask_of[samples]])
-            size_of = distinct_rows(rows.T)[0][cluster.size_of]
-        small = size_of is not cluster.size_of and len(size_of) > _MANY_PODS * cluster.nodes
-        return None if small or size_of.max() >= MAX_SIZES else Sizes(cluster, size_of)
+            size_of, most = distinct_rows(rows.T)[0][cluster.size_of], _MERGED_SIZES
+        return None
 
     def _list_choices(self, groups: list[tuple[tuple[bool, float, int, int], ...]]) -> None:
         """List the sets of pods that may leave each group's nodes, and the distinct rooms that they leave free."""

@@ -4,6 +4,7 @@ This is an ejection pool: a pod that keeps failing to fit becomes dearer to disp
 """
 
 import heapq
+import itertools
 from collections.abc import Iterable
 from typing import Final
 
@@ -15,11 +16,18 @@ from descheduler.solver.consolidation.cluster import Reals, covers
 from descheduler.solver.consolidation.packing import Packing
 
 _BEST_FIT: Final = 0.2  # how much a tight fit counts against keeping a node's resources in proportion
-_MOVE: Final = 1.0  # what one more move costs, in average pods displaced
-_CELLS: Final = 1500  # pods among which those to displace are chosen
+_MOVE: Final = 0.2  # what one more move costs, in average pods displaced
+_NODES: Final = 64  # among which the one to displace pods from is chosen
+_SAMPLED: Final = 8  # pods of each such node
+_BASE: Final = 0.01  # what displacing even the smallest pod costs, in average pods
+_STEP: Final = 0.2  # by how much of its size a pod becomes dearer to displace whenever it does not fit
 _DISPLACED: Final = 4  # most pods that one pod displaces
-_AVOID: Final = 1e6
-_WORK_PER_SECOND: Final = 25_000  # placements
+_SUBSETS: Final = np.array(
+    [row for row in itertools.product((0.0, 1.0), repeat=_SAMPLED) if 0 < sum(row) <= _DISPLACED]
+).T
+_COMPARED: Final = 300  # most nodes with room among which a pod's node is chosen
+_PLENTY: Final = 1e6  # pods, as far as a resource is concerned that a node does not have
+_WORK_PER_SECOND: Final = 12_000  # placements
 _DISPLACING: Final = 8  # the work of displacing, in placements
 _POLL: Final = 100  # work between looks at the clock
 
@@ -27,26 +35,28 @@ _POLL: Final = 100  # work between looks at the clock
 class Placer:
     """Places the waiting pods of a plan. Nodes in `avoided` receive pods only if no other has room.
 
-    `work` counts the effort in a way that does not depend on the machine, so that runs are repeatable.
+    `work` counts the effort in a way that does not depend on the machine, so that runs are repeatable. It stops
+    early enough to leave `seconds_per_move` for each move of the plan.
     """
 
     def __init__(self, packing: Packing, clock: SolveClock, random: np.random.Generator) -> None:
         self.packing, self.cluster, self.random = packing, packing.cluster, random
         self.avoided: Bools = np.zeros(self.cluster.nodes, dtype=np.bool_)
         self.work = self._charged = 0
+        self.seconds_per_move = 0.0
         self._clock, self._over = clock, False
         self._failures: Reals = np.ones(len(self.cluster.bulk))
         self._origin: Ints = np.append(self.cluster.tables.origin, NOWHERE)
         self._move_cost: Reals = _MOVE * np.append(self.cluster.tables.weight, 0)
         self._per_pod: Reals = 1 / self.cluster.mean_request[:, None]
-        self._absent: Reals = np.where(self.cluster.room > 0, 0.0, _AVOID)
+        self._absent: Reals = np.where(self.cluster.room > 0, 0.0, _PLENTY)
         self._bulk = self.cluster.bulk.tolist()
 
     def is_over(self) -> bool:
         """Whether the time is up or the solve was cancelled."""
         if self.work - self._charged >= _POLL:
             self._clock.charge((self.work - self._charged) / _WORK_PER_SECOND)
-            self._charged, self._over = self.work, self._clock.over()
+            self._charged, self._over = self.work, self._clock.left() <= self.seconds_per_move * len(self.packing.away)
         return self._over
 
     def place_all(self, pods: Iterable[int], displacements: int) -> bool:
@@ -105,19 +115,35 @@ class Placer:
         if packing.stays[home] and fits[home] and packing.ties.allow(pod, home, home):
             packing.move(pod, home)
             return True
-        nodes = (fits & packing.destinations(pod)).nonzero()[0]
+        fits &= packing.destinations(pod)
+        nodes = self._preferred(pod, fits).nonzero()[0]
+        if len(nodes) > _COMPARED:
+            nodes = nodes[self.work % (step := len(nodes) // _COMPARED + 1) :: step]
         if len(nodes) > 1:
             # A node is worth the number of average pods that it can still take.
             before = packing.free.take(nodes, axis=1) * self._per_pod + self._absent.take(nodes, axis=1)
             after = (before - request * self._per_pod).min(axis=0)
-            loss = before.min(axis=0) - after + _BEST_FIT * np.sqrt(np.abs(after)) + _AVOID * self.avoided[nodes]
-            for margin, spare in zip(self.cluster.margins, packing.spare, strict=True):
-                if margin.partial and spare < 0:
-                    loss += 2 * _AVOID * margin.inside[nodes]
+            loss = before.min(axis=0) - after + _BEST_FIT * np.sqrt(np.abs(after))
             nodes = nodes[loss.argmin() :]
         if len(nodes):
             packing.move(pod, int(nodes[0]))
         return bool(len(nodes))
+
+    def _preferred(self, pod: int, nodes: Bools) -> Bools:
+        """Narrow a pod's nodes, as long as any remain: outside a margin that is short, not avoided, and in its zone.
+
+        A move within a topology domain changes no count, so it can be made in any order.
+        """
+        for margin, spare in zip(self.cluster.margins, self.packing.spare, strict=True):
+            if spare < 0 and margin.partial and (outside := nodes > margin.inside).any():
+                nodes = outside
+        if (wanted := nodes > self.avoided).any():
+            nodes = wanted
+        for tie in self.packing.ties.of.get(pod, ()):
+            if (domain := tie.beside(self.cluster.home[pod])) is not None and (near := nodes[domain]).any():
+                nodes = np.zeros_like(nodes)
+                nodes[domain] = near
+        return nodes
 
     def _displace_for(self, pod: int, queue: list[tuple[float, int]]) -> bool:
         """Put a waiting pod where it displaces the least, and add the displaced pods to the queue."""
@@ -125,7 +151,7 @@ class Placer:
         packing, cluster = self.packing, self.cluster
         if self.is_over():
             return False
-        self._failures[pod] += 1
+        self._failures[pod] += _STEP
         nodes = self._nearly_fitting(pod)
         costs, choices = self._cheapest_displacements(pod, nodes)
         for at in np.argsort(costs)[:_DISPLACED].tolist():
@@ -145,35 +171,26 @@ class Placer:
         allowed = packing.destinations(pod) & (self.cluster.room >= request).all(axis=0)
         allowed[home] = packing.stays[home] and packing.ties.allow(pod, home, home)
         nodes = allowed.nonzero()[0]
-        wanted = _CELLS // packing.slots.shape[1] + 1
-        if len(nodes) <= wanted:
+        if len(nodes) <= _NODES:
             return nodes
         missing = self.cluster.price @ np.maximum(request - packing.free.take(nodes, axis=1), 0)
-        return nodes[np.argpartition(missing * self.random.random(len(nodes)), wanted)[:wanted]]
+        return nodes[np.argpartition(missing * self.random.random(len(nodes)), _NODES)[:_NODES]]
 
     def _cheapest_displacements(self, pod: int, nodes: Ints) -> tuple[Reals, Ints]:
         """Return for each node the cost of making room for a pod, which may be infinite, and the pods to displace."""
-        packing, cluster, rows = self.packing, self.cluster, np.arange(len(nodes))
-        pods = packing.slots[nodes]
-        requests, resident = cluster.requests[:, pods], self._origin[pods] == nodes[:, None]
-        prices = (cluster.bulk[pods] + 0.1) * self._failures[pods] * self.random.uniform(0.9, 1.1, pods.shape)
-        prices += resident * self._move_cost[pods]
-        prices[~cluster.movable[pods]] = np.inf
-        missing = np.maximum(cluster.requests[:, pod, None] - packing.free[:, nodes], 0)
+        packing, cluster, rows = self.packing, self.cluster, np.arange(len(nodes))[:, None]
         departures = cluster.consolidation.max_departures - packing.departures[nodes] + (nodes == cluster.home[pod])
-        costs, choices = np.zeros(len(nodes)), np.full((len(nodes), _DISPLACED), NOWHERE)
-        for turn in range(_DISPLACED):
-            if not (lacking := missing.any(axis=0)).any():
-                break
-            # The share of what is missing that a pod frees, in the resource where that is least.
-            freed = ((requests + 1e-9) / (missing[:, :, None] + 1e-9)).min(axis=0).clip(1e-9, 1)
-            prices[resident & (departures <= 0)[:, None]] = np.inf
-            ratio = prices / freed * np.where(freed * min(3, _DISPLACED - turn) < 1, 4, 1)
-            best = ratio.argmin(axis=1)
-            costs += np.where(lacking, prices[rows, best], 0)
-            choices[:, turn] = np.where(lacking, pods[rows, best], NOWHERE)
-            departures -= resident[rows, best]
-            missing = np.maximum(missing - requests[:, rows, best], 0)
-            prices[rows, best] = np.inf
-        costs[missing.any(axis=0)] = np.inf
-        return costs, choices
+        pods = packing.slots[nodes]
+        usable = cluster.movable[pods] & ((self._origin[pods] != nodes[:, None]) | (departures > 0)[:, None])
+        likeness = np.minimum(cluster.bulk[pods] / (cluster.bulk[pod] + _BASE), 1) + self.random.random(pods.shape)
+        pods = np.where(usable, pods, NOWHERE)[rows, np.argsort(-likeness * usable, axis=1)[:, :_SAMPLED]]
+        subsets = _SUBSETS[: pods.shape[1]]
+        resident = self._origin[pods] == nodes[:, None]
+        prices = (cluster.bulk[pods] + _BASE) * self._failures[pods] * self.random.uniform(0.9, 1.1, pods.shape)
+        costs = (prices + resident * self._move_cost[pods]) @ subsets
+        possible = resident @ subsets <= departures[:, None]
+        for requests, free in zip(cluster.requests, packing.free, strict=True):
+            possible &= requests[pods] @ subsets >= (requests[pod] - free[nodes])[:, None]
+        costs = np.where(possible, costs, np.inf)
+        best = costs.argmin(axis=1)
+        return costs[rows[:, 0], best], np.where(subsets.T[best], pods, NOWHERE)

@@ -13,7 +13,9 @@ from descheduler.solver.consolidation.obstacles import find_obstacles
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.solution import Options, Stop
 
-_RESERVE: Final = 3.0  # time kept for ordering and checking the moves, as a multiple of the time for the arrays
+# Time kept for ordering and checking the plan, for each pod and each move, in multiples of the arrays' time per pod.
+_PER_POD, _PER_MOVE = 1.5, 8.0
+_MANY_PODS: Final = 1_000  # below this, the time for the arrays hardly depends on the pods
 
 
 def search(consolidation: ConsolidationProblem, options: Options, stop: Stop) -> Consolidation:
@@ -25,9 +27,10 @@ def search(consolidation: ConsolidationProblem, options: Options, stop: Stop) ->
     solve = kind(Cluster(consolidation), clock, stop, seed=options.seed)
     incumbent, timings = solve.incumbent, {"arrays": clock.wall()}
     if not clock.deterministic:
-        clock.limit -= min(_RESERVE * clock.wall(), clock.limit / 4)
+        clock.limit -= min(_PER_POD * clock.wall(), clock.limit / 3)
+        solve.placer.seconds_per_move = _PER_MOVE * clock.wall() / max(_MANY_PODS, len(consolidation.problem.items))
     for name, stage in solve.stages().items():
-        if incumbent.proven or clock.over():
+        if incumbent.proven or clock.over() or solve.placer.is_over():
             break
         began = clock.wall()
         stage()

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from descheduler.solver.arrays import Bools
-from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, IdentityMemo, PodsPerDomain
+from descheduler.solver.constraints.domains import NO_DOMAIN, DomainNodes, IdentityMemo, Nodes, PodsPerDomain
 from descheduler.solver.problem import PodAffinity, PodAntiAffinity, Problem, Spread
 
 
@@ -57,6 +57,11 @@ class Tie:
         elif choice.domains:
             nodes[self._regions.nodes(choice.domains)] = False
 
+    def beside(self, node: int) -> Nodes | None:
+        """Return the nodes in this node's domain, or None if it is the only one."""
+        nodes = self._regions.nodes((self._regions.of[node],))
+        return nodes if isinstance(nodes, slice) or len(nodes) > 1 else None
+
     def holds(self) -> bool:
         """Whether the plan may end here."""
         return True
@@ -75,7 +80,16 @@ def _others(counts: PodsPerDomain, own: int | None) -> set[int]:
 
 
 class _AntiAffinity(Tie):
+    """Its roles are the pods with the term and the pods that match it, or one role if they are the same."""
+
     __slots__ = ()
+
+    def allows(self, pod: int, old: int, new: int) -> bool:
+        old, new = self._regions.of[old], self._regions.of[new]
+        for (mine, _), (theirs, counts) in zip(self._counts, self._counts[::-1], strict=True):
+            if new in counts and new >= 0 and pod in mine and counts[new] > (old == new and pod in theirs):
+                return False
+        return True
 
     def _choice(self, pod: int, old: int) -> DomainChoice:
         taken: set[int] = set()
@@ -169,6 +183,11 @@ class _Spread(Tie):
         if area.needed < spread.min_domains <= len(area.today):
             area.needed, area.name = spread.min_domains, spread.name
 
+    def allows(self, pod: int, old: int, new: int) -> bool:
+        domain = self._regions.of[new]
+        few = domain >= 0 and self._counts[0][1].get(domain, 0) < self._max_skew
+        return few or super().allows(pod, old, new)
+
     def holds(self) -> bool:
         return self._skew() <= self._final_skew
 
@@ -179,9 +198,9 @@ class _Spread(Tie):
 
     def _least(self, domains: Collection[int]) -> int:
         counts = self._counts[0][1]
-        if not self._min_domains <= len(domains) <= len(counts):
+        if not max(1, self._min_domains) <= len(domains) <= len(counts):
             return 0
-        return min((counts.get(domain, 0) for domain in domains), default=0)
+        return min([counts.get(domain, 0) for domain in domains])
 
     def _choice(self, pod: int, old: int) -> DomainChoice:
         if pod not in self._carriers:
@@ -214,7 +233,7 @@ class Ties:
 
     def allow(self, pod: int, old: int, new: int) -> bool:
         """Whether a pod that is counted on node `old` may now move to node `new`."""
-        return all(tie.allows(pod, old, new) for tie in self.of.get(pod, ()))
+        return pod not in self.of or all(tie.allows(pod, old, new) for tie in self.of[pod])
 
     def _build(self, problem: Problem, home: Sequence[int]) -> Iterator[Tie]:
         regions, sets = IdentityMemo(DomainNodes), IdentityMemo[tuple[int, ...], frozenset[int]](frozenset)
