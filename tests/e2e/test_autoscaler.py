@@ -8,8 +8,10 @@ import pytest
 from controlplane import objects
 from controlplane.autoscaler import program, software
 from controlplane.objects import NodeShape, PodShape
+from controlplane.observer import Observer
 from controlplane.waiting import never, wait_until
 from policies.values.handover import CLOSED_TAINT
+from tests.e2e.consolidating import Pool, component, consolidation_policy
 from tests.e2e.planning import Lot
 
 pytestmark = [pytest.mark.autoscaler, pytest.mark.timeout(600)]
@@ -57,6 +59,32 @@ def cloud(scene):
 
 def taint(scene, node, key=CLOSED_TAINT.key):
     scene.api.patch(f"/api/v1/nodes/{node}", {"spec": {"taints": [{"key": key, "effect": CLOSED_TAINT.effect}]}})
+
+
+def test_nodes_that_are_handed_over_are_removed_and_none_is_bought_until_load_grows(cloud, plans):
+    plane, policy = plans.scene.plane, consolidation_policy(plans)
+    nodes = cloud.group.add(6)
+    pool = Pool(plans, kept=nodes[:4], spare=nodes[4:])
+    pool.fill()
+    plans.extend(policy)
+    # Longer than Bayplan needs for a node, or the autoscaler would evict the last pods itself.
+    cloud.start(unneeded_for=45)
+    cloud.keeps(nodes, during=45 + SETTLED)
+
+    with component(plane, "surge"), component(plane, "consolidation"), Observer(plane.admin, "/api/v1/nodes") as seen:
+        before = set(seen.newest())
+        plans.plan_for(policy)
+        pool.wait(lambda: cloud.group.names() == set(pool.kept), "the spare nodes to be removed", timeout=240)
+        cloud.keeps(pool.kept)
+
+        assert {change.body["metadata"]["name"] for change in seen.changes} == before
+        assert pool.ever_unschedulable() == {}
+        evictors = [call.user.rpartition(":")[2] for call in plans.scene.evictions() if call.granted]
+        assert evictors == ["bayplan-descheduler"] * 6
+
+        plans.workload("more", 1, "3")
+        plans.scene.wait_ready("more", 1)
+        cloud.keeps([*pool.kept, *plans.nodes_of("more")])
 
 
 def test_a_closed_node_is_removed_only_when_it_is_at_most_half_full(cloud, plans):

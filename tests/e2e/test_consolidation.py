@@ -1,0 +1,82 @@
+"""Consolidation on a real control plane, under the shipped rights. `test_autoscaler.py` adds the autoscaler."""
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from controlplane.objects import NodeShape
+from tests.e2e.consolidating import Pool, component, consolidation_policy
+from tests.e2e.descheduling import LEASE
+from tests.e2e.plan_sights import entries_of
+from tests.e2e.stopping import stopped
+
+
+@pytest.fixture
+def rights(services):
+    with component(services.plane, "surge"), component(services.plane, "consolidation"):
+        yield
+
+
+def start(plans, policy, *, moment=""):
+    """Start both services on three nodes, and return the pool, the node that can be emptied, and the descheduler."""
+    extender = plans.launch_extender(policy)
+    *kept, spare = plans.scene.nodes(3, NodeShape(cpu="4"))
+    pool = Pool(plans, kept, [spare])
+    pool.fill()
+    descheduler = plans.launch_descheduler(policy, moment=moment)
+    plans.serve(extender)
+    descheduler.program.wait_ready()
+    return pool, spare, descheduler
+
+
+@pytest.mark.usefixtures("rights")
+def test_a_node_is_emptied_without_a_gap_and_opened_for_a_pod_that_waits(plans):
+    pool, spare, _ = start(plans, consolidation_policy(plans))
+
+    pool.wait(lambda: "NodeEmptied" in pool.events(spare) and set(plans.phases()) == {"Completed"}, "an empty node")
+
+    assert (pool.is_closed(spare), pool.pods_on(spare)) == (True, [])
+    assert pool.marks(spare).keys() == {"closed-by", "closed-until"}
+    moves = [entry for plan in plans.plans() for entry in entries_of(plan)]
+    assert [move["source"] for move in moves] == [spare] * 3
+    assert [move["surge"] for move in moves if move["pod"].startswith("single")] == [True]
+    assert len(plans.plans()) > 1
+    assert pool.ever_unschedulable() == {}
+
+    plans.workload("large", 1, "3")
+
+    plans.wait_on("large", spare)
+    assert not pool.is_closed(spare)
+    assert pool.marks(spare)["opened-because"] == "pod-pending"
+
+
+@pytest.mark.usefixtures("rights")
+@pytest.mark.parametrize("step", ["close", "detach", "eviction", "emptied"])
+def test_a_successor_opens_the_node_of_a_killed_descheduler(plans, step):
+    moment = "" if step == "emptied" else f"stop-after:{step}"
+    pool, spare, first = start(plans, consolidation_policy(plans), moment=moment)
+    pool.wait(lambda: stopped(first.program.pid) or "NodeEmptied" in pool.events(spare), f"the step {step}")
+    first.program.kill()
+    assert pool.is_closed(spare)
+    assert bool(pool.pods_on(spare)) == (step != "emptied")
+
+    plans.api.delete(LEASE)  # instead of waiting 15 s for it to expire
+    # The quiet time keeps the successor from closing the node again. One without consolidation opens it too.
+    plans.plan_for(plans.policy() if step == "emptied" else consolidation_policy(plans, quietFor="1h"))
+
+    pool.wait(lambda: not pool.is_closed(spare), "the node to be opened")
+    assert pool.marks(spare).keys() == {"opened-at", "opened-because"}
+    assert pool.marks(spare)["opened-because"] == "abandoned"
+    plans.wait_released()
+    plans.judge()  # no pod is left detached, and no workload was without a Ready pod
+    result = CliRunner().invoke(main, ["give-back", f"--kubeconfig={plans.scene.plane.admin_kubeconfig}"])
+    assert (result.exit_code, result.output, pool.marks(spare)) == (0, "No pod is detached\n", {})
+
+
+def test_without_the_right_to_taint_nothing_moves(plans):
+    with component(plans.scene.plane, "surge"):
+        pool, spare, _ = start(plans, consolidation_policy(plans))
+
+        pool.wait(lambda: "install the component" in pool.report().get("waiting", ""), "the report to name the right")
+
+    assert (pool.is_closed(spare), pool.marks(spare), plans.plans(), plans.evicted()) == (False, {}, [], [])
