@@ -17,7 +17,7 @@ from policies.values.plans import CONSOLIDATION, Plan, PlanEntry
 from policies.values.pods import Pod
 
 CONSOLIDATION_GAIN: Final = "consolidation-gain"
-_PERIOD: Final = 60.0  # seconds; arbitrary: quiet times and windows expire without any event
+_LONGEST_PERIOD: Final = 60.0  # seconds; arbitrary: quiet times and windows expire without any event
 
 
 @dataclass(frozen=True)
@@ -49,9 +49,9 @@ class EmptyNodes(PlanPurpose):
         """Return whether `plan.consolidation.mode` and `eviction.mode` are `enforce`, whatever `plan.mode` is."""
         return policy.consolidates
 
-    def period(self, policy: Policy) -> float:  # noqa: ARG002  # the signature of its base
-        """Return a minute."""
-        return _PERIOD
+    def period(self, policy: Policy) -> float:
+        """Return a minute, or less if both `plan.consolidation.quietFor` and `plan.interval` are shorter."""
+        return min(_LONGEST_PERIOD, max(policy.plan.interval, policy.plan.consolidation.quiet_for))
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:
         """Return the context with `plan.consolidation.limits`."""
