@@ -3,6 +3,7 @@
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
+from controlplane import objects
 from controlplane.observer import condition
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN
@@ -39,8 +40,8 @@ def component(plane, name):
 def consolidation_policy(plans, **consolidation):
     """Return a policy that only consolidates the scene's nodes, with surges and without a quiet time."""
     settings = {"mode": "enforce", "quietFor": "0s", "nodeSelector": {"matchLabels": {"scene": plans.scene.name}}}
-    policy = plans.policy(mode="observe", trigger="off", consolidation=settings | consolidation)
-    policy["eviction"] |= {"surge": {"enabled": True, "withoutProbe": True}, "readyFor": "1s"}
+    policy = plans.policy(mode="observe", trigger="off", interval="1s", consolidation=settings | consolidation)
+    policy["eviction"] |= {"surge": {"enabled": True}, "readyFor": "1s"}
     return policy
 
 
@@ -48,8 +49,8 @@ def consolidation_policy(plans, **consolidation):
 class Pool:
     """Nodes of 4 CPUs that are 57% requested. A vetoed pod pins each of `kept`; the `spare` ones can be emptied.
 
-    Each spare node has two of the four replicas of a Deployment, which take a plan each, and a single replica that its
-    PodDisruptionBudget lets move only by a surge. There are two kept nodes for each spare one.
+    Each spare node has two of the four replicas of a Deployment, which are evicted outright in a plan each, and a
+    single replica that its PodDisruptionBudget lets move only by a surge. There are two kept nodes for each spare one.
     """
 
     plans: Planning
@@ -58,11 +59,13 @@ class Pool:
 
     def fill(self):
         """Create the pods; our scheduler must not run yet."""
-        plans, lots = self.plans, [Lot(name="pinned", cpu="1550m", nodes=self.kept)]
+        plans, lots = self.plans, [Lot(name="pinned", cpu="1550m", nodes=self.kept, kind="StatefulSet")]
+        (container,) = objects.pod_template("", plans.shape("800m"))["spec"]["containers"]
+        probed = container | {"readinessProbe": {"tcpSocket": {"port": 80}}}
         for number, node in enumerate(self.spare):
             others = self.kept[2 * number : 2 * number + 2]
             lots.append(Lot(name=f"web-{number}", cpu="750m", nodes=[node, node, *others]))
-            lots.append(Lot(name=f"single-{number}", cpu="800m", nodes=[node]))
+            lots.append(Lot(name=f"single-{number}", cpu="800m", nodes=[node], spec={"containers": [probed]}))
         plans.lay_out(*lots)
         plans.veto("pinned")
         plans.keep(*(f"single-{number}" for number in range(len(self.spare))), healthy=1)
@@ -100,8 +103,6 @@ class Pool:
         """Return what the descheduler publishes about consolidation."""
         return self.plans.placing.services.report().get("consolidation", {})
 
-    def wait(self, condition, what, *, timeout=60):
+    def wait(self, holds, what, *, timeout=60):
         """Wait for a condition; a timeout shows the report and the plans."""
-        return wait_until(
-            condition, what, timeout=timeout, interval=0.2, seen=lambda: (self.report(), self.plans.told())
-        )
+        return wait_until(holds, what, timeout=timeout, interval=0.2, seen=lambda: (self.report(), self.plans.told()))

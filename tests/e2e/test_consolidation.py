@@ -23,10 +23,8 @@ def start(plans, policy, *, moment=""):
     *kept, spare = plans.scene.nodes(3, NodeShape(cpu="4"))
     pool = Pool(plans, kept, [spare])
     pool.fill()
-    descheduler = plans.launch_descheduler(policy, moment=moment)
     plans.serve(extender)
-    descheduler.program.wait_ready()
-    return pool, spare, descheduler
+    return pool, spare, plans.launch_descheduler(policy, moment=moment)
 
 
 @pytest.mark.usefixtures("rights")
@@ -39,7 +37,7 @@ def test_a_node_is_emptied_without_a_gap_and_opened_for_a_pod_that_waits(plans):
     assert pool.marks(spare).keys() == {"closed-by", "closed-until"}
     moves = [entry for plan in plans.plans() for entry in entries_of(plan)]
     assert [move["source"] for move in moves] == [spare] * 3
-    assert [move["surge"] for move in moves if move["pod"].startswith("single")] == [True]
+    assert [move["pod"].partition("-")[0] for move in moves if move.get("surge")] == ["single"]
     assert len(plans.plans()) > 1
     assert pool.ever_unschedulable() == {}
 
