@@ -14,22 +14,23 @@ from policies.eviction.optional_history import OPTIONAL, landed_badly
 from policies.feasibility.violations.listing import list_violations
 from policies.model.rules.catalog import RULE_TYPES
 from policies.values.cluster import Taint
+from policies.values.handover import is_closed
+from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Toleration
 from simulator.cluster import SimulatedCluster, deployment
 from simulator.kube.encoding import encode_node, encode_pod
 from simulator.kube.objects import merged
 from simulator.loads import DemandModel, Machine, Profile
-from simulator.services import SimulatedDescheduler, policy_file
+from simulator.services import SimulatedDescheduler, SolvePace, policy_file
 from sources.kube.custom_resources import decode_record
+from sources.kube.decode import decode_node
 from tests.builders import GIB, NOW, make_node, make_pod, make_resources
 from tests.depth import depth
 from tests.policies.eviction.rules.settling import Settling
 from tests.policies.preferring import APPS, HOST, SPOT, ZONE, near, random_preferences, spread
 
-pytestmark = [
-    pytest.mark.hypothesis,  # selects them for `make test-deep`
-    pytest.mark.parametrize("extender", [True, False], ids=["extender", "no extender"]),
-]
+pytestmark = pytest.mark.hypothesis  # selects them for `make test-deep`
+either_way = pytest.mark.parametrize("extender", [True, False], ids=["extender", "no extender"])
 
 RESERVED = Taint("reserved", "", "NoSchedule")
 NEEDED_SETTINGS = {
@@ -99,24 +100,31 @@ def undone(records):
     """Yield each pair of moves in which the later takes a pod back, or refills a node that was relieved of load.
 
     A rule for load may take back a pod that it moved itself, as part of a swap that lowers the overload further.
+    Consolidation outranks the optional moves, which in turn may not refill a node that it took pods off.
     """
     origin = {record.verification.replacement_uid: record for record in records}
     for record in records:
         earlier = record
         while earlier := origin.get(earlier.pod_uid):
-            again_for_load = earlier.rule == record.rule and RULE_TYPES[record.rule].needs_steering
-            if earlier.node == record.verification.node != record.node and not again_for_load:
+            again_for_load = earlier.rule == record.rule and is_for_load(record)
+            outranks = record.rule == CONSOLIDATION and OPTIONAL in earlier.evidence
+            if earlier.node == record.verification.node != record.node and not (again_for_load or outranks):
                 yield describe(earlier), describe(record)
         for relief in records if OPTIONAL in record.evidence else ():
-            for_load = RULE_TYPES[relief.rule].needs_steering and relief.at < record.at
-            if for_load and relief.node == record.verification.node:
+            made_room = (is_for_load(relief) or relief.rule == CONSOLIDATION) and relief.at < record.at
+            if made_room and relief.node == record.verification.node:
                 yield describe(relief), describe(record)
+
+
+def is_for_load(record):
+    return record.rule in RULE_TYPES and RULE_TYPES[record.rule].needs_steering
 
 
 def describe(record):
     return f"{record.rule}: {record.pod} {record.node} -> {record.verification.node}"
 
 
+@either_way
 def test_rules_without_signals_settle(extender):
     for seed in range(depth(4, 400)):
         rng = random.Random(seed)
@@ -128,6 +136,7 @@ def test_rules_without_signals_settle(extender):
         assert not [describe(move) for move in moves if landed_badly(move, move.verification.node)], seed
 
 
+@either_way
 def test_optional_moves_break_no_hard_constraint(extender):
     for seed in range(depth(2, 300)):
         rng = random.Random(seed)
@@ -140,14 +149,15 @@ def test_optional_moves_break_no_hard_constraint(extender):
                 assert sum(one.moves for one in list_violations(cluster.cluster)) <= before, seed
 
 
-def simulate(rng, *, extender):
+def simulate(rng, *, extender, busy=0.55, more=None):
     """Return a simulated random cluster under `recommended`, with every rule on and hardly any waiting."""
     nodes, pods = random_cluster(rng)
     apps = {pod.labels["app"]: pod for pod in pods}
     weights = {app: rng.choice((1, 2, 5)) for app in apps}
-    unit = 0.55 * 8 * len(nodes) / sum(weights[pod.labels["app"]] for pod in pods)  # the cluster is 55% busy
+    unit = busy * 8 * len(nodes) / sum(weights[pod.labels["app"]] for pod in pods)
     use = {app: Profile(cores=min(4.0, unit * weights[app]), cache=0, bandwidth=0, sways=0) for app in apps}
     cluster = SimulatedCluster(seed=1, machine=Machine(cores=8), loads=DemandModel(profiles=use))
+    cluster.solve_pace = SolvePace(resident=False)
     server = cluster.server
     server.put(*(encode_node(replace(node, created_at=server.now()), now=NOW) for node in nodes))
     for app, pod in apps.items():
@@ -167,7 +177,7 @@ def simulate(rng, *, extender):
         "steering": {"avoidSource": "1m"},
         "plan": {"trigger": "off"},
     }
-    text = yaml.safe_dump(merged(policy, changes))
+    text = yaml.safe_dump(merged(merged(policy, changes), more or {}))
     cluster.run(90)
     if extender:
         cluster.install(text)
@@ -176,9 +186,42 @@ def simulate(rng, *, extender):
     return cluster
 
 
+@either_way
 @pytest.mark.parametrize("seed", range(depth(1, 40)))
 def test_all_rules_settle(extender, seed):
-    cluster = simulate(random.Random(seed), extender=extender)
+    assert not [*undone(settle(simulate(random.Random(seed), extender=extender)))]
+
+
+@pytest.mark.parametrize("seed", range(depth(1, 40)))
+def test_all_rules_settle_beside_consolidation(seed, monkeypatch):
+    """With an even seed an autoscaler removes the emptied nodes. Otherwise they are opened again."""
+    monkeypatch.setattr("descheduler.plans.consolidation.answers._SOLVE_EVERY", 60.0)
+    waits = {"minPodAge": "30s", "coolDown": IMPATIENT["coolDown"]}
+    consolidation = {"mode": "enforce", "quietFor": "30s", "removeWithin": "4m", "margin": "0%", "limits": []}
+    more = {
+        "rules": {"lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {ZONE: "a", "disk": "hdd"}}}}},
+        "plan": {"consolidation": consolidation, "eviction": waits},
+    }
+    cluster = simulate(random.Random(seed), extender=True, busy=0.25, more=more)
+    if seed % 2 == 0:
+        remove_emptied_nodes(cluster)
+
+    records = settle(cluster)
+
+    assert not [*undone(records)]
+    assert seed or CONSOLIDATION in {record.rule for record in records}
+
+
+def remove_emptied_nodes(cluster):
+    used = {pod["spec"].get("nodeName") for pod in cluster.server.peek("pods")}
+    for node in map(decode_node, cluster.server.all("nodes")):
+        if is_closed(node) and node.name not in used:
+            cluster.server.remove("nodes", node.name, "")
+    cluster.clock.call_after(30, lambda: remove_emptied_nodes(cluster))
+
+
+def settle(cluster):
+    """Run a cluster until its moves have ended, and return their records."""
     try:
         counts = [-1]
         while len(counts) < 8 and counts[-1] != len(stored := cluster.server.all("evictionrecords")):
@@ -189,4 +232,4 @@ def test_all_rules_settle(extender, seed):
 
     records = sorted(map(decode_record, stored), key=lambda record: record.at)
     assert len(counts) < 8, [*map(describe, records)]
-    assert not [*undone([record for record in records if record.counts])]
+    return [record for record in records if record.counts]
