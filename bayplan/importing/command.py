@@ -17,9 +17,9 @@ from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 
 _HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until eviction.mode is enforce.\n"
 _FOR_CONSOLIDATION: Final = (
-    "Install it with the chart: --set-file policyText=FILE --set descheduler.kind=Deployment",
+    "Install it with the chart: --set-file policyText=FILE --set descheduler.kind=Deployment,surge.enabled=true",
     "Consolidation needs kube-scheduler to call the extender: --set layout=control-plane-host, or service.",
-    "To empty nodes, also set plan.consolidation.mode: enforce, which needs the right to taint them.",
+    "To empty nodes, set plan.consolidation.mode: enforce, and the right to taint: --set consolidation.enabled=true",
 )
 _WIDEST: Final = max(map(len, Outcome))
 
@@ -69,5 +69,6 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
         return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
     lines.append("Install it with the chart: --set layout=descheduler --set-file policyText=FILE")
     if policy.needs_extender:
-        lines.append("The rule buoyancy needs more: a layout with the extender, and descheduler.kind=Deployment.")
+        settings = "descheduler.kind=Deployment and surge.enabled=true"
+        lines.append(f"The rule buoyancy needs more: a layout with the extender, {settings}.")
     return lines

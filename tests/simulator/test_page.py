@@ -4,10 +4,14 @@ from contextlib import closing
 
 import pytest
 
+from policies.values.handover import ConsolidationReport
 from simulator import page
 from simulator.cluster import SimulatedCluster
 from simulator.page import PageRecorder, write_page
+from simulator.services import OWN
+from sources.kube.consolidation_report import encode_consolidation
 from tests.pages import MARKUP, POLICY, hot_cluster, record, recording_in
+from tests.raw import raw_object
 
 
 @pytest.fixture
@@ -65,3 +69,14 @@ def test_the_file_keeps_text_as_text_and_has_the_licences(tmp_path):
     assert recording_in(file)["notes"] == [MARKUP]
     assert "<img" not in file.read_text()
     assert all(name in file.read_text() for name in ("MIT License", "Apache License"))
+
+
+def test_a_finding_of_consolidation_is_stored_once_for_all_its_frames(cluster):
+    found = ConsolidationReport(at=cluster.clock.now(), mode="observe", node_count=1, moves=2, removable={"n1": 2})
+    report = raw_object("bayplan.dev/v1alpha1", "DeschedulerReport", "descheduler", namespace=OWN)
+    cluster.server.put(report | {"status": {"consolidation": encode_consolidation(found)}})
+
+    run = record(cluster, PageRecorder(cluster, name="run", policy=POLICY), 2).recording()
+
+    assert [one["row"]["removable"] for one in run["findings"]] == [[{"name": "n1", "moves": 2}]]
+    assert [frame["consolidation"]["mode"] for frame in run["frames"]] == ["observe"] * 2
