@@ -15,6 +15,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.observer import Observer
 from controlplane.programs.prometheus import PrometheusProcess, scrape
+from tests.e2e.consolidating import component
 from tests.e2e.descheduling import PAST
 from tests.e2e.placing import Placing
 from tests.e2e.planning import Planning, planning
@@ -128,3 +129,10 @@ def plans(placing: Placing, record_property: Callable[[str, object], None]) -> I
     """The pair on a scene of its own, to be started by the test; in the end an outsider judges what was evicted."""
     with planning(placing, lambda judgement: record_property("judged", str(judgement))) as made:
         yield made
+
+
+@pytest.fixture
+def consolidation_rights(services: Services) -> Iterator[None]:
+    """The shipped components `surge` and `consolidation`, for the length of the test."""
+    with component(services.plane, "surge"), component(services.plane, "consolidation"):
+        yield

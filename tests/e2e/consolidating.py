@@ -4,11 +4,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from controlplane import objects
+from controlplane.objects import PodShape
 from controlplane.observer import condition
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN
 from policies.values.handover import CLOSED_TAINT
 from tests.e2e.placing import granted
+from tests.e2e.plan_sights import app_of
 from tests.e2e.planning import Lot, Planning
 from tests.e2e.scenes import node_of
 from tests.manifests import DEPLOY
@@ -47,7 +49,7 @@ def consolidation_policy(plans, **consolidation):
 
 @dataclass(frozen=True)
 class Pool:
-    """Nodes of 4 CPUs that are 57% requested. A vetoed pod pins each of `kept`; the `spare` ones can be emptied.
+    """Nodes of 4 CPUs that are 56 to 59% requested, with a DaemonSet. A vetoed pod pins each of `kept`.
 
     Each spare node has two of the four replicas of a Deployment, which are evicted outright in a plan each, and a
     single replica that its PodDisruptionBudget lets move only by a surge. There are two kept nodes for each spare one.
@@ -59,7 +61,7 @@ class Pool:
 
     def fill(self):
         """Create the pods; our scheduler must not run yet."""
-        plans, lots = self.plans, [Lot(name="pinned", cpu="1550m", nodes=self.kept, kind="StatefulSet")]
+        plans, lots = self.plans, [Lot(name="pinned", cpu="1450m", nodes=self.kept, kind="StatefulSet")]
         (container,) = objects.pod_template("", plans.shape("800m"))["spec"]["containers"]
         probed = container | {"readinessProbe": {"tcpSocket": {"port": 80}}}
         for number, node in enumerate(self.spare):
@@ -67,6 +69,10 @@ class Pool:
             lots.append(Lot(name=f"web-{number}", cpu="750m", nodes=[node, node, *others]))
             lots.append(Lot(name=f"single-{number}", cpu="800m", nodes=[node], spec={"containers": [probed]}))
         plans.lay_out(*lots)
+        agent = objects.deployment("agent", 0, plans.scene.here(PodShape(cpu="50m"))) | {"kind": "DaemonSet"}
+        del agent["spec"]["replicas"]
+        plans.scene.create(agent)
+        plans.scene.wait_ready("agent", len(self.kept) + len(self.spare))
         plans.veto("pinned")
         plans.keep(*(f"single-{number}" for number in range(len(self.spare))), healthy=1)
         plans.rules = replace(plans.rules, workload=2)
@@ -84,9 +90,9 @@ class Pool:
         annotations = self.node(name)["metadata"]["annotations"].items()
         return {key.partition("/")[2]: value for key, value in annotations if key.startswith("bayplan.dev/")}
 
-    def pods_on(self, name):
-        """Return the names of the pods on a node."""
-        return [pod["metadata"]["name"] for pod in self.plans.scene.pods() if node_of(pod) == name]
+    def apps_on(self, name):
+        """Return the workloads that have pods on a node."""
+        return {app_of(pod) for pod in self.plans.scene.pods() if node_of(pod) == name}
 
     def events(self, name):
         """Return the reasons of Bayplan's events about a node."""

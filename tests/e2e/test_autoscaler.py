@@ -1,7 +1,7 @@
 """The real Cluster Autoscaler: how it treats a closed node, and that it removes the nodes that Bayplan hands over."""
 
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import pytest
 
@@ -11,7 +11,7 @@ from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import Observer
 from controlplane.waiting import never, wait_until
 from policies.values.handover import CLOSED_TAINT
-from tests.e2e.consolidating import Pool, component, consolidation_policy
+from tests.e2e.consolidating import Pool, consolidation_policy
 from tests.e2e.planning import Lot
 
 pytestmark = [pytest.mark.autoscaler, pytest.mark.timeout(600)]
@@ -61,30 +61,71 @@ def taint(scene, node, key=CLOSED_TAINT.key):
     scene.api.patch(f"/api/v1/nodes/{node}", {"spec": {"taints": [{"key": key, "effect": CLOSED_TAINT.effect}]}})
 
 
-def test_nodes_that_are_handed_over_are_removed_and_none_is_bought_until_load_grows(cloud, plans):
-    plane, policy = plans.scene.plane, consolidation_policy(plans)
-    nodes = cloud.group.add(6)
-    pool = Pool(plans, kept=nodes[:4], spare=nodes[4:])
+def filled(cloud, plans, policy, *, spare):
+    """Return a pool in the node group with so many nodes that can be emptied, and start the extender."""
+    nodes = cloud.group.add(3 * spare)
+    pool = Pool(plans, kept=nodes[:-spare], spare=nodes[-spare:])
     pool.fill()
     plans.extend(policy)
+    return pool
+
+
+def evictors(plans):
+    return [call.user.rpartition(":")[2] for call in plans.scene.evictions() if call.granted]
+
+
+@pytest.mark.usefixtures("consolidation_rights")
+def test_nodes_that_are_handed_over_are_removed_and_none_is_bought_until_load_grows(cloud, plans):
+    policy = consolidation_policy(plans)
+    pool = filled(cloud, plans, policy, spare=2)
     # Longer than Bayplan needs for a node, or the autoscaler would evict the last pods itself.
     cloud.start(unneeded_for=45)
-    cloud.keeps(nodes, during=45 + SETTLED)
+    cloud.keeps([*pool.kept, *pool.spare], during=45 + SETTLED)
 
-    with component(plane, "surge"), component(plane, "consolidation"), Observer(plane.admin, "/api/v1/nodes") as seen:
-        before = set(seen.newest())
+    with Observer(plans.api, "/api/v1/nodes") as nodes:
+        before = set(nodes.newest())
         plans.plan_for(policy)
         pool.wait(lambda: cloud.group.names() == set(pool.kept), "the spare nodes to be removed", timeout=240)
         cloud.keeps(pool.kept)
 
-        assert {change.body["metadata"]["name"] for change in seen.changes} == before
-        assert pool.ever_unschedulable() == {}
-        evictors = [call.user.rpartition(":")[2] for call in plans.scene.evictions() if call.granted]
-        assert evictors == ["bayplan-descheduler"] * 6
+    assert {change.body["metadata"]["name"] for change in nodes.changes} == before
+    assert pool.ever_unschedulable() == {}
+    assert evictors(plans) == ["bayplan-descheduler"] * 6
 
-        plans.workload("more", 1, "3")
-        plans.scene.wait_ready("more", 1)
-        cloud.keeps([*pool.kept, *plans.nodes_of("more")])
+    plans.workload("more", 1, "3")
+
+    plans.scene.wait_ready("more", 1)
+    cloud.keeps([*pool.kept, *plans.nodes_of("more")])
+
+
+@pytest.mark.usefixtures("consolidation_rights")
+def test_a_closed_node_is_opened_before_the_autoscaler_buys_another(cloud, plans):
+    policy = consolidation_policy(plans)
+    pool = filled(cloud, plans, policy, spare=1)
+    cloud.start(unneeded_for=600)
+    plans.plan_for(policy)
+    pool.wait(lambda: "NodeEmptied" in pool.events(*pool.spare), "an empty node")
+
+    plans.workload("more", 1, "3")
+
+    plans.wait_on("more", *pool.spare)
+    cloud.keeps([*pool.kept, *pool.spare])
+
+
+@pytest.mark.usefixtures("consolidation_rights")
+def test_the_autoscaler_finishes_a_node_that_is_emptied_too_slowly(cloud, plans):
+    policy = consolidation_policy(plans, limits=[{"scope": "workload", "max": 1, "window": "5m"}])
+    pool = filled(cloud, plans, policy, spare=1)
+    plans.rules = replace(plans.rules, outsiders=frozenset({"admin"}))
+    cloud.start(unneeded_for=20)
+    descheduler = plans.plan_for(policy)
+
+    pool.wait(lambda: cloud.group.names() == set(pool.kept), "the spare node to be removed", timeout=120)
+
+    cloud.keeps(pool.kept)
+    assert evictors(plans)[:3] == ["bayplan-descheduler", "bayplan-descheduler", "admin"]
+    assert descheduler.metric("bayplan_descheduler_consolidation_nodes_total", step="removed") == 1
+    assert "NodeOpened" not in pool.events(*pool.spare)
 
 
 def test_a_closed_node_is_removed_only_when_it_is_at_most_half_full(cloud, plans):

@@ -11,12 +11,6 @@ from tests.e2e.plan_sights import entries_of
 from tests.e2e.stopping import stopped
 
 
-@pytest.fixture
-def rights(services):
-    with component(services.plane, "surge"), component(services.plane, "consolidation"):
-        yield
-
-
 def start(plans, policy, *, moment=""):
     """Start both services on three nodes, and return the pool, the node that can be emptied, and the descheduler."""
     extender = plans.launch_extender(policy)
@@ -27,13 +21,13 @@ def start(plans, policy, *, moment=""):
     return pool, spare, plans.launch_descheduler(policy, moment=moment)
 
 
-@pytest.mark.usefixtures("rights")
+@pytest.mark.usefixtures("consolidation_rights")
 def test_a_node_is_emptied_without_a_gap_and_opened_for_a_pod_that_waits(plans):
     pool, spare, _ = start(plans, consolidation_policy(plans))
 
     pool.wait(lambda: "NodeEmptied" in pool.events(spare) and set(plans.phases()) == {"Completed"}, "an empty node")
 
-    assert (pool.is_closed(spare), pool.pods_on(spare)) == (True, [])
+    assert (pool.is_closed(spare), pool.apps_on(spare)) == (True, {"agent"})
     assert pool.marks(spare).keys() == {"closed-by", "closed-until"}
     moves = [entry for plan in plans.plans() for entry in entries_of(plan)]
     assert [move["source"] for move in moves] == [spare] * 3
@@ -48,7 +42,7 @@ def test_a_node_is_emptied_without_a_gap_and_opened_for_a_pod_that_waits(plans):
     assert pool.marks(spare)["opened-because"] == "pod-pending"
 
 
-@pytest.mark.usefixtures("rights")
+@pytest.mark.usefixtures("consolidation_rights")
 @pytest.mark.parametrize("step", ["close", "detach", "eviction", "emptied"])
 def test_a_successor_opens_the_node_of_a_killed_descheduler(plans, step):
     moment = "" if step == "emptied" else f"stop-after:{step}"
@@ -56,7 +50,7 @@ def test_a_successor_opens_the_node_of_a_killed_descheduler(plans, step):
     pool.wait(lambda: stopped(first.program.pid) or "NodeEmptied" in pool.events(spare), f"the step {step}")
     first.program.kill()
     assert pool.is_closed(spare)
-    assert bool(pool.pods_on(spare)) == (step != "emptied")
+    assert ("web-0" in pool.apps_on(spare)) == (step != "emptied")
 
     plans.api.delete(LEASE)  # instead of waiting 15 s for it to expire
     # The quiet time keeps the successor from closing the node again. One without consolidation opens it too.
