@@ -72,6 +72,8 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
         yield f"Their price is {format_number(answer.saving)}"
     if answer.proven:
         yield from ["No answer is better"] * bool(answer.nodes)
+    elif answer.bound <= answer.saving:
+        yield from ["No answer frees more, but one may need fewer moves"] * bool(answer.nodes)
     else:
         most = f"a price of {format_number(answer.bound)}" if priced else format_count(answer.nodes_bound, "node")
         yield f"This may not be the best answer, but none frees more than {most}"

@@ -31,8 +31,7 @@ def find_consolidation(
     """Return the nodes that could be emptied together. If `solver` has a resident worker, the search runs there."""
     with COLLECTOR.paused():
         survey = Survey(question)
-        survey.reserve_for_pods_without_node()
-        survey.reserve_for_rollouts()
+        survey.reserve_spare_room()
         posed = pose(survey) if len(survey.stays) < len(survey.context.cluster.nodes) else None
     answer = Consolidation(
         at=survey.context.now,

@@ -69,14 +69,15 @@ class PlacementGuards:
         slots = int(layout.occupancy.allocatable(PODS).max(initial=0))
         for ref, members in grouped((refs[pod.uid], at) for at, pod in enumerate(layout.pods)).items():
             first = layout.pods[members[0]]
-            counts = Counter(layout.occupancy.row_of(layout.pods[at]) for at in members) + fixed[ref]
+            rows = [layout.occupancy.row_of(layout.pods[at]) for at in members]
+            counts = Counter(rows) + fixed[ref]
             replicas = counts.total()
             most = replicas - (len(counts) > 1)
             if evenly is not None and evenly(first):
-                most = min(most, math.ceil(replicas / self._remaining_nodes(first)))
+                most = min(most, math.ceil(replicas / self._remaining_nodes(first, rows)))
             if most < min(replicas, slots):
                 yield Spread(
-                    name=f"at most {most} of the {replicas} replicas of {ref} on one node",
+                    name=f"the limit of {most} of the {replicas} replicas of {ref} on one node",
                     carriers=members,
                     counted=members,
                     domains=nodes,
@@ -85,12 +86,13 @@ class PlacementGuards:
                     fixed=tuple(sorted(fixed[ref].items())),
                 )
 
-    def _remaining_nodes(self, pod: Pod) -> int:
-        """Return how many nodes allow a pod once the closed nodes are gone, or else its own."""
+    def _remaining_nodes(self, pod: Pod, rows: list[int]) -> int:
+        """Return how many nodes allow a pod once the closed ones are gone or, if none is, one of those in `rows`."""
         occupancy = self._layout.occupancy
-        closed = occupancy.mask("closed", partial(occupancy.rows.named, self._closed))
-        allowed = np.count_nonzero(preferences.allowed_nodes(pod, occupancy) & ~closed)
-        return max(1, int(allowed) - (not self._closed))
+        allowed = preferences.allowed_nodes(pod, occupancy)
+        if self._closed:
+            allowed = allowed & ~occupancy.mask("closed", partial(occupancy.rows.named, self._closed))
+        return max(1, int(np.count_nonzero(allowed)) - int(not self._closed and allowed[rows].all()))
 
     def _soft_spreads(self) -> tuple[Spread, ...]:
         """Return the soft spread constraints as hard ones, if a rule would mend them."""

@@ -16,6 +16,7 @@ from policies.plans.consolidation.pins import is_leaving
 from policies.values.consolidation import Move, StayReason
 from policies.values.evictions import Refusal, Scope
 from policies.values.resources import CPU
+from sources.runtime import COLLECTOR
 
 _REASONS: Final = {
     ViolationKind.MARGIN: StayReason.MARGIN,
@@ -40,10 +41,16 @@ def check_moves(
         if move.target not in cluster.nodes:
             return Refusal(StayReason.NO_ROOM, f"{move.target}, the destination of {move.pod}, is gone", Scope.NODE)
     question = ConsolidationInput(context=context, time_limit=0, measured=measured, must_empty=closed, enforcing=True)
-    survey = Survey(question, moving={move.uid for move in moves})
-    for name in sorted(closed & survey.stays.keys()):
-        return Refusal(survey.stays[name].reason, f"{name} must stay: {survey.stays[name].message}", Scope.NODE)
-    return _check_steps(survey, moves, closed) or _check_spare_room(survey, moves)
+    with COLLECTOR.paused():
+        survey = Survey(question, moving={move.uid for move in moves})
+        return _check_nodes(survey, closed) or _check_steps(survey, moves, closed) or _check_spare_room(survey, moves)
+
+
+def _check_nodes(survey: Survey, closed: Collection[str]) -> Refusal | None:
+    name = min(survey.stays.keys() & closed, default=None)
+    if name is None:
+        return None
+    return Refusal(survey.stays[name].reason, f"{name} must stay: {survey.stays[name].message}", Scope.NODE)
 
 
 def _is_due(move: Move, context: EvictionContext) -> bool:
@@ -68,24 +75,32 @@ def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str])
 
 
 def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
-    """Refuse moves that take the last room of a pod without a node, or of a rollout's extra pod."""
-    context, before = survey.context, survey.occupancy
-    pods = [context.cluster.pods[move.uid] for move in moves]
-    after = Occupancy(context.view, ignored=before.ignored).vacated_by(pods)
-    for pod, node in (*((pod, pod.node) for pod in survey.coming), *zip(pods, (m.target for m in moves), strict=True)):
-        after.place(pod, node or "")
-    waiting, rank = spare.pods_without_node(context, survey.out_of_service), -before.free(CPU)
-    fit_before, fit_after = (
-        [pod for pod, _, fits in spare.place_pods(waiting, one, among=survey.open, rank=rank) if fits]
-        for one in (before, after)
-    )
-    if len(fit_after) < len(fit_before):
-        lost = next(pod for pod in fit_before if pod not in fit_after)
-        return Refusal(StayReason.NEEDED, f"the moves would leave no room for {lost}", Scope.CLUSTER)
-    free_before, free_after = survey.free(before), survey.free(after)
-    for pool in survey.pools if context.policy.plan.consolidation.margin else ():
-        for requests, workload in spare.largest_extra_pods(pool, free_before, among=survey.open).items():
+    """Refuse moves that take the last room of a rollout's extra pod, or of a pod without a node."""
+    pods = survey.context.cluster.pods
+    after = Occupancy(survey.context.view, ignored=survey.occupancy.ignored).vacated_by(pods[one.uid] for one in moves)
+    for pod in survey.coming:
+        after.place(pod, pod.node or "")
+    for move in moves:
+        after.place(pods[move.uid], move.target)
+    return _check_rollouts(survey, after) or _check_pods_without_node(survey, after)
+
+
+def _check_rollouts(survey: Survey, after: Occupancy) -> Refusal | None:
+    free_today, free_after = survey.free(survey.occupancy), survey.free(after)
+    for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
+        for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open).items():
             if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
                 message = f"the moves would leave no room for the extra pod of a rollout of {workload}"
                 return Refusal(StayReason.MARGIN, message, Scope.CLUSTER)
     return None
+
+
+def _check_pods_without_node(survey: Survey, after: Occupancy) -> Refusal | None:
+    waiting, fullest = spare.pods_without_node(survey.context, survey.out_of_service), -after.free(CPU)
+    fit_today, fit_after = (
+        {str(pod) for pod, _, fits in spare.place_pods(waiting, one, among=survey.open, rank=fullest) if fits}
+        for one in (survey.occupancy, after)
+    )
+    if len(fit_after) >= len(fit_today):
+        return None
+    return Refusal(StayReason.NEEDED, f"the moves would leave no room for {min(fit_today - fit_after)}", Scope.CLUSTER)

@@ -120,7 +120,8 @@ class Survey:
         for name in sorted(self.context.cluster.nodes.keys() - self.stays.keys()):
             closed, pins = name in self.question.must_empty, []
             for pod in sorted(self.context.view.pods_on.get(name, ()), key=str):
-                if moving is not None and not closed and pod.uid not in moving:
+                # A pod with affinity is always judged, because its partners are bound more tightly if it cannot move.
+                if moving is not None and not (closed or pod.uid in moving or pod.constraints.affinity):
                     continue
                 pin = self._pin_of(pod)
                 if pin is not None and not (closed and can_wait_for(pin)):
@@ -167,8 +168,14 @@ class Survey:
                 found[name][self.occupancy.rows.row[node]] -= requests[name]
         return found
 
-    def reserve_for_pods_without_node(self) -> None:
-        """Set room aside for pending pods and for those of nodes that are being drained."""
+    def reserve_spare_room(self) -> None:
+        """Set room aside for the pods that have no node, and for rollouts. The nodes that hold it stay."""
+        today = self.free(self.occupancy)
+        self._reserve_for_pods_without_node()
+        if self.context.policy.plan.consolidation.margin:
+            self._reserve_for_rollouts(today)
+
+    def _reserve_for_pods_without_node(self) -> None:
         pods = spare.pods_without_node(self.context, self.out_of_service)
         for pod, node, _ in spare.place_pods(pods, self.occupancy, among=self.open, rank=self._rank()):
             self.coming.append(replace(pod, uid=f"{pod.uid}+", node=node))
@@ -177,13 +184,14 @@ class Survey:
             if pod.node not in self.question.must_empty:
                 self._keep(pod.node or "", StayReason.NEEDED, f"the replacement of {pod} is expected there")
 
-    def reserve_for_rollouts(self) -> None:
+    def _reserve_for_rollouts(self, today: Mapping[str, Amounts]) -> None:
         """Set room aside in each pool for the largest pod that a rollout could add today."""
         free, rows = self.free(self.occupancy), self.occupancy.rows
-        for pool in self.pools if self.context.policy.plan.consolidation.margin else ():
-            for requests, workload in spare.largest_extra_pods(pool, free, among=self.open).items():
+        for pool in self.pools:
+            for requests, workload in spare.largest_extra_pods(pool, today, among=self.open).items():
                 rank = self._rank() + _STAYS_ANYWAY * rows.named(self.for_rollouts)
-                fitting = spare.fitting_nodes(requests, free) & pool.nodes & self.open
+                rank += 3 * _STAYS_ANYWAY * spare.fitting_nodes(requests, free)  # beside the pending pods, if possible
+                fitting = spare.fitting_nodes(requests, today) & pool.nodes & self.open
                 node = rows.nodes[spare.highest(rank, fitting)].name
                 self.for_rollouts[node] = self.for_rollouts.get(node, NOTHING).largest_with(requests)
                 self._keep(node, StayReason.MARGIN, f"it keeps room for the extra pod of a rollout of {workload}")

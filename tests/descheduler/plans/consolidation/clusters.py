@@ -8,7 +8,8 @@ from descheduler.plans.consolidation.finding import ConsolidationInput, find_con
 from descheduler.plans.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
 from policies.eviction.context import EvictionContext
-from policies.values.pods import Owner
+from policies.values.pods import Owner, PodTerm
+from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import Strategy
 from tests.builders import make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.builders import make_policy
@@ -19,6 +20,14 @@ ZONE = "topology.kubernetes.io/zone"
 QUARTER_FULL = {"n1": "web api", "n2": "web db", "n3": "web api", "n4": "api db"}
 DAEMON = Owner("DaemonSet", "logs", "uid-logs")
 ANY_POD = {"eviction": {"minReadyReplicas": 0}}
+
+
+def selector(workload):
+    return LabelSelector((Requirement("app", Operator.IN, (workload,)),))
+
+
+def term(key, workload):
+    return PodTerm(key, selector(workload), frozenset({"default"}))
 
 
 def cluster_of(layout=QUARTER_FULL, *, nodes=None, pods=None, more=(), **changes):

@@ -11,8 +11,8 @@ from policies.scoring.expected_use import HISTORY_POINTS, ReplicaUse
 from policies.values.cluster import Taint
 from policies.values.consolidation import Move
 from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
-from policies.values.pods import Constraints, PodTerm, Preferences, SpreadConstraint, Toleration
-from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.pods import Constraints, Preferences, SpreadConstraint, Toleration
+from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.signals import Confidence, NodeStanding
 from tests.builders import NOW, make_pod
 from tests.descheduler.plans.consolidation.clusters import (
@@ -24,6 +24,8 @@ from tests.descheduler.plans.consolidation.clusters import (
     find,
     nodes_after,
     pins_of,
+    selector,
+    term,
 )
 from tests.descheduler.site import CPU
 
@@ -31,14 +33,6 @@ SIGNALS = {"resources": {"cpu": CPU}}
 ONLY_N1 = {"only": frozenset({"n1"})}
 THREE = {"n1": "web", "n2": "web", "n3": "web"}
 NO_MARGIN = {"margin": 0}
-
-
-def selector(workload):
-    return LabelSelector((Requirement("app", Operator.IN, (workload,)),))
-
-
-def term(key, workload):
-    return PodTerm(key, selector(workload), frozenset({"default"}))
 
 
 def zones(**zone_of):

@@ -20,7 +20,6 @@ from policies.values.pods import (
     Owner,
     Phase,
 )
-from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import TEMPLATE_HASH
 from policies.values.templates import PodTemplate
 from tests.builders import HOUR, NOW, make_pod
@@ -32,6 +31,7 @@ from tests.descheduler.plans.consolidation.clusters import (
     find,
     nodes_after,
     pins_of,
+    selector,
 )
 
 ONLY_N1 = {"only": frozenset({"n1"})}
@@ -40,8 +40,7 @@ BATCH = {"matchLabels": {"pool": "batch"}}
 
 
 def pdb_of(workload, **status):
-    selector = LabelSelector((Requirement("app", Operator.IN, (workload,)),))
-    return Pdb(namespace="default", name=workload, selector=selector, **status)
+    return Pdb(namespace="default", name=workload, selector=selector(workload), **status)
 
 
 @pytest.mark.parametrize(
