@@ -85,9 +85,7 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
     if answer.duration is None:
         yield "A limit of 0 in plan.consolidation.limits or plan.maxDisruptions forbids these moves"
     elif answer.duration:
-        yield f"plan.consolidation.limits spread the moves over at least {format_duration(answer.duration)}"
-    elif answer.moves:
-        yield "plan.consolidation.limits allow all moves within one window"
+        yield f"Under plan.consolidation.limits, the moves would take {format_duration(answer.duration)} or more"
 
 
 def pins_by_rail(answer: Consolidation) -> dict[str, list[tuple[str, Pin, bool]]]:

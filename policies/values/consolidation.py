@@ -83,8 +83,8 @@ class Consolidation:
 
     No answer frees more nodes than `nodes_bound`, or a higher price than `bound`. `proven` means that none is better
     than this one. `margin` is the policy's, and `free` the share of each resource that stays unrequested on the usable
-    nodes that remain. `by_load` is False if only requests were considered. `duration` is the least time in seconds
-    that the limits need for all moves, or None if a limit of 0 forbids them. `notes` are sentences for the user.
+    nodes that remain. `by_load` is False if only requests were considered. `duration` estimates the seconds that
+    all moves take under the limits, and is None if a limit of 0 forbids them. `notes` are sentences for the user.
 
     If `failure` is set, the search failed, and nothing is known about the nodes that are missing from `stays`.
     """

@@ -23,7 +23,14 @@ from policies.values.cluster import SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.handover import CLOSED_TAINT
 from policies.values.health import STANDARD_CONDITIONS
-from policies.values.pods import MOVE_FOR_LOAD, POD_GROUP_KINDS, SAFE_VOLUMES, duration, volume_names
+from policies.values.pods import (
+    MOVE_FOR_LOAD,
+    POD_GROUP_KINDS,
+    SAFE_VOLUMES,
+    SCALE_DOWN_DISABLED,
+    duration,
+    volume_names,
+)
 from policies.values.resources import RequestParts
 from policies.values.surges import SURGE
 from policies.values.taints import DRAIN_PREFIXES, DRAIN_TAINTS, TEMPORARY_NAMES, TEMPORARY_PREFIXES
@@ -87,6 +94,8 @@ _WORDS: Final = frozenset(
         *STANDARD_CONDITIONS,
         SURGE,
         MOVE_FOR_LOAD,
+        SCALE_DOWN_DISABLED,
+        "node-role.kubernetes.io/master",
     }
 )
 _BELOW: Final = {

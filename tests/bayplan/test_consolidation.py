@@ -1,6 +1,8 @@
 """What `plan solve --consolidate`, `assess` and `explain` say about the nodes that could go."""
 
 import json
+import subprocess
+import sys
 from dataclasses import replace
 
 import pytest
@@ -10,6 +12,7 @@ from bayplan.cli import main
 from bayplan.common import Exit
 from policies.scoring.expected_use import HISTORY_POINTS
 from policies.values.handover import CLOSED_TAINT
+from policies.values.pods import SCALE_DOWN_DISABLED
 from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
@@ -56,7 +59,7 @@ def test_the_table_names_the_pins_and_the_time_that_the_limits_need(run):
     text = run("plan solve --consolidate FILE", PINNED, policy=slow)
 
     assert text.startswith("2 of 4 nodes could be emptied with 4 moves")
-    assert "spread the moves over at least 3 h Load is not measured, so this answer goes by requests alone" in text
+    assert "would take 3 h or more Load is not measured, so this answer goes by requests alone" in text
     assert "n1 default/web-0 local-storage local storage on n1: data n2 default/db-0 min-age (for now)" in text
 
 
@@ -108,6 +111,12 @@ def test_a_snapshots_history_counts_even_when_masked(run, rise, nodes):
     assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
 
 
+def test_a_masked_snapshot_still_protects_a_node_from_the_autoscaler(run):
+    cluster = cluster_of(nodes={name: {"annotations": {SCALE_DOWN_DISABLED: "true"}} for name in QUARTER_FULL})
+
+    assert not run("plan solve --consolidate FILE -ojson", mask(Snapshot(cluster=cluster), salt="s"))["plan"]
+
+
 def test_assess_says_which_nodes_could_go_and_what_pins_the_others(run, tmp_path):
     text = run(f"assess FILE --html {tmp_path / 'report'}", PINNED)
     answer = run("assess FILE -ojson", PINNED)["consolidation"]
@@ -126,6 +135,15 @@ def test_assess_empties_no_node_into_overload(run, cores, nodes):
     found = run("assess FILE -ojson", Snapshot(cluster=replace(THREE, pods=pods), use={"cpu": use}))
 
     assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
+
+
+def test_assess_answers_without_or_tools(tmp_path):
+    write_snapshot(Snapshot(cluster=cluster_of()), tmp_path / "saved")
+    code = "import sys; sys.modules['ortools'] = None\nfrom bayplan.cli import main\nmain(['assess', sys.argv[1]])"
+
+    done = subprocess.run([sys.executable, "-c", code, tmp_path / "saved"], capture_output=True, text=True, check=True)
+
+    assert "2 of 4 nodes could be emptied" in done.stdout
 
 
 @pytest.mark.parametrize(

@@ -229,6 +229,19 @@ def test_spread_is_judged_with_the_pods_of_other_workloads_that_it_counts(api, c
     assert all(query for path, query in api.asked if path.endswith("/pods"))
 
 
+def test_a_live_node_could_go_if_nothing_pins_it_and_the_descheduler_says_so(api):
+    api.server.put(*raw_workload("api", nodes=("n3", "n2")))
+    policy = POLICY.replace("solver: repaired", "consolidation: {mode: observe}")
+    api.answers["configmaps"] = {"data": {"policy.yaml": policy}}
+    unreported = explain("node", "n3")
+    report = {"at": "2027-01-15T08:00:00Z", "mode": "observe", "removable": [{"name": "n3", "moves": 1}]}
+    api.answers["deschedulerreports"] = {"status": {"consolidation": report}}
+
+    assert "no pod pins it; `bayplan plan solve --consolidate --live`" in unreported
+    assert "it could go, for 1 move" in explain("node", "n3")
+    assert "it pins n1" in explain("pod", "default/web-0")
+
+
 def test_placement_that_could_be_better_is_judged_with_all_nodes(api):
     api.server.put(*raw_workload("api", nodes=("n1", "n1", "n1")))
     api.answers["configmaps"] = {"data": {"policy.yaml": POLICY + "rules: {duplicates: {}}"}}

@@ -1,5 +1,6 @@
 """Answers which nodes could be emptied, with which moves, and why the others stay."""
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -12,11 +13,12 @@ from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
 from descheduler.solver.consolidation.solving import Consolidating, consolidate
 from descheduler.solver.solution import Options, Solver, Stop
 from policies.eviction.destinations import NO_DESTINATION
-from policies.plans.consolidation.pace import time_needed
+from policies.plans.consolidation.pacing import seconds_needed
 from policies.plans.consolidation.pins import pin_by
 from policies.values.consolidation import Consolidation, EmptiedNode, Move, Stay, StayReason
 from policies.values.evictions import Refusal
 from policies.values.formatting import format_count, format_share
+from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from sources.runtime import COLLECTOR
 
@@ -61,7 +63,7 @@ def _with_solution(answer: Consolidation, posed: PosedConsolidation, found: solv
         nodes[row].name: _stay(found.obstacles.get(row, Obstacle(ObstacleKind.NO_ROOM)), posed)
         for row in posed.problem.weights.keys() - set(found.nodes)
     }
-    saving = sum(node.price for node in emptied)
+    saving, seconds = sum(node.price for node in emptied), seconds_needed(moves, survey.question.context)
     return replace(
         answer,
         nodes=emptied,
@@ -71,7 +73,7 @@ def _with_solution(answer: Consolidation, posed: PosedConsolidation, found: solv
         nodes_bound=max(found.nodes_bound, len(emptied)),
         proven=found.proven,
         free=_free_shares(survey, [node.name for node in emptied], moves),
-        duration=time_needed(moves, survey.context),
+        duration=seconds if math.isfinite(seconds) else None,
     )
 
 
@@ -94,8 +96,7 @@ def _stay(obstacle: Obstacle, posed: PosedConsolidation) -> Stay:
     pod = None if obstacle.item is None else posed.layout.pods[obstacle.item]
     match obstacle.kind:
         case ObstacleKind.NO_DESTINATION if pod is not None:
-            refusal = Refusal(NO_DESTINATION, f"no other node that accepts pods suits {pod}")
-            return pinned([pin_by(pod, refusal)])
+            return _without_destination(pod, posed)
         case ObstacleKind.MARGIN:
             margin = format_share(posed.survey.context.policy.plan.consolidation.margin)
             return Stay(reason=StayReason.MARGIN, message=f"without it, less than {margin} would stay free")
@@ -105,6 +106,15 @@ def _stay(obstacle: Obstacle, posed: PosedConsolidation) -> Stay:
             return Stay(reason=StayReason.CONSTRAINT, message=f"emptying it would break a constraint: {obstacle.name}")
     room = "room or headroom" if posed.survey.load.in_force else "room"
     return Stay(reason=StayReason.NO_ROOM, message=f"the remaining nodes have no {room} for {pod or 'its pods'}")
+
+
+def _without_destination(pod: Pod, posed: PosedConsolidation) -> Stay:
+    """Tell a pod that no other node allows from one whose nodes refuse pods at the moment, or are too full."""
+    problem = posed.problem.problem
+    item = problem.items[posed.layout.number[pod.uid]]
+    if any(site != item.node for site in problem.eligibility[item.eligible]):
+        return Stay(reason=StayReason.NO_ROOM, message=f"no node that accepts pods now has room for {pod}")
+    return pinned([pin_by(pod, Refusal(NO_DESTINATION, f"the constraints of {pod} allow no other node"))])
 
 
 def _free_shares(survey: Survey, emptied: Sequence[str], moves: Sequence[Move]) -> Mapping[str, float]:

@@ -23,14 +23,13 @@ from policies.plans.consolidation.nodes import (
     why_out_of_service,
     why_too_full,
 )
-from policies.plans.consolidation.pins import PinFinder, can_wait_for, is_leaving, pin_by
+from policies.plans.consolidation.pins import UNMEASURED, PinFinder, can_wait_for, is_leaving, pin_by
 from policies.values.consolidation import Pin, Stay, StayReason
 from policies.values.evictions import Refusal
 from policies.values.handover import is_deletion_candidate
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
 
-UNMEASURED: Final = "unmeasured"
 _STAYS_ANYWAY: Final = 10**6  # ranks above any number of pods
 
 
@@ -143,7 +142,7 @@ class Survey:
             return pin_by(pod, refusal)
         if self._needs_move(pod) and pod.uid in self.load.unknown:
             refusal = Refusal(UNMEASURED, f"{pod} has no requests, and neither its use nor its node's is measured")
-            return pin_by(pod, refusal)
+            return pin_by(pod, refusal, lasting=False)
         return pin
 
     def _rank(self) -> Amounts:
@@ -194,7 +193,8 @@ class Survey:
                 fitting = spare.fitting_nodes(requests, today) & pool.nodes & self.open
                 node = rows.nodes[spare.highest(rank, fitting)].name
                 self.for_rollouts[node] = self.for_rollouts.get(node, NOTHING).largest_with(requests)
-                self._keep(node, StayReason.MARGIN, f"it keeps room for the extra pod of a rollout of {workload}")
+                if pool.nodes.sum() > 1:  # else the solver has the better reason: its pods have nowhere to go
+                    self._keep(node, StayReason.MARGIN, f"it keeps room for the extra pod of a rollout of {workload}")
         for node, requests in self.for_rollouts.items():
             self.reserved[node] = self.reserved.get(node, NOTHING) + requests
 

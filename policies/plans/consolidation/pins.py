@@ -29,6 +29,7 @@ from policies.values.plans import CONSOLIDATION
 from policies.values.pods import DO_NOT_DISRUPT, Owner, Pod
 
 NOMINATED: Final = "nominated"
+UNMEASURED: Final = "unmeasured"
 # These rails decide when a pod moves, not whether. Nodes are judged as a whole, before their pods.
 _NOT_ASKED: Final = frozenset(
     {rail.name for rail in order.CLUSTER_RAILS if rail.name != READABLE}
@@ -40,10 +41,12 @@ _CHECKS: Final = (
     inspect.unwrap(order.check_max_grace),
 )
 _PASSING: Final = frozenset(
-    {JOB, PENDING, DETACHED, FAILED_SURGE, FAILED_REPLACEMENT, workload.MIN_AGE, workload.STATEFUL_SET_ORDER}
+    {READABLE, JOB, PENDING, DETACHED, FAILED_SURGE, FAILED_REPLACEMENT}
+    | {workload.MIN_AGE, workload.STATEFUL_SET_ORDER}
     | {history.RECORDED, history.REFUSED_LATELY, history.COOL_DOWN, history.JUST_MOVED, order.FAILED_PLAN}
 )
-_NEVER_WAITED_FOR: Final = frozenset({JOB, VETOES})  # they pass, but may take days
+# These pass too, but they may take days, or they hide what else is wrong with a move.
+_NEVER_WAITED_FOR: Final = frozenset({JOB, VETOES, READABLE, UNMEASURED})
 _FAR_AHEAD: Final = 365 * DAY
 _OWN_FIELDS: Final = frozenset({"name", "uid", "node", "created_at", "bound_at", "started_at", "ready_since"})
 _shared_fields: Final = attrgetter(*(one.name for one in fields(Pod) if one.name not in _OWN_FIELDS))

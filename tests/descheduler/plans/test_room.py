@@ -15,8 +15,9 @@ from descheduler.plans.requests import PlanRequest, PlanRequestQueue
 from descheduler.plans.solving import PlanSolver
 from descheduler.solver.opening import in_process
 from policies.eviction.context import EvictionContext
-from policies.model.loading import dump, load
+from policies.model.loading import dump, load, load_preset
 from policies.model.plan import DAY, KeepRoom
+from policies.plans.purposes.registry import KEPT_ROOM
 from policies.plans.room import kept_room
 from policies.plans.validation import validate_plan, validate_step
 from policies.values.cluster import Taint, WorkloadRef
@@ -51,8 +52,14 @@ def context(*pods, nodes="ab", records=(), **plan):
 
 def solve(situation):
     planner = PlanSolver(solver=lambda: in_process("bayplan"), clock=SystemClock())
-    question = SolveInput(context=situation, time_limit=20.0, for_room=True)
+    question = SolveInput(context=situation, time_limit=20.0, purpose=KEPT_ROOM)
     return planner.compute(question, Plan(name="p", trigger=KEEP_ROOM), threading.Event())
+
+
+def test_the_released_way_to_ask_for_room_names_its_purpose():
+    context = EvictionContext(cluster=make_cluster(), policy=load_preset("recommended").policy, observing=False)
+
+    assert SolveInput(context=context, time_limit=1.0, for_room=True).purpose is KEPT_ROOM
 
 
 def moved(workload, *, ago, rule=KEEP_ROOM):

@@ -87,7 +87,7 @@ def test_without_any_measurement_looking_goes_by_requests_and_enforcing_moves_no
 
     assert (len(looking.nodes), looking.by_load) == (1, False)
     assert "requests alone" in looking.notes[0]
-    assert not enforcing.nodes
+    assert {stay.reason for stay in enforcing.stays.values()} <= {"no-room", "margin"}
     assert len(find(cluster_of(THREE), signals={"source": "none"}, ask={"enforcing": True}).nodes) == 1
 
 
@@ -96,7 +96,15 @@ def test_a_pod_of_which_nothing_is_known_pins_its_node():
 
     answer = find(cluster, measured=loads({"n2": 0.1, "n3": 0.1}), signals=SIGNALS)
 
-    assert pins_of(answer, "n1") == [("web-0", "unmeasured", True)]
+    assert pins_of(answer, "n1") == [("web-0", "unmeasured", False)]
+
+
+def test_a_pod_that_no_other_node_allows_pins_its_own():
+    here = {"constraints": Constraints(node_selector=((HOST, "n1"),))}
+
+    answer = find(cluster_of(pods={"web-0": here}))
+
+    assert pins_of(answer, "n1") == [("web-0", "no-destination", True)]
 
 
 def test_kept_room_stays_free():
