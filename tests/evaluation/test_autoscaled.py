@@ -8,6 +8,7 @@ import pytest
 from evaluation.autoscaled.playing import AutoscaledCluster, play
 from evaluation.autoscaled.workloads import RecordedWorkload, draw_workloads
 from evaluation.recorded.traces import SLOTS_PER_DAY, UsageTrace
+from policies.values.handover import CLOSED_TAINT
 
 SINGLE = RecordedWorkload(name="single", request=1, replicas=1, demand=np.ones(20))
 
@@ -34,9 +35,13 @@ def test_a_node_that_goes_before_the_load_returns_counts_as_bought_again():
     assert figures["fewest_node_hours"] < figures["node_hours"] < 2 * 35 / 60
 
 
-def test_a_gap_is_charged_to_bayplan_unless_the_autoscaler_caused_it():
+@pytest.mark.parametrize(("closed", "seconds"), [(False, (32, 32)), (True, (64, 0))])
+def test_a_gap_is_charged_to_bayplan_unless_the_autoscaler_alone_caused_it(closed, seconds):
     played = AutoscaledCluster([SINGLE, replace(SINGLE, name="drained")], seed=1)
     played.play(1)
+    node, taint = played.cluster.server.find("nodes", "node-1"), {"key": CLOSED_TAINT.key, "effect": "NoSchedule"}
+    if closed:
+        played.cluster.server.put(node | {"spec": {"taints": [taint]}}, node)
     for pod in played.cluster.server.all("pods"):
         if pod["metadata"]["labels"]["app"] == "drained":
             played.autoscaler.log.evicted.add(pod["metadata"]["uid"])
@@ -44,4 +49,4 @@ def test_a_gap_is_charged_to_bayplan_unless_the_autoscaler_caused_it():
     played.play(1)
 
     totals = played.meter.totals(played.cluster.clock.monotonic())
-    assert (totals["bayplan_gap_seconds"], totals["autoscaler_gap_seconds"]) == (32, 32)
+    assert (totals["bayplan_gap_seconds"], totals["autoscaler_gap_seconds"]) == seconds

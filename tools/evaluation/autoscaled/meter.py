@@ -3,12 +3,15 @@
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
+from policies.values.handover import is_closed
 from simulator.autoscaling.nodes import ScalingLog
 from simulator.controllers.replicas import is_active
+from simulator.controllers.standard import NODES
 from simulator.kube.objects import Raw
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import PODS, Writer, is_ready
 from sources.kube.custom_resources import decode_record
+from sources.kube.decode import decode_node
 
 
 @dataclass
@@ -31,20 +34,24 @@ class _Spans:
 class ServiceMeter:
     """Follows the Ready pods of each workload, the unschedulable pods, and Bayplan's evictions.
 
-    A workload without a Ready pod is charged to the autoscaler if that evicted its last one, and otherwise to Bayplan.
+    A workload without a Ready pod is charged to Bayplan, unless the autoscaler evicted its last one from a node that
+    Bayplan had never closed.
     """
 
     def __init__(self, log: ScalingLog) -> None:
         self.ready: dict[str, set[str]] = defaultdict(set)
         self.records: dict[str, Raw] = {}
         self._log = log
+        self._closed: set[str] = set()
         self._drained, self._down, self._waits = _Spans(), _Spans(), _Spans()
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Record a change to a pod or an eviction record."""
+        """Record a change to a pod, a node or an eviction record."""
         raw, uid, now = change.now, change.now["metadata"]["uid"], writer.clock.monotonic()
         if change.kind.plural == "evictionrecords":
             self.records[uid] = raw
+        elif change.kind is NODES and is_closed(decode_node(raw)):
+            self._closed.add(raw["metadata"]["name"])
         elif change.kind is PODS and (app := (raw["metadata"].get("labels") or {}).get("app")):
             exists, ready = change.type != "DELETED" and is_active(raw), self.ready[app]
             conditions = (raw.get("status") or {}).get("conditions") or ()
@@ -55,7 +62,8 @@ class ServiceMeter:
                 self._down.set(app, now, lasts=False)
             elif uid in ready:
                 ready.remove(uid)
-                (self._drained if uid in self._log.evicted else self._down).set(app, now, lasts=not ready)
+                drained = uid in self._log.evicted and raw["spec"]["nodeName"] not in self._closed
+                (self._drained if drained else self._down).set(app, now, lasts=not ready)
 
     def totals(self, now: float) -> Counter[str]:
         """Return the figures that add up over time, from the start until now."""
