@@ -12,7 +12,6 @@ from typing import Final
 from descheduler.handover import HandoverKeeper
 from descheduler.plans.consolidation.answers import Answers, CancelledError, summarize, to_report
 from descheduler.plans.consolidation.recheck import check_moves
-from descheduler.plans.consolidation.survey import UNMEASURED
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
 from descheduler.status import cluster_halts
@@ -20,6 +19,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import NO_DESTINATION
 from policies.model.fields import duration_text
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, seconds_needed
+from policies.plans.consolidation.pins import UNMEASURED
 from policies.plans.consolidation.quiet import why_not_quiet
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.values.consolidation import Consolidation, Move
