@@ -9,6 +9,7 @@ import math
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import compress
 from typing import Final, NamedTuple
 
 import numpy as np
@@ -41,8 +42,9 @@ class Eligibility:
 
 @dataclass(slots=True)
 class _SiteSets:
-    """Deduplicated sets of sites."""
+    """Deduplicated sets of sites. They share the integers in `sites`, which saves three quarters of their memory."""
 
+    sites: tuple[int, ...]
     sets: list[tuple[int, ...]] = field(default_factory=list)
     numbers: dict[bytes, int] = field(default_factory=dict)
 
@@ -50,7 +52,7 @@ class _SiteSets:
         key = mask.tobytes()
         if key not in self.numbers:
             self.numbers[key] = len(self.sets)
-            self.sets.append(tuple(np.flatnonzero(mask).tolist()))
+            self.sets.append(tuple(compress(self.sites, key)))
         return self.numbers[key]
 
 
@@ -65,7 +67,7 @@ def eligibility(
     node overcommitted on a resource is closed to the items that request it (see `ResourceDemand`). `within`
     has further masks, by UID, that a pod's nodes must be in.
     """
-    shelf, known = _SiteSets(), dict[Hashable, Mask]()
+    shelf, known = _SiteSets(tuple(range(len(layout.rows.nodes)))), dict[Hashable, Mask]()
     numbers = []
     settled = ~layout.rows.named(newly_ready(layout.cluster, layout.context.policy.eviction.min_pod_age))
     for at, pod in enumerate(layout.pods):

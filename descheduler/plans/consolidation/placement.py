@@ -48,7 +48,7 @@ class PlacementGuards:
         self._keep_pod_preferences()
         self._avoid_originals()
         fixed = layout.partition.standing
-        for term, carriers in _carriers(fixed, lambda own: own.affinity).items():
+        for term, carriers in _carriers(fixed, lambda pod: pod.constraints.affinity).items():
             self._keep_partners(term, carriers)
 
     def _covered_by(self, kind: type[RuleSettings]) -> Callable[[Pod], bool] | None:
@@ -131,12 +131,8 @@ class PlacementGuards:
         layout, covered = self._layout, self._covered_by(soft.PreferredPodAffinityRule)
         if covered is None:
             return
-        pods = [
-            pod for pod in (*layout.pods, *layout.partition.standing) if pod.constraints.preferences and covered(pod)
-        ]
-        for (weight, term), carriers in _carriers(
-            pods, lambda own: own.preferences.pods if own.preferences else ()
-        ).items():
+        pods = filter(covered, (*layout.pods, *layout.partition.standing))
+        for (weight, term), carriers in _carriers(pods, lambda pod: preferences.preferences_of(pod).pods).items():
             if weight > 0:
                 self._keep_partners(term, carriers)
                 self._stay_near(term, carriers)
@@ -217,13 +213,15 @@ class PlacementGuards:
                 if wide and term_matches_pod(term, pod, layout.cluster, unknown=True):
                     self.within[pod.uid].append(~self._domain(pod, term.topology_key))
             if pod.constraints.spread and pod.uid in layout.partition.surge_only:
-                self.within[pod.uid] += (~one.rows for one in filter_spread(beside_original(pod), layout.occupancy))
+                home = layout.rows.named([pod.node or ""])  # left in, so that most pods share one set of nodes
+                closures = filter_spread(beside_original(pod), layout.occupancy)
+                self.within[pod.uid].append(home | ~np.any([one.rows for one in closures], axis=0))
 
 
-def _carriers(pods: Iterable[Pod], terms_of: Callable[[Constraints], Iterable[Term]]) -> dict[Term, list[Pod]]:
+def _carriers(pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[Term]]) -> dict[Term, list[Pod]]:
     """Group pods by the terms that they declare."""
     found: dict[Term, list[Pod]] = defaultdict(list)
     for pod in pods:
-        for term in dict.fromkeys(terms_of(pod.constraints)):
+        for term in dict.fromkeys(terms_of(pod)):
             found[term].append(pod)
     return found

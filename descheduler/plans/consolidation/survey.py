@@ -30,7 +30,7 @@ from policies.values.handover import is_deletion_candidate
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
 
-_STAYS_ANYWAY: Final = 10**6  # ranks above any number of pods
+_STAYS_ANYWAY: Final = 10**6  # more than a cluster has nodes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -146,11 +146,12 @@ class Survey:
         return pin
 
     def _rank(self) -> Amounts:
-        """Rank the nodes by how little is lost if they must stay: first those that stay anyway, then by their pods."""
+        """Rank the nodes for holding spare room: by whether they stay anyway, their size for their price, and pods."""
         rows, pods_on = self.occupancy.rows, self.context.view.pods_on
         price_of = self.context.policy.plan.consolidation.price_of
-        effort = np.array([(len(pods_on.get(node.name, ())) + 1) / price_of(node.labels) for node in rows.nodes])
-        return np.asarray(effort.argsort(kind="stable").argsort() + _STAYS_ANYWAY * rows.named(self.stays), np.int64)
+        value = [node.allocatable[CPU] / price_of(node.labels) for node in rows.nodes]
+        order = np.lexsort(([len(pods_on.get(node.name, ())) for node in rows.nodes], value))
+        return np.asarray(order.argsort() + _STAYS_ANYWAY * rows.named(self.stays), np.int64)
 
     @property
     def open(self) -> Mask:

@@ -14,6 +14,8 @@ from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
 from policies.values.pods import Constraints, Preferences, SpreadConstraint, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.signals import Confidence, NodeStanding
+from policies.values.surges import TEMPLATE_HASH
+from policies.values.templates import PodTemplate
 from tests.builders import NOW, make_pod
 from tests.descheduler.plans.consolidation.clusters import (
     HOST,
@@ -144,6 +146,16 @@ def test_a_rollouts_extra_pod_still_fits():
     assert len(find(cluster, consolidation=NO_MARGIN).nodes) == 1
 
 
+def test_the_room_for_rollouts_is_kept_on_the_largest_node():
+    cluster = cluster_of(
+        {"n1": "web web", "n2": "api api", "n3": ""},
+        nodes={"n3": {"cpu": 16000}},
+        pods={"web": {"cpu": 1300}, "api": {"cpu": 1300}},
+    )
+
+    assert set(find(cluster).names) == {"n1", "n2"}
+
+
 @pytest.mark.parametrize(("cpu", "nodes"), [(100, 2), (2900, 1), (3500, 1), (9000, 2)])
 def test_a_pending_pod_keeps_its_room_unless_no_node_could_hold_it(cpu, nodes):
     cluster = cluster_of(more=[make_pod("new", node=None, workload="new", cpu=cpu, unschedulable_since=NOW - 5)])
@@ -176,6 +188,21 @@ def test_a_replacement_does_not_wait_for_the_old_pod_to_leave_its_zone():
 
     assert not find(cluster_of(layout, nodes=zones(n3="b"), pods={"web": apart}), ask=ONLY_N1).nodes
     assert find(cluster_of(layout, nodes=zones(n2="c", n3="b"), pods={"web": apart}), ask=ONLY_N1).nodes
+
+
+@pytest.mark.parametrize(("surges", "nodes"), [(False, 1), (True, 0)])
+def test_a_surge_needs_spread_to_hold_beside_the_old_pod(surges, nodes):
+    labels = {"app": "web", TEMPLATE_HASH: "1"}
+    spread = Constraints(spread=(SpreadConstraint(ZONE, 1, selector("web")),))
+    cluster = cluster_of(
+        {"n1": "web", "n2": "", "n3": "web", "n4": ""},
+        nodes=zones(n3="b") | {"n4": {"labels": {ZONE: "c"}, "cpu": 200}},
+        pods={"web": {"labels": labels, "constraints": spread}},
+        templates={"uid-web-rs": PodTemplate(controller_uid="uid-web-rs", labels=labels, probed=True)},
+    )
+    plan = {"eviction": {"minReadyReplicas": 2 if surges else 1}}
+
+    assert len(find(cluster, ask=ONLY_N1, plan=plan, eviction={"surge": {"enabled": True}}).nodes) == nodes
 
 
 def test_a_pod_that_cannot_move_keeps_its_partner():

@@ -69,6 +69,19 @@ def test_an_empty_node_goes_first_and_for_nothing():
     assert find(cluster_of({**QUARTER_FULL, "n5": ""})).nodes[0].name == "n5"
 
 
+@pytest.mark.parametrize("layout", [{}, {"n1": ""}])
+def test_a_cluster_without_workloads_needs_no_node(layout):
+    assert find(cluster_of(layout, more=[make_pod("lost", node="gone")])).names == tuple(layout)
+
+
+def test_replicas_of_one_workload_are_judged_one_by_one():
+    changes = {"web-1": {"ready_since": NOW - 5}, "web-2": {"annotations": {SAFE_TO_EVICT: "false"}}}
+
+    answer = find(cluster_of(pods=changes))
+
+    assert pins_of(answer, "n2") + pins_of(answer, "n3") == [("web-1", "min-age", False), ("web-2", "veto", True)]
+
+
 def test_the_dearer_node_goes():
     types = {name: {"labels": {"node.kubernetes.io/instance-type": name}} for name in ("n1", "n2", "n3")}
     cluster = cluster_of({"n1": "web", "n2": "web web", "n3": "web"}, nodes=types)
