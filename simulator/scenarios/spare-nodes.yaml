@@ -1,7 +1,7 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
 description: Every node is more than half requested, so the autoscaler removes none until consolidation empties one.
-duration: 40m
+duration: 20m
 nodes: {count: 6, cpu: 8}
 autoscaler: {maxNodes: 10}
 workloads:

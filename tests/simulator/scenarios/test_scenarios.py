@@ -15,6 +15,7 @@ from simulator.scenarios.trial import ScenarioTrial
 from simulator.trials.outcome import OutcomeCollector
 from sources.kube.listing import list_cluster
 from sources.recordings.recorder import PrometheusSampler
+from tests.descheduler.builders import make_policy
 from tests.recordings import record
 
 FAULTY = """\
@@ -149,6 +150,21 @@ def test_the_autoscaler_removes_a_node_and_later_events_on_it_do_nothing():
     outcome = run(ScenarioTrial(ScenarioSpec.model_validate(head | objects), _default_policy(), installed=False))
 
     assert (outcome.measures["nodesRemoved"], outcome.measures["nodeSeconds"]) == (1, 720 + 620)
+
+
+def test_the_default_policy_empties_a_spare_node_that_the_autoscaler_would_keep():
+    trial = shipped("spare-nodes", _default_policy(consolidates=True), duration=150)
+    outcome = run(trial)
+
+    assert [(one.rule, one.node) for one in outcome.evictions] == [("consolidation", outcome.evictions[0].node)] * 5
+    assert (outcome.waits, outcome.warnings) == ({}, [])
+
+
+@pytest.mark.parametrize(("mode", "enforced"), [("off", False), ("observe", True)])
+def test_enforcing_a_trial_does_not_switch_consolidation_on(mode, enforced):
+    policy = make_policy(plan={"consolidation": {"mode": mode}})
+
+    assert _enforcing(policy).consolidates is enforced
 
 
 def test_resources_without_a_model_are_named():
