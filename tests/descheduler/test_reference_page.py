@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from descheduler import decisions, evicting
+from descheduler import decisions, evicting, handover
 from descheduler.metrics import Metrics
 from descheduler.plans import guard, solving
 from descheduler.plans import outcome as plan_telling
@@ -50,8 +50,9 @@ def test_every_event_reason_stands_there() -> None:
     text = Path(plan_telling.__file__).read_text()
     of_plans = set(re.findall(r'"((?:Plan|WouldPlan|NoPlan)[A-Za-z]*)"', text)) - {"PlacementPlan"}
     of_cycles = {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values(), decisions._UNDONE}
+    of_nodes = set(re.findall(r'"(Node[A-Z][a-z]+)"', Path(handover.__file__).read_text()))
 
-    assert names("Events") == of_cycles | of_plans | {*decisions._VERDICT_REASONS.values()}
+    assert names("Events") == of_cycles | of_plans | of_nodes | {*decisions._VERDICT_REASONS.values()}
 
 
 def test_every_phase_of_a_plan_stands_there() -> None:

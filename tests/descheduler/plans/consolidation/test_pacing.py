@@ -66,11 +66,13 @@ def test_single_replica_is_not_evicted_even_if_other_plans_may():
     assert next_of(context, solo_0="n2") == ([], "ready-floor")
 
 
-def test_refused_eviction_is_a_failure():
+def test_refused_eviction_holds_the_moves_but_is_no_failure():
     cluster = cluster_of(LAYOUT)
     context = context_of(cluster, records=(make_record("web-0", ago=5, state=RecordState.REFUSED),))
 
-    assert next_moves(moves(context, web_0="n2"), context).failure.rail == "refused-lately"
+    found = next_moves(moves(context, web_0="n2", api_0="n3"), context)
+
+    assert (found.moves, found.refusal.rail, found.failure) == ((), "refused-lately", None)
 
 
 @pytest.mark.parametrize(
