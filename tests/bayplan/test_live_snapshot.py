@@ -103,6 +103,13 @@ def test_a_live_cluster_is_solved_and_only_read(kubeconfig: str, tmp_path: Path)
     assert [step["pod"] for step in json.loads(result.stdout)["plan"]] == ["default/web-1"]
 
 
+def test_a_live_cluster_is_asked_which_nodes_could_go(kubeconfig: str) -> None:
+    result = run("plan", "solve", "--consolidate", "--live", "--kubeconfig", kubeconfig, "--output", "json")
+
+    assert result.exit_code == Exit.OK, result.output
+    assert "default/web-0" in [pin["pod"] for pin in json.loads(result.stdout)["consolidation"]["pins"]]
+
+
 def test_a_file_that_cannot_be_written_is_named(kubeconfig: str, tmp_path: Path) -> None:
     file = tmp_path / "nowhere" / "cluster.json"
 

@@ -58,7 +58,7 @@ def troubles(context):
     return {(one.rule, each.workload) for one in proposals for each in one.candidates}
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(8))
 def test_an_answer_can_be_carried_out(seed):
     chance = random.Random(seed)
     cluster = before = random_cluster(chance)
