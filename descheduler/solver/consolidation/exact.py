@@ -17,6 +17,7 @@ from descheduler.solver.consolidation.programs import SmallSolver
 from descheduler.solver.consolidation.ties import SpreadArea
 from descheduler.solver.cpsat.model import Model
 from descheduler.solver.cpsat.variables import MOST, PreparedProblem, Sum, full_subproblem
+from descheduler.solver.problem import Spread
 
 MAX_CELLS: Final = 1_200  # pairs of a class of pods and a node
 _TOO_LARGE: Final = 2**58
@@ -52,7 +53,9 @@ class ExactModel:
         self._builder.at_most(self._model.unplaced[0], 0)
         for node in range(cluster.nodes):
             self._add_node(node)
-        self.relaxation = cluster.tables.exact and not (cluster.problem.spreads or cluster.problem.attractions)
+        self.relaxation = (
+            cluster.tables.exact and not cluster.problem.attractions and all(map(_is_cap, cluster.problem.spreads))
+        )
         for margin in cluster.margins:
             self._add_margin(margin)
         for area in areas:
@@ -144,3 +147,8 @@ class ExactModel:
         coefficients, most = [each // unit for each in total.coefficients], (most - total.constant) // unit
         if max(abs(most), len(self._cluster.home) * sum(map(abs, coefficients))) < _TOO_LARGE:
             self._builder.at_most(Sum(total.variables, coefficients), most)
+
+
+def _is_cap(spread: Spread) -> bool:
+    """Whether a spread constraint only limits its own pods in each domain, whatever the order of their moves."""
+    return len(set(spread.least_over)) < spread.min_domains and set(spread.counted) <= set(spread.carriers)

@@ -54,10 +54,17 @@ def _breaking_rules(packing: Packing) -> Iterator[int]:
 
 
 def _cheapest_first(packing: Packing) -> list[int]:
-    """Return the emptied nodes: closed ones first, then by the cost of moving their pods over their weight."""
+    """Return the emptied nodes: closed ones first, then by the cost of their moves over their weight.
+
+    The moves that make room on a node are shared among the pods that arrive there.
+    """
     cluster, nodes = packing.cluster, np.flatnonzero(~packing.stays)
+    pods = np.fromiter(packing.away, dtype=np.int64)
+    places = np.array([packing.where[pod] for pod in packing.away], dtype=np.int64)
+    shares = packing.departures[places] / np.bincount(places, minlength=cluster.nodes)[places]
+    cost = (cluster.cost + np.bincount(cluster.tables.origin[pods], shares, cluster.nodes))[nodes]
     weight = cluster.weight[nodes]
-    ordered: list[int] = nodes[np.lexsort((-weight, cluster.cost[nodes] / weight, ~cluster.closed[nodes]))].tolist()
+    ordered: list[int] = nodes[np.lexsort((-weight, cost / weight, ~cluster.closed[nodes]))].tolist()
     return ordered
 
 
