@@ -4,7 +4,7 @@ It describes only the cluster after the plan, so its answers may have no order o
 """
 
 import math
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
@@ -19,7 +19,7 @@ from descheduler.solver.cpsat.model import Model
 from descheduler.solver.cpsat.variables import MOST, PreparedProblem, Sum, full_subproblem
 from descheduler.solver.problem import Spread
 
-MAX_CELLS: Final = 1_200  # pairs of a class of pods and a node
+_MAX_CELLS: Final = 600  # pairs of a class of pods and a node
 _TOO_LARGE: Final = 2**58
 
 
@@ -53,9 +53,8 @@ class ExactModel:
         self._builder.at_most(self._model.unplaced[0], 0)
         for node in range(cluster.nodes):
             self._add_node(node)
-        self.relaxation = (
-            cluster.tables.exact and not cluster.problem.attractions and all(map(_is_cap, cluster.problem.spreads))
-        )
+        problem = prepared.problem
+        self.relaxation = cluster.tables.exact and not problem.attractions and all(map(_is_cap, problem.spreads))
         for margin in cluster.margins:
             self._add_margin(margin)
         for area in areas:
@@ -65,17 +64,6 @@ class ExactModel:
         closed, weight = self._over_nodes(-1 * cluster.closed), self._over_nodes(-cluster.weight)
         self._terms = (closed, weight, self._model.weights[0])
         self._limits = [self._builder.at_most(term, MOST + term.constant) for term in self._terms]
-
-    @staticmethod
-    def of(cluster: Cluster, areas: Iterable[SpreadArea]) -> "ExactModel | None":
-        """Return the model, or None if the problem is too large for it."""
-        if len(cluster.samples) * cluster.nodes > MAX_CELLS:
-            return None
-        tables = replace(cluster.tables, masks=cluster.masks, tier=np.zeros_like(cluster.tables.tier), tiers=1)
-        classes = classify(cluster.problem, tables)
-        if len(classes) * cluster.nodes > MAX_CELLS:
-            return None
-        return ExactModel(cluster, PreparedProblem(cluster.problem, tables, classes), areas)
 
     def improve(self, known: Score, limit: Score, solve: SmallSolver) -> ExactResult:
         """Search for a plan that beats the `known` score, part by part. No plan beats `limit`."""
@@ -87,6 +75,7 @@ class ExactModel:
                 bound[part] = min(bound[part], max(score[part], -least))
                 if found is not None:
                     values, score = found, [-each.value(found) for each in self._terms]
+                    bound[-1] = bound[-1] if part else 0  # a plan with more closed nodes may weigh and cost less
             self._require(part, score[part])
         if values is None:
             return ExactResult(None, [], known, Score(*bound))
@@ -147,6 +136,19 @@ class ExactModel:
         coefficients, most = [each // unit for each in total.coefficients], (most - total.constant) // unit
         if max(abs(most), len(self._cluster.home) * sum(map(abs, coefficients))) < _TOO_LARGE:
             self._builder.at_most(Sum(total.variables, coefficients), most)
+
+
+def exact_models(cluster: Cluster, areas: Sequence[SpreadArea]) -> Iterator[ExactModel]:
+    """Yield the models of a small problem: one without the constraints that it would overstate, then one with them."""
+    if len(cluster.samples) * cluster.nodes > _MAX_CELLS:
+        return
+    whole = cluster.problem
+    relaxed = replace(whole, attractions=(), spreads=tuple(filter(_is_cap, whole.spreads)))
+    tables = replace(cluster.tables, masks=cluster.masks, tier=np.zeros_like(cluster.tables.tier), tiers=1)
+    classes = classify(whole, tables)
+    if len(classes) * cluster.nodes <= _MAX_CELLS:
+        for problem in (whole,) if relaxed == whole else (relaxed, whole):
+            yield ExactModel(cluster, PreparedProblem(problem, tables, classes), areas)
 
 
 def _is_cap(spread: Spread) -> bool:

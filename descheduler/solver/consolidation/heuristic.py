@@ -25,10 +25,7 @@ _LEAST_STEP: Final = 10  # work that a step of local search counts as when the k
 
 
 class HeuristicSearch:
-    """One solve. Between stages, the plan under construction is the best one.
-
-    `settled` means that a better plan is unlikely, although there is no proof.
-    """
+    """One solve. Between stages, the plan under construction is the best one."""
 
     def __init__(
         self, cluster: Cluster, clock: SolveClock, stop: Stop, *, seed: int, solve: LinearSolver = solve_by_tightest_row
@@ -37,7 +34,6 @@ class HeuristicSearch:
         self.placer = Placer(self.packing, clock, np.random.default_rng(seed))
         self.nodes = NodeSearch(self.placer, self.knapsack)
         self.incumbent = Incumbent(self.placer, self.knapsack, stop)
-        self.settled = False
 
     def stages(self) -> dict[str, Callable[[], None]]:
         """Return the stages in order, by name."""
@@ -69,6 +65,8 @@ class HeuristicSearch:
             tried = self.nodes.fill()
             incumbent.offer()
             failed = tried & ~self.nodes.chosen
+            if self.packing.score.closed < start.score.closed:
+                incumbent.resume(start)
             self.finish()
             if choice is None or not failed.any() or self.placer.work > _CHOOSING or self.placer.is_over():
                 return
@@ -87,7 +85,7 @@ class HeuristicSearch:
     def improve(self) -> None:
         """Search near the best plan until it has long stopped improving. The kinds of step get equal work."""
         nodes, packing, placer, incumbent = self.nodes, self.packing, self.placer, self.incumbent
-        patience = min(_PATIENCE + (0 if self.settled else _PATIENCE_PER_POD * len(packing.where)), _MOST_PATIENCE)
+        patience = min(_PATIENCE + _PATIENCE_PER_POD * len(packing.where), _MOST_PATIENCE)
         self._rank(min(incumbent.limit.weight, packing.score.weight + 1), incumbent.closed)
         score, gained_at = packing.score, placer.work  # of the last gain that counts
         spent = dict.fromkeys((nodes.grow, nodes.exchange, nodes.trim), 0)

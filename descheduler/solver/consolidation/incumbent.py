@@ -24,7 +24,7 @@ class Incumbent:
         self._most_nodes = knapsack.most(np.ones_like(knapsack.weights), self.required)
         weight = knapsack.most(knapsack.weights, self.required)
         self.limit = Score(min(int(self.closed.sum()), self._most_nodes), weight, 0)
-        self._least_costs: list[tuple[tuple[int, ...], int]] = []  # of the plans that are so good in their nodes
+        self._least_costs: list[Score] = []  # each saving bounds the plans with at least its closed nodes and weight
 
     @property
     def proven(self) -> bool:
@@ -59,7 +59,7 @@ class Incumbent:
         """Learn a bound. Each of its parts holds for the plans that are as good as `given` in the earlier parts."""
         weight = bound.weight if given.closed <= self.best.score.closed else self.limit.weight
         self.limit = Score(min(self.limit.closed, bound.closed), min(self.limit.weight, weight), self.limit.saving)
-        self._least_costs.append((given[:2], -bound.saving))
+        self._least_costs.append(given._replace(saving=bound.saving))
         self._update_limit()
 
     def _update_limit(self) -> None:
@@ -67,5 +67,7 @@ class Incumbent:
         if score.closed == self.closed.sum() > self.required.sum():
             self.required = self.closed
             weight = min(weight, knapsack.most(knapsack.weights, self.required))
-        costs = [cost for nodes, cost in self._least_costs if nodes <= score[:2]]
+        costs = [
+            -each.saving for each in self._least_costs if each.closed <= score.closed and each.weight <= score.weight
+        ]
         self.limit = Score(self.limit.closed, weight, -max([knapsack.cheapest(score.weight, self.required)[0], *costs]))

@@ -7,7 +7,7 @@ from descheduler.solver.arrays import Bools
 from descheduler.solver.clock import SolveClock
 from descheduler.solver.consolidation.bounds import Choice
 from descheduler.solver.consolidation.cluster import Cluster
-from descheduler.solver.consolidation.exact import ExactModel
+from descheduler.solver.consolidation.exact import exact_models
 from descheduler.solver.consolidation.heuristic import HeuristicSearch
 from descheduler.solver.consolidation.pattern_program import PatternProgram, follow
 from descheduler.solver.consolidation.patterns import Sizes
@@ -23,6 +23,7 @@ class OptimisingSearch(HeuristicSearch):
     def __init__(self, cluster: Cluster, clock: SolveClock, stop: Stop, *, seed: int) -> None:
         super().__init__(cluster, clock, stop, seed=seed, solve=solve_linear)
         self._clock, self._solver = clock, SmallSolver(clock, seed)
+        self._settled = False  # whether the last exact model has no better plan
 
     def stages(self) -> dict[str, Callable[[], None]]:
         """Return the stages in order, by name."""
@@ -40,20 +41,21 @@ class OptimisingSearch(HeuristicSearch):
 
     def _solve_exactly(self) -> None:
         incumbent = self.incumbent
-        if (model := ExactModel.of(self.cluster, self.packing.ties.areas)) is None:
-            return
-        found = model.improve(incumbent.best.score, incumbent.limit, self._solver)
-        if found.nodes is not None:
-            self.packing.adopt(found.nodes, dict(found.places))
-            incumbent.keep_best()
-        self.settled = incumbent.best.score >= found.bound
-        if model.relaxation:
-            incumbent.tighten(found.bound, found.score)
+        for model in exact_models(self.cluster, self.packing.ties.areas):
+            found = model.improve(incumbent.best.score, incumbent.limit, self._solver)
+            if found.nodes is not None:
+                self.packing.adopt(found.nodes, dict(found.places))
+                incumbent.keep_best()
+            if model.relaxation:
+                incumbent.tighten(found.bound, found.score)
+            self._settled = incumbent.best.score >= found.bound
+            if incumbent.proven or self._clock.over():
+                return
 
     def _follow_patterns(self) -> None:
         score, limit = self.incumbent.best.score, self.incumbent.limit
         close = score.weight >= _CLOSE * limit.weight and limit.saving <= _CLOSE**2 * score.saving
-        if self.settled or close or (sizes := Sizes.of(self.cluster)) is None:
+        if self._settled or close or (sizes := Sizes.of(self.cluster)) is None:
             return
         program = PatternProgram(sizes, self.knapsack, self.placer, limit.weight, self._clock)
         if patterns := program.solve():

@@ -74,7 +74,7 @@ class Placer:
     def place_or_give_up(self, pods: Iterable[int], displacements: int) -> None:
         """Place these waiting pods. If one finds no node, keep the node that it is from."""
         queue = self._queue(pods)
-        self._failures[:] = 1
+        self._failures[:-1] = np.where(self.cluster.closed[self._origin[:-1]], _PLENTY, 1)  # closed nodes come first
         while queue:
             _, pod = heapq.heappop(queue)
             if self.packing.where[pod] >= 0 or self._place(pod):

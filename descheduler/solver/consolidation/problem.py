@@ -72,7 +72,7 @@ class Consolidation:
     """The nodes to empty, cheapest first after the closed ones, and the moves in an order that works step by step.
 
     `weight` is the weight of `nodes`, and `cost` that of the moved pods. No plan that empties as many closed nodes
-    exceeds `nodes_bound` or `weight_bound`, and none that is as good in its nodes costs less than `cost_bound`.
+    exceeds `nodes_bound` or `weight_bound`, and none of them with this weight or more costs under `cost_bound`.
     `proven` means that no plan is better. `obstacles` covers the other sites that may be emptied. If `troubles` has
     error messages, the solve failed: nothing is emptied, and the bounds mean nothing.
     """
