@@ -60,7 +60,9 @@ class _Cluster:
             if not len(fitting):
                 return None
             cores = free[fitting]
-            node = int(fitting[0 if scheduler is None else cores.argmax() if scheduler == "spreading" else cores.argmin()])
+            node = int(
+                fitting[0 if scheduler is None else cores.argmax() if scheduler == "spreading" else cores.argmin()]
+            )
             free[node] -= pod
             places.append((pod, node))
         return places

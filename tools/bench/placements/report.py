@@ -11,7 +11,7 @@ from typing import Final
 from bench import results
 from bench.placements import sheets, tables
 from bench.placements.lab import Lab, Scale
-from bench.placements.rows import large, limits, machinery, prices, real, room, safety, small
+from bench.placements.rows import consolidation, large, limits, machinery, prices, real, room, safety, small
 from bench.placements.rows.machinery import time_model_build
 from bench.results import BenchResult, machine_facts
 
@@ -33,6 +33,7 @@ ROWS: Final[Mapping[str, Callable[[Lab], Iterator[BenchResult]]]] = {
     "limits": limits.measure,
     "prices": _prices,
     "room": room.measure,
+    "consolidation": consolidation.measure,
     "safety": safety.measure,
 }
 

@@ -31,6 +31,16 @@ _BASELINES: Final = {
 _PRICED: Final = {"32 nodes": "32x4", "100 nodes": "100x4"}
 _PRICES: Final = ("price 3", "price 6", "price 12", "no price")
 _ROOM: Final = ("nodes", "no room kept", "extender alone", "with plans", "moves a day", "smaller pods delayed")
+_CONSOLIDATION: Final = (
+    "cluster",
+    "Cluster Autoscaler",
+    "Karpenter, spreading",
+    "Karpenter, packing",
+    "Bayplan, asked for Karpenter's counts",
+    "Bayplan",
+    "bound",
+    "CPU time, memory",
+)
 
 
 def by_name(sheet: Sheet) -> dict[str, str]:
@@ -46,6 +56,7 @@ def by_name(sheet: Sheet) -> dict[str, str]:
         "prices": markdown(["cluster", "pending", *_PRICES], _prices(sheet)),
         "limits": markdown(["task", "Bayplan", "found within", "reference"], _cells(sheet, "limits")),
         "room": markdown(_ROOM, _cells(sheet, "room")),
+        "consolidation": markdown(_CONSOLIDATION, _cells(sheet, "consolidation")),
     }
 
 

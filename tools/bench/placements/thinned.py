@@ -9,7 +9,7 @@ from typing import Final
 import numpy as np
 import orjson
 
-from bench.placements import datasets
+from bench.placements import datasets, generated
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
 from descheduler.solver.problem import Budget, Item, PodAntiAffinity, Problem, Site, Spread
 
@@ -56,6 +56,14 @@ def openb(*, demand: float, seed: int) -> ConsolidationProblem:
     return _in_use(problem.resources, problem.sites, items)
 
 
+def large_pods(nodes: int, *, gone: float, seed: int) -> ConsolidationProblem:
+    """Return a crowded cluster of pods of 5 to 50% of a node, hardly two alike, without a random share of them."""
+    problem = generated.snapshot(generated.SnapshotShape(nodes=nodes, tiers=1), seed)
+    chance = random.Random(seed)  # noqa: S311 - a seeded sample
+    items = [item for item in problem.items if item.node is not None and chance.random() >= gone]
+    return _in_use(problem.resources, problem.sites, items)
+
+
 def _in_use(resources: tuple[str, ...], sites: Sequence[Site], items: Sequence[Item]) -> ConsolidationProblem:
     """Return the problem of the nodes that have pods, all of which may be emptied."""
     number = {node: at for at, node in enumerate(sorted({item.node or 0 for item in items}))}
@@ -70,7 +78,7 @@ def _in_use(resources: tuple[str, ...], sites: Sequence[Site], items: Sequence[I
 
 
 def ordinary(nodes: int, *, seed: int, margin: Fraction = Fraction(1, 10)) -> ConsolidationProblem:
-    """Return a cluster of three node types in three zones, with DaemonSets and 30 pods a node, priced by their cores.
+    """Return a cluster of three node types in three zones, with DaemonSets and 30 pods a node.
 
     Each workload has its own requests. Some have anti-affinity, a zone spread, a node selector or a budget that allows
     no move. A fifth of the nodes is pinned.
@@ -98,7 +106,7 @@ def ordinary(nodes: int, *, seed: int, margin: Fraction = Fraction(1, 10)) -> Co
     )
     return ConsolidationProblem(
         problem=problem,
-        weights={node: shapes[node][0] // 1000 for node in range(nodes) if chance.random() >= _PINNED},
+        weights={node: 1 for node in range(nodes) if chance.random() >= _PINNED},
         margins=tuple(Margin(resource=resource, share=margin, sites=cluster.hosts) for resource in problem.primary),
     )
 
