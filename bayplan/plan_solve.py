@@ -86,6 +86,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
 @click.option(
     "--consolidate", is_flag=True, help="Find the nodes that could be emptied, instead of placing pending pods."
 )
+@click.option("--max-nodes", type=click.IntRange(min=1), metavar="N", help="With --consolidate, empty at most N nodes.")
 @policy_option
 @live_kubeconfig_option
 @namespace_option
@@ -122,6 +123,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     *,
     live: bool,
     consolidate: bool,
+    max_nodes: int | None,
     policy: Path | None,
     kubeconfig: Path | None,
     namespace: str,
@@ -147,6 +149,8 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         raise click.UsageError(f"expected either SNAPSHOT or --live, got {given}")
     if consolidate:
         _refuse_with_consolidate({"--order": order, "--price": price, "--solver": solver, "--no-curve": alone or None})
+    elif max_nodes is not None:
+        raise click.UsageError("--max-nodes needs --consolidate")
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
     wanted = with_plan_overrides(policy_or_default(policy).policy, changes)
     taken = (
@@ -155,7 +159,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         else live_snapshot(ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), wanted)
     )
     if consolidate:
-        _consolidate(taken, wanted, namespace=namespace, seed=seed, output=output)
+        _consolidate(taken, wanted, namespace=namespace, seed=seed, max_nodes=max_nodes, output=output)
         return
     stop = stop_on_signals()
     bench = DryRunner(
@@ -185,9 +189,13 @@ def _refuse_with_consolidate(options: Mapping[str, object]) -> None:
             raise click.UsageError(f"{name} applies to plans for pending pods, not to --consolidate")
 
 
-def _consolidate(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, output: str) -> None:
+def _consolidate(
+    snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, max_nodes: int | None, output: str
+) -> None:
     with progress("solving"):
-        answer = consolidate_snapshot(snapshot, policy, own_namespace=namespace, stop=stop_on_signals(), seed=seed)
+        answer = consolidate_snapshot(
+            snapshot, policy, own_namespace=namespace, stop=stop_on_signals(), seed=seed, most_nodes=max_nodes
+        )
     if answer.failure:
         raise click.ClickException(f"the search failed: {answer.failure}")
     if output == "json":

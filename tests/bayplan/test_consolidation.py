@@ -63,6 +63,14 @@ def test_the_table_names_the_pins_and_the_time_that_the_limits_need(run):
     assert "n1 default/web-0 local-storage local storage on n1: data n2 default/db-0 min-age (for now)" in text
 
 
+def test_a_number_of_nodes_can_be_asked_for(run):
+    text = run("plan solve --consolidate FILE --max-nodes 1")
+
+    assert text.startswith("1 of 4 nodes could be emptied with 2 moves")
+    assert "Only answers with at most 1 node were considered" in text
+    assert "--max-nodes needs --consolidate" in run("plan solve FILE --max-nodes 1", code=2)
+
+
 def test_a_large_answer_is_summed_up(run):
     cluster = cluster_of({f"n{at}": f"solo{at}" for at in range(40)})
 

@@ -13,14 +13,22 @@ from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation, Pin
 from policies.values.evictions import RecordState
+from policies.values.formatting import format_count
 from policies.values.handover import is_closed
 from sources.snapshots.snapshot import Snapshot
 
 AS_IF_ENROLLED: Final = "No pod is placed through Bayplan yet; this answer assumes that their namespaces are enrolled"
 
 
-def consolidate_snapshot(  # all but two by keyword
-    snapshot: Snapshot, policy: Policy, *, own_namespace: str, stop: Stop, seed: int = 1, enrolled: bool = False
+def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
+    snapshot: Snapshot,
+    policy: Policy,
+    *,
+    own_namespace: str,
+    stop: Stop,
+    seed: int = 1,
+    enrolled: bool = False,
+    most_nodes: int | None = None,
 ) -> Consolidation:
     """Return the nodes that could go, whatever `plan.consolidation.mode` says. Closed nodes are emptied first.
 
@@ -43,9 +51,13 @@ def consolidate_snapshot(  # all but two by keyword
         time_limit=policy.plan.time_limit,
         measured=LoadMeasurements(standings=snapshot.standings, use=snapshot.use, replicas=replicas),
         must_empty=frozenset(name for name, node in cluster.nodes.items() if is_closed(node)),
+        most_nodes=most_nodes,
         seed=seed,
     )
     answer = find_consolidation(question, stop)
+    if most_nodes is not None:
+        limited = f"Only answers with at most {format_count(most_nodes, 'node')} were considered"
+        answer = replace(answer, notes=(*answer.notes, limited))
     return replace(answer, notes=(*answer.notes, AS_IF_ENROLLED)) if assumed else answer
 
 

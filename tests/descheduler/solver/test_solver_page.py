@@ -48,7 +48,8 @@ def test_every_field_is_described(value: type) -> None:
     assert {field.name for field in dataclasses.fields(value)} <= NAMED
 
 
-@pytest.mark.parametrize("rule", ViolationKind)
+# The two rules left out apply only to consolidations.
+@pytest.mark.parametrize("rule", sorted(set(ViolationKind) - {ViolationKind.NODE, ViolationKind.MARGIN}))
 def test_every_rule_has_a_row(rule: ViolationKind) -> None:
     assert f"\n| `{rule}` | " in PAGE
 

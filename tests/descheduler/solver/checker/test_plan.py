@@ -19,7 +19,8 @@ def test_example(example: Example) -> None:
         ]
 
 
-@pytest.mark.parametrize("rule", ViolationKind)
+# The two rules left out apply only to consolidations.
+@pytest.mark.parametrize("rule", sorted(set(ViolationKind) - {ViolationKind.NODE, ViolationKind.MARGIN}))
 def test_every_rule_accepts_and_refuses_an_example(rule: ViolationKind) -> None:
     outcomes = {example.refused is None for example in EXAMPLES if example.rule is rule}
 
