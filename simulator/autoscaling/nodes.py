@@ -79,7 +79,7 @@ class ClusterAutoscaler:
 
     def __init__(self, server: ApiServer, group: NodeGroup) -> None:
         self.log = ScalingLog()
-        self._server, self._group, self._cache = server, group, Cache.empty()
+        self._server, self.group, self._cache = server, group, Cache.empty()
         self._pending: dict[str, Raw] = {}  # by UID
         self._booting: list[str] = []
         self._unneeded: dict[str, float] = {}  # since when
@@ -147,7 +147,7 @@ class ClusterAutoscaler:
         """Place the unschedulable pods on existing and booting nodes, and return those that fit on none."""
         pods = [read_pod(raw) for raw in self._pending.values() if _is_unschedulable(raw)]
         for name in self._booting if pods else ():
-            fits.add_node(self._group.template(name))
+            fits.add_node(self.group.template(name))
         nodes = [*self._nodes_in_service(), *self._booting]
         return [info for info in pods if not info.pod.nominated_node and not fits.place(info, nodes)]
 
@@ -155,22 +155,22 @@ class ClusterAutoscaler:
         """Order as many nodes as the pods need when the largest are packed first."""
         new: list[str] = []
         for info in sorted(pods, key=lambda one: (-one.pod.requests[CPU], -one.pod.requests[MEMORY])):
-            if not fits.place(info, new) and self.size < self._group.max_size:
+            if not fits.place(info, new) and self.size < self.group.max_size:
                 name = f"node-{self._last_number + 1}"
-                if fits.place_on_new_node(info, self._group.template(name)):
+                if fits.place_on_new_node(info, self.group.template(name)):
                     new.append(name)
                     self._order(name)
 
     def _order(self, name: str) -> None:
         def register() -> None:
             self._booting.remove(name)
-            self._server.put(self._group.template(name))
+            self._server.put(self.group.template(name))
 
         self._last_number += 1
         self._booting.append(name)
         self.log.ordered.append(self._now)
-        self._scale_down_at = max(self._scale_down_at, self._now + self._group.delay_after_add)
-        self._server.clock.call_after(self._group.boot_time, register)
+        self._scale_down_at = max(self._scale_down_at, self._now + self.group.delay_after_add)
+        self._server.clock.call_after(self.group.boot_time, register)
 
     # ------------------------------------------------------------------ scaling down
 
@@ -179,7 +179,7 @@ class ClusterAutoscaler:
         before, shares = self._unneeded, fits.utilisation()
         self._unremovable = {name: until for name, until in self._unremovable.items() if until > self._now}
         destinations = self._nodes_in_service()
-        candidates = [name for name in destinations if shares[name] <= self._group.threshold and self._may_go(name)]
+        candidates = [name for name in destinations if shares[name] <= self.group.threshold and self._may_go(name)]
         self._unneeded = {}
         for name in sorted(candidates, key=lambda name: (bool(fits.pods_to_move(name)), name not in before)):
             blocked = any(blocks_drain(info.raw, writer) for info in fits.pods_to_move(name))
@@ -195,11 +195,11 @@ class ClusterAutoscaler:
 
     def _due_nodes(self, fits: FitSimulation) -> Iterator[str]:
         """Yield the nodes that have been unneeded for long enough and may be removed now."""
-        left = min(_MAX_DELETIONS - len(self._draining), len(self._nodes_in_service()) - self._group.min_size)
+        left = min(_MAX_DELETIONS - len(self._draining), len(self._nodes_in_service()) - self.group.min_size)
         may_drain = not any(map(self._workload_pods, self._draining))
         for name, since in self._unneeded.items():
             occupied = bool(fits.pods_to_move(name))
-            if left > 0 and self._now - since >= self._group.unneeded_time and (may_drain or not occupied):
+            if left > 0 and self._now - since >= self.group.unneeded_time and (may_drain or not occupied):
                 left, may_drain = left - 1, may_drain and not occupied
                 yield name
 

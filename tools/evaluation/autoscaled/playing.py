@@ -4,6 +4,7 @@ import math
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import closing
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -124,7 +125,7 @@ class AutoscaledCluster:
         return math.ceil(requested / (CORES - _AGENT_REQUEST))
 
 
-def play(  # the settings of a run
+def play(  # noqa: PLR0913  # the settings of a run
     workloads: Sequence[RecordedWorkload],
     policy: Policy | None,
     *,
@@ -132,8 +133,12 @@ def play(  # the settings of a run
     slots: int,
     seed: int,
     packs: bool = False,
+    drains: bool = True,
 ) -> Figures:
-    """Play `past` slots with the autoscalers alone, then install `policy`, if any, and measure `slots` more."""
+    """Play `past` slots with the autoscalers alone, then install `policy`, if any, and measure `slots` more.
+
+    Without `drains`, the autoscaler then removes only nodes that run nothing but the DaemonSet.
+    """
     played = AutoscaledCluster(workloads, seed=seed, packs=packs)
     with closing(played.cluster) as cluster:
         # Of the distant past, Bayplan reads one scrape per slot.
@@ -142,6 +147,8 @@ def play(  # the settings of a run
         played.play(_SCRAPED_SLOTS, scrape_interval=interval, sampled=False)
         start, log = cluster.clock.monotonic(), played.autoscaler.log
         before = played.meter.totals(start)
+        if not drains:
+            played.autoscaler.group = replace(played.autoscaler.group, threshold=_AGENT_REQUEST / CORES)
         if policy is not None:
             cluster.install(dump(policy))
         played.play(slots, scrape_interval=interval)

@@ -19,17 +19,23 @@ from policies.model.policy import Policy
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Arm:
-    """What runs beside Cluster Autoscaler. `consolidation` is Bayplan's mode for it; with None, there is no Bayplan."""
+    """What runs beside Cluster Autoscaler. `consolidation` is Bayplan's mode for it; with None, there is no Bayplan.
+
+    An arm with `only_in` runs in that cluster alone, to save time.
+    """
 
     label: str
     consolidation: str | None = None
     packs: bool = False
+    drains: bool = True
+    only_in: str | None = None
 
 
 ARMS: Final = {
     "alone": Arm(label="autoscaler alone"),
-    "consolidation": Arm(label="with consolidation", consolidation="enforce"),
-    "packing": Arm(label="with `MostAllocated`", packs=True),
+    "consolidation": Arm(label="consolidation", consolidation="enforce"),
+    "no-drains": Arm(label="consolidation, no drains", consolidation="enforce", drains=False, only_in="Google"),
+    "packing": Arm(label="`MostAllocated`", packs=True),
 }
 # A trace, and the share of its request that a typical workload without an autoscaler uses when it is busy.
 CLUSTERS: Final = {"Google": ("google", 0.7), "Google, low requests": ("google", 1.0), "Bitbrains": ("bitbrains", 1.0)}
@@ -56,21 +62,21 @@ def _measure(run: ExperimentRun) -> Figures:
     (trace, use), arm = CLUSTERS[str(run.settings["cluster"])], ARMS[str(run.settings["arm"])]
     workloads = draw_workloads(load_trace(trace), pods=PODS, days=_PAST_DAYS + _DAYS, use=use, seed=run.seed)
     past, slots = _PAST_DAYS * SLOTS_PER_DAY, _DAYS * SLOTS_PER_DAY
-    return play(workloads, policy_of(arm), past=past, slots=slots, seed=run.seed, packs=arm.packs)
+    return play(workloads, policy_of(arm), past=past, slots=slots, seed=run.seed, packs=arm.packs, drains=arm.drains)
 
 
 def _experiment(name: str, *, with_bayplan: bool, cost: float) -> Experiment:
     runs = [
         ExperimentRun(settings={"cluster": cluster, "arm": arm}, seed=seed, cost=cost)
         for seed, arm, cluster in product(SEEDS, ARMS, CLUSTERS)
-        if (ARMS[arm].consolidation is not None) == with_bayplan
+        if (ARMS[arm].consolidation is not None) == with_bayplan and ARMS[arm].only_in in {None, cluster}
     ]
     return Experiment(name=name, runs=runs, measure=_measure)
 
 
 EXPERIMENTS: Final = (
-    _experiment("autoscaled-alone", with_bayplan=False, cost=25),
-    _experiment("autoscaled-bayplan", with_bayplan=True, cost=150),
+    _experiment("autoscaled-alone", with_bayplan=False, cost=40),
+    _experiment("autoscaled-bayplan", with_bayplan=True, cost=250),
 )
 
 
