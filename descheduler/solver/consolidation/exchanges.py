@@ -106,14 +106,16 @@ class NodeSearch:
     def trim(self) -> None:
         """Return a pod that made room to its node, and find other places for the pods that had that room."""
         if pods := self._packing.making_room():
-            pod = pods[int(self._random.integers(len(pods)))]
-            self._unless_worse(lambda: self._placer.place_all(self._placer.send_home(pod), 4))
+            self._trim(pods[int(self._random.integers(len(pods)))], _FEW)
 
     def trim_all(self) -> None:
         """Return the pods that made room to their nodes where nothing has to be displaced for that."""
         for pod in self._packing.making_room():
             if pod in self._packing.away and not self._placer.is_over():
-                self._unless_worse(lambda: self._placer.place_all(self._placer.send_home(pod), 0))  # noqa: B023 - called at once
+                self._trim(pod, 0)
+
+    def _trim(self, pod: int, displacements: int) -> None:
+        self._unless_worse(lambda: self._placer.place_all(self._placer.send_home(pod), displacements))
 
     def _exchange(self, kept: int) -> bool:
         packing, node = self._packing, int(self._candidates[kept])
@@ -143,15 +145,8 @@ class NodeSearch:
 
     def _pick(self, options: Ints) -> int:
         """Return one of the first options, passing over those that have often failed."""
-        return int(
-            options[
-                np.argmin(
-                    (np.arange(len(options)) + 3)
-                    * (1 + self._failures[options])
-                    * self._random.uniform(0.2, 1, len(options))
-                )
-            ]
-        )
+        lateness = (np.arange(len(options)) + 3) * (1 + self._failures[options])
+        return int(options[np.argmin(lateness * self._random.uniform(0.2, 1, len(options)))])
 
     def _early(self, count: int) -> int:
         """Return a random position below `count`, most often an early one."""

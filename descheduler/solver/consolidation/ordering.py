@@ -11,6 +11,7 @@ from descheduler.solver.consolidation.placing import Placer
 from descheduler.solver.consolidation.problem import Move
 
 _LONGEST_CHAIN: Final = 100  # of moves that make room for each other; a longer one is made in several passes
+_PARTNERS: Final = 20  # pods on either side with which a pod that cannot move tries to exchange destinations
 
 
 class OrderedPlan(NamedTuple):
@@ -134,8 +135,8 @@ class _Replay:
         for pod in self._left:
             by_size[int(self._cluster.size_of[pod])].append(pod)
         for pods in by_size.values():
-            for pod in pods:
-                for other in pods:
+            for at, pod in enumerate(pods):
+                for other in pods[max(0, at - _PARTNERS) : at + _PARTNERS]:
                     if pod in self._left and other in self._left and self._can_exchange(pod, other):
                         self._exchange(pod, other)
                         self._move(pod, self.nodes[-1] if packing.stays[home[pod]] else home[pod], ())

@@ -22,6 +22,7 @@ from descheduler.solver.consolidation.placing import Placer
 _WORTH: Final = 30  # of the lightest node, in multiples of the cost of emptying an average node
 _CLOSED: Final = 5  # of a closed node, in multiples of the heaviest node's worth
 _WORK: Final = 25_000  # in placements
+_FOR_WEIGHT, _FOR_MOVES, _FOR_ROUNDING = 0.6, 0.8, 0.9  # shares of it up to which each phase adds patterns
 _ROUNDS: Final = 40  # of new patterns
 _STALLED: Final = 3  # rounds without progress that end them
 _NEW: Final = 400  # patterns in a round
@@ -71,17 +72,17 @@ class PatternProgram:
         return float(self._weights @ self._amounts[: len(self._weights)])
 
     def solve(self) -> list[Pattern] | None:
-        """Return a pattern for each node that changes, or None if time ran out before the first solution."""
+        """Return a pattern for each node that changes, or None if the program found no solution in time."""
         sizes, cluster = self._sizes, self._cluster
         bulk = cluster.price @ sizes.requests
         slot = self._worth * bulk / (cluster.price @ cluster.room).mean()
         for prices in (slot / self._worth, slot):
             self._extend(prices, np.zeros(len(sizes.groups)), len(sizes.groups))
-        if not self._generate(_ROUNDS, 0.6):
+        if not len(self._weights) or not self._generate(_ROUNDS, _FOR_WEIGHT):
             return None
         step = int(np.gcd.reduce(self._weights))
         self._rows[-1].SetUb(step * math.floor(self.weight / step + _WHOLE) / self._unit)
-        if self._generate(_ROUNDS, 0.8):
+        if self._generate(_ROUNDS, _FOR_MOVES):
             self._dive()
         counts = np.floor(self._amounts + _WHOLE).astype(np.int64).tolist()
         return [pattern for pattern, count in zip(self._columns, counts, strict=False) for _ in range(count)]
@@ -98,11 +99,11 @@ class PatternProgram:
             before = [variables[at].lb() for at in best]
             for at in best:
                 variables[at].SetLb(whole[at] + 1)
-            if not self._generate(2, 0.9) or self._value < value - self._worth / 100:
+            if not self._generate(2, _FOR_ROUNDING) or self._value < value - self._worth / 100:
                 for at, least in zip(best, before, strict=True):
                     variables[at].SetLb(least)
                 variables[best[0]].SetUb(whole[best[0]])
-                if not self._generate(2, 0.9):
+                if not self._generate(2, _FOR_ROUNDING):
                     return
 
     def _used(self) -> float:

@@ -45,29 +45,17 @@ class Sizes:
         mask_of[size_of] = cluster.tables.mask_of
         self._eligible: Bools = cluster.masks[mask_of]
         bulk = (cluster.price @ self.requests)[size_of]
-        kinds = list(
-            zip(
-                (~cluster.movable[:-1]).tolist(),
-                (-bulk).tolist(),
-                size_of.tolist(),
-                cluster.tables.weight.tolist(),
-                strict=True,
-            )
-        )
+        pinned, weights = (~cluster.movable[:-1]).tolist(), cluster.tables.weight.tolist()
+        # Sorted by their kind, a node's pods begin with the largest that can move.
+        kinds = list(zip(pinned, (-bulk).tolist(), size_of.tolist(), weights, strict=True))
         self.pods = [sorted(pods, key=kinds.__getitem__) for pods in cluster.residents]
         self._area = distinct_rows(np.packbits(self._eligible, axis=0).T)[0]
-        inside = [margin.room for margin in cluster.margins]
-        alike = distinct_rows(
-            np.vstack(
-                [
-                    usable_amounts(cluster.room, cluster.requests),
-                    self._area,
-                    cluster.weight,
-                    cluster.closed,
-                    *np.array(inside, dtype=np.float64),
-                ]
-            ).T
-        )[0]
+        margins = np.array([margin.room for margin in cluster.margins], dtype=np.float64)
+        rooms, candidate = (
+            usable_amounts(cluster.room, cluster.requests),
+            np.isin(range(cluster.nodes), cluster.candidates),
+        )
+        alike = distinct_rows(np.vstack([rooms, self._area, candidate, cluster.weight, cluster.closed, *margins]).T)[0]
         groups: dict[object, list[int]] = {}
         for node, pods in enumerate(self.pods):
             groups.setdefault((alike[node], *(kinds[pod] for pod in pods)), []).append(node)
@@ -124,6 +112,7 @@ class Sizes:
 
     def best_patterns(self, slot: Reals, node: Reals, count: int, random: np.random.Generator) -> list[Pattern]:
         """Return up to `count` patterns that gain most, given the price of a slot by size and of a node by group."""
+        # Rooms are filled greedily in three orders, each of which sets a slot's price against another measure of size.
         scale = self.cluster.price * random.uniform(0.2, 1, len(self.requests))
         bulk = scale @ self.requests + 1e-9
         worth, slots = self._fill(slot, np.argsort(-slot / bulk**0.99))
