@@ -48,12 +48,16 @@ class SpareNode(Shop):
         self.gaps, self.waited, self._starts = set(), set(), 0
         self._folder = tempfile.TemporaryDirectory()
         self.path = Path(self._folder.name) / "policy.yaml"
+        self.populate(web)
+        self.apps = [*self.use]
+        self.cluster.clock.advance(400)
+
+    def populate(self, web):
+        """Start the workloads."""
         self.deploy("db", "n1", "n3", uses=1, requests=2, annotations=PINNED)
         self.deploy("solo", "n2", uses=0.5, requests=1, spec=QUICK)
         if web:
             self.deploy("web", *web, uses=0.2, requests=0.5, spec=QUICK)
-        self.apps = [*self.use]
-        self.cluster.clock.advance(400)
 
     def __exit__(self, *_):
         self.cluster.close()
