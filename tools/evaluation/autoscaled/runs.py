@@ -81,7 +81,7 @@ EXPERIMENTS: Final = (
 
 
 def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
-    """Return the table, with means over the seeds."""
+    """Return the table. With several seeds, it has their means."""
     finished = ResultSet([one for experiment in EXPERIMENTS for one in results[experiment.name].whole()])
     head = ["", "", "node-hours", "moves", "nodes removed (bought again)", "no Ready replica, s"]
     head += ["Pending, pod-minutes", "hot pod time, %"]
