@@ -99,7 +99,8 @@ def _stay(obstacle: Obstacle, posed: PosedConsolidation) -> Stay:
             return _without_destination(pod, posed)
         case ObstacleKind.MARGIN:
             margin = format_share(posed.survey.context.policy.plan.consolidation.margin)
-            return Stay(reason=StayReason.MARGIN, message=f"without it, less than {margin} would stay free")
+            rollout = ", or too little for a rollout's extra pod" if posed.survey.for_rollouts else ""
+            return Stay(reason=StayReason.MARGIN, message=f"without it, less than {margin} would stay free{rollout}")
         case ObstacleKind.MAX_NODES:
             return Stay(reason=StayReason.NOT_CHOSEN, message="other nodes are emptied first")
         case ObstacleKind.CONSTRAINT | ObstacleKind.BUDGET:
