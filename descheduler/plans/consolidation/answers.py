@@ -50,6 +50,8 @@ class Answers:
     _policy_hash: str = ""
     _solved_at: float = -math.inf
     _due_at: float = -math.inf
+    _dip: float = 0.0
+    _single: Consolidation | None = None
     _searched: _Search | None = None
     _peaks: RequestPeaks = field(default_factory=RequestPeaks)
 
@@ -76,9 +78,22 @@ class Answers:
             if latest is None or answer.names != latest.names:
                 _LOG.info("consolidation: %s", summarize(answer))
             self.latest = latest = answer
+            self._dip, self._single = dip, None
             self._state, self._policy_hash, self._solved_at = state, question.policy_hash, at
         self._due_at = at + _SOLVE_EVERY
         return latest
+
+    def find_single(self, inquiry: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
+        """Return an answer with one node besides the closed ones. It is solved once for each whole answer.
+
+        Raises:
+            CancelledError: the solve gave way to another plan.
+        """
+        if self._single is None:
+            whole = _input_of(replace(question, context=with_wider_margin(question.context, self._dip)), closed)
+            limit = min(question.time_limit, _REPAIR_SECONDS)
+            self._single = self._find(inquiry, replace(whole, most_nodes=len(closed) + 1, time_limit=limit))
+        return self._single
 
     def repair(self, inquiry: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
         """Find new moves for the closed nodes alone, sparing the other nodes of the whole answer if possible.

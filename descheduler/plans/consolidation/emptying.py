@@ -100,7 +100,7 @@ class Consolidator:
             return decided
         answer = self.answers.refresh(inquiry, question, self._moves)
         why = self._why_not_close(inquiry, context) if answer.nodes else ""
-        return self._close_next(inquiry, question, context, answer) if why is None else _waiting(why)
+        return self._close_any(inquiry, question, context, answer) if why is None else _waiting(why)
 
     # ------------------------------------------------------------------ emptying the closed nodes
 
@@ -189,6 +189,21 @@ class Consolidator:
             return "no extender replica is alive"
         halt = next(cluster_halts(context), None)
         return why_not_quiet(context, self.keeper.disturbances) if halt is None else str(halt)
+
+    def _close_any(
+        self, inquiry: RequestSolver, question: SolveInput, context: EvictionContext, answer: Consolidation
+    ) -> PlanningResult:
+        """Close a node of the answer or, if none can go first, the best node that can be emptied on its own.
+
+        With pod affinity, the moves of each node in an answer may depend on those of another.
+        """
+        closed = {*self._moves}
+        result = self._close_next(inquiry, question, context, answer)
+        if self._moves.keys() != closed or len((context.cluster.nodes.keys() & answer.names) - closed) <= 1:
+            return result
+        single = self.answers.find_single(inquiry, question, closed)
+        second = self._close_next(inquiry, question, context, single) if single.nodes else result
+        return result if self._moves.keys() == closed else second
 
     def _close_next(
         self, inquiry: RequestSolver, question: SolveInput, context: EvictionContext, answer: Consolidation
