@@ -25,6 +25,7 @@ from policies.feasibility.replacement import beside_original
 from policies.model.rules import soft
 from policies.model.rules.base import RuleSettings
 from policies.values.cluster import WorkloadRef
+from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Constraints, Pod, PodTerm
 from policies.values.resources import PODS
 
@@ -72,7 +73,7 @@ class PlacementGuards:
             rows = [layout.occupancy.row_of(layout.pods[at]) for at in members]
             counts = Counter(rows) + fixed[ref]
             replicas = counts.total()
-            most = replicas - (len(counts) > 1)
+            most = replicas - (len(counts) > 1 and not self._were_together(ref, counts))
             if evenly is not None and evenly(first):
                 most = min(most, math.ceil(replicas / self._remaining_nodes(first, rows)))
             if most < min(replicas, slots):
@@ -85,6 +86,13 @@ class PlacementGuards:
                     max_skew=most,
                     fixed=tuple(sorted(fixed[ref].items())),
                 )
+
+    def _were_together(self, ref: WorkloadRef | None, counts: Counter[int]) -> bool:
+        """Return whether all of a workload's replicas, counted by node, ran on one closed node at its closing."""
+        view, row = self._layout.context.view, self._layout.rows.row
+        moved = (one for one in view.records_of.get(ref, ()) if one.rule == CONSOLIDATION and one.counts)
+        left = Counter(one.node for one in moved if one.node in self._closed)
+        return any(counts[row[node]] + pods >= counts.total() for node, pods in left.items() if counts[row[node]])
 
     def _remaining_nodes(self, pod: Pod, rows: list[int]) -> int:
         """Return how many nodes allow a pod once the closed ones are gone or, if none is, one of those in `rows`."""
@@ -204,6 +212,10 @@ class PlacementGuards:
                 )
             )
 
+    def _is_only_match(self, term: PodTerm, pod: Pod) -> bool:
+        matches = self._layout.crowd.matching(term)
+        return len(matches) == 1 and matches[0].uid == pod.uid and not self._fixed_matches(term)
+
     def _avoid_originals(self) -> None:
         """Rule out the nodes where a replacement would be Pending for as long as the old pod exists."""
         layout = self._layout
@@ -212,6 +224,9 @@ class PlacementGuards:
                 wide = not self._is_per_node(term.topology_key)
                 if wide and term_matches_pod(term, pod, layout.cluster, unknown=True):
                     self.within[pod.uid].append(~self._domain(pod, term.topology_key))
+            for term in () if is_stateful(pod) else pod.constraints.affinity:
+                if self._is_only_match(term, pod):
+                    self.within[pod.uid].append(self._domain(pod, term.topology_key))
             if pod.constraints.spread and pod.uid in layout.partition.surge_only:
                 home = layout.rows.named([pod.node or ""])  # left in, so that most pods share one set of nodes
                 closures = filter_spread(beside_original(pod), layout.occupancy)

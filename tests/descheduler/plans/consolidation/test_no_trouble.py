@@ -10,14 +10,18 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.scoring.expected_use import HISTORY_POINTS, ReplicaUse
 from policies.values.cluster import Taint
 from policies.values.consolidation import Move
+from policies.values.evictions import Landing
 from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
+from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Constraints, Preferences, SpreadConstraint, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.signals import Confidence, NodeStanding
 from policies.values.surges import TEMPLATE_HASH
 from policies.values.templates import PodTemplate
 from tests.builders import NOW, make_pod
+from tests.descheduler.builders import landed, make_record
 from tests.descheduler.plans.consolidation.clusters import (
+    ANY_POD,
     HOST,
     QUARTER_FULL,
     ZONE,
@@ -173,6 +177,23 @@ def test_the_pods_of_a_drained_node_keep_their_room():
 def test_replicas_are_not_piled_onto_one_node():
     assert not find(cluster_of({"n1": "web", "n2": "web"})).nodes
     assert len(find(cluster_of({"n1": "web web", "n2": "api api"})).nodes) == 1  # no worse than today
+
+
+@pytest.mark.parametrize(("left", "names"), [("n1", ("n1",)), ("n9", ())])
+def test_replicas_that_shared_the_closed_node_may_follow_each_other(left, names):
+    cluster = cluster_of({"n1": "web", "n2": "web"}, nodes={"n1": {"taints": (CLOSED_TAINT,)}})
+    workload = next(ref for ref in cluster.workloads if ref.name == "web")
+    seen = landed(Landing.MOVED, node="n2", replacement="web-1", replacement_uid="uid-web-1", ready_at=NOW - 100)
+    moved = make_record("old", pod_uid="old", rule=CONSOLIDATION, node=left, workload=workload, verification=seen)
+
+    assert find(cluster, ask={"must_empty": frozenset({"n1"})}, records=(moved,)).names == names
+
+
+def test_pod_with_affinity_to_itself_stays_in_the_zone_where_its_old_pod_still_counts():
+    near = {"constraints": Constraints(affinity=(term(ZONE, "web"),))}
+    cluster = cluster_of({"n1": "web", "n2": "api"}, nodes=zones(n1="a", n2="b"), pods={"web": near})
+
+    assert not find(cluster, ask={"only": frozenset({"n1"})}, plan=ANY_POD).nodes
 
 
 def test_spread_holds_without_the_node():
