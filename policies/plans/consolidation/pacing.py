@@ -57,15 +57,15 @@ def outstanding(moves: Sequence[Move], context: EvictionContext) -> tuple[Move, 
 def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
     """Return those of a node's outstanding moves that the rails allow now, and whose targets have room now.
 
-    No move counts on room that another move of the same plan frees, so no replacement has to wait. While a pod is held
-    by anything but the pace of the moves themselves, none moves: the others might move in vain.
+    No move counts on another move of the same plan, for room or for a partner, so no replacement has to wait. While a
+    pod is held by anything but the pace of the moves themselves, none moves: the others might move in vain.
     """
     context = under_consolidation(context)
     if (held := next(_obstacles(moves, context), None)) is not None:
         failure = next((one for one in _obstacles(moves, context) if one.rail in _FAILURES), None)
         return NextMoves(refusal=held, failure=failure)
     occupancy, replacements = Occupancy(context.view), Replacements(context.cluster, context.policy.scheduler)
-    chosen: list[Move] = []
+    today, chosen = Occupancy(context.view), list[Move]()
     first_refusal = None
     # Cluster Autoscaler drains a half-empty node by itself after a while, and would take single replicas down.
     for move in sorted(moves, key=lambda move: not move.surge_only):
@@ -77,6 +77,8 @@ def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
         replacement = replacements.of(candidate.pod)
         arriving = replacement if plain is None else beside_original(replacement)
         refusal = refusal or why_infeasible(arriving, move.target, occupancy)
+        if chosen and refusal is None:
+            refusal = why_infeasible(arriving, move.target, today)
         first_refusal = first_refusal or refusal
         if refusal is None:
             chosen.append(replace(move, surge_only=plain is not None))

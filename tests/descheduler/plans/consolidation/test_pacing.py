@@ -12,10 +12,10 @@ from policies.values.consolidation import Move
 from policies.values.evictions import Candidate, RecordState
 from policies.values.handover import CLOSED_TAINT, format_time, rests_until
 from policies.values.plans import CONSOLIDATION
-from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, NO_EVICT, OPENED_AT, OPENED_BECAUSE
+from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, NO_EVICT, OPENED_AT, OPENED_BECAUSE, Constraints
 from tests.builders import NOW, make_node, make_pod
 from tests.descheduler.builders import make_policy
-from tests.descheduler.plans.consolidation.clusters import ANY_POD, cluster_of, context_of
+from tests.descheduler.plans.consolidation.clusters import ANY_POD, HOST, cluster_of, context_of, term
 from tests.policies.eviction.rules.worlds import make_record
 
 LAYOUT = {"n1": "web web api", "n2": "web web api api db", "n3": "web api db db"}
@@ -38,6 +38,13 @@ def next_of(context, **targets):
 
 def limit(scope, most):
     return {"limits": [{"scope": scope, "max": most, "window": "10m"}]}
+
+
+def test_pod_moves_only_after_its_partner_has_arrived():
+    near = {"constraints": Constraints(affinity=(term(HOST, "web"),))}
+    cluster = cluster_of({"n1": "web api", "n2": "web api", "n3": "db"}, pods={"api": near})
+
+    assert next_of(context_of(cluster), web_0="n3", api_0="n3") == (["web_0"], "affinity")
 
 
 def test_plan_takes_one_pod_of_each_workload():
