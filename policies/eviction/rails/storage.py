@@ -99,7 +99,7 @@ def check_stateful_set(candidate: Candidate, context: EvictionContext) -> Refusa
     """With `eviction.statefulSetsForLoad: opt-in`, a StatefulSet's pod is not moved for load or an SLO.
 
     The annotation `bayplan.dev/move-for-load: "true"` on the StatefulSet or its pod opts in; the pod's takes
-    precedence. Plans that place pending pods or apply `plan.keepRoom` need no annotation; they take
+    precedence. Plans for pending pods, `plan.keepRoom` or consolidation need no annotation; they take
     `eviction.moveCost` into account instead.
     """
     pod = candidate.pod
