@@ -7,12 +7,16 @@ from typing import Final
 
 from bayplan.explain.printing import columns
 from descheduler.plans.consolidation.dry_run import consolidation_as_dict
+from policies.eviction.rails.storage import LOCAL_STORAGE
+from policies.eviction.rails.workload import READY_FLOOR
+from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation, Move, Pin, StayReason
 from policies.values.formatting import format_count, format_duration, format_number, format_share
 from policies.values.plans import PlanAction
 
-_MOST_ROWS: Final = 30  # of each table
+_MOST_ROWS: Final = 30  # of each table; with more nodes than this, the answer is summed up to fit a screen
+_SAMPLE_ROWS: Final = 5
 _RESOURCES: Final = {"cpu": "CPU"}
 
 
@@ -49,22 +53,44 @@ def headline(answer: Consolidation) -> str:
     return f"{len(answer.nodes)} of {nodes} could be emptied with {format_count(len(answer.moves), 'move')}"
 
 
-def answer_lines(answer: Consolidation, *, priced: bool) -> Iterator[str]:
-    """Yield the answer, the nodes that could go, the moves, and why the other nodes stay."""
+def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
+    """Yield the answer, the nodes that could go, the moves, why the other nodes stay, and what to try next."""
+    priced, large = bool(policy.plan.consolidation.prices), len(answer.nodes) + len(answer.stays) > _MOST_ROWS
+    most = _SAMPLE_ROWS if large else _MOST_ROWS
     yield headline(answer)
     yield from (f"  {line}" for line in (*_summary(answer, priced=priced), *answer.notes))
     nodes = [(one.name, str(one.moves), *[format_number(one.price)] * priced) for one in answer.nodes]
-    yield from _table("Nodes that could go, cheapest to empty first", ("node", "moves", *["price"] * priced), nodes)
-    moves = [(one.pod, one.source, one.target, _reason(one) + ", by a surge" * one.surge_only) for one in answer.moves]
-    yield from _table("Moves, in order", ("pod", "from", "to", "reason"), moves)
-    rails = [
-        (rail, str(len(pins)), str(sum(alone for *_, alone in pins)), f"{pins[0][1].pod} on {pins[0][0]}")
-        for rail, pins in pins_by_rail(answer).items()
-    ]
-    if len(answer.stays) > _MOST_ROWS:
+    head = ("node", "moves", *["price"] * priced)
+    yield from _table("Nodes that could go, cheapest to empty first", head, nodes, most)
+    yield from _table("Moves, in order", ("pod", "from", "to", "note"), [*map(_move_row, answer.moves)], most)
+    if large:
+        rails = [
+            (rail, str(len(pins)), str(sum(alone for *_, alone in pins)), f"{pins[0][1].pod}: {pins[0][1].message}")
+            for rail, pins in pins_by_rail(answer).items()
+        ]
         yield from _table("Rails that pin nodes", ("rail", "nodes", "by it alone", "such as"), rails)
-    yield from _table("Pods that pin their nodes", ("node", "pod", "rail", "why"), [*_pin_rows(answer)])
-    yield from _table("Other nodes that stay", ("nodes", "reason", "why"), [*_stay_rows(answer)])
+    else:
+        yield from _table("Pods that pin their nodes", ("node", "pod", "rail", "why"), [*_pin_rows(answer)])
+    head = ("nodes", "reason", "such as" if large else "why")
+    yield from _table("Other nodes that stay", head, [*_stay_rows(answer, grouped=large)])
+    if advice := [f"  {line}" for line in _advice(answer, policy)]:
+        yield from ("", "What to try", *advice)
+
+
+def _move_row(move: Move) -> tuple[str, ...]:
+    notes = [_reason(move)] * (move.serves != move.source) + ["by a surge"] * move.surge_only
+    return move.pod, move.source, move.target, ", ".join(notes)
+
+
+def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
+    """Yield the settings that lift the most common pins, and a way to count load if it was not measured."""
+    rails = {pin.rail for stay in answer.stays.values() for pin in stay.pins if pin.lasting}
+    if READY_FLOOR in rails and not policy.eviction.surge.enabled:
+        yield "eviction.surge lets the single replica of a Deployment move. The preset recommended enables it"
+    if LOCAL_STORAGE in rails:
+        yield "eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset recommended has common ones"
+    if answer.moves and not answer.by_load:
+        yield "`bayplan assess` also counts the use that Prometheus or metrics-server reports"
 
 
 def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
@@ -81,7 +107,8 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
         free = " and ".join(
             f"{format_share(share)} of {_RESOURCES.get(name, name)}" for name, share in answer.free.items()
         )
-        yield f"{free} {'stay' if answer.nodes else 'are'} unrequested; the margin is {format_share(answer.margin)}"
+        verb = "stay" if answer.nodes else "are"
+        yield f"{free} {verb} unrequested; plan.consolidation.margin is {format_share(answer.margin)}"
     if answer.duration is None:
         yield "A limit of 0 in plan.consolidation.limits or plan.maxDisruptions forbids these moves"
     elif answer.duration:
@@ -111,20 +138,22 @@ def _pin_rows(answer: Consolidation) -> Iterator[tuple[str, ...]]:
                 yield name, pin.pod + more, pin.rail + ("" if pin.lasting else " (for now)"), pin.message
 
 
-def _stay_rows(answer: Consolidation) -> Iterator[tuple[str, ...]]:
-    """Yield a row for each node that no pod pins or, if there are many, for each reason."""
+def _stay_rows(answer: Consolidation, *, grouped: bool) -> Iterator[tuple[str, ...]]:
+    """Yield a row for each node that no pod pins or, if `grouped`, for each reason."""
     stays = {name: stay for name, stay in answer.stays.items() if stay.reason is not StayReason.PINNED}
     counts = Counter(stay.reason for stay in stays.values())
     for name, stay in stays.items():
-        if len(stays) <= _MOST_ROWS:
+        if not grouped:
             yield name, stay.reason, stay.message
         elif count := counts.pop(stay.reason, 0):
             yield name + (f" and {count - 1} more" if count > 1 else ""), stay.reason, stay.message
 
 
-def _table(title: str, head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
+def _table(title: str, head: Sequence[str], rows: Sequence[Sequence[str]], most: int = _MOST_ROWS) -> list[str]:
+    """Return the first rows under a title. A column that is empty in all of them has no heading."""
     if not rows:
         return []
-    lines = [f"  {line}".rstrip() for line in columns([head, *rows[:_MOST_ROWS]])]
-    more = [f"  and {len(rows) - _MOST_ROWS} more (-o json)"] if len(rows) > _MOST_ROWS else []
+    head = [name if any(row[at] for row in rows[:most]) else "" for at, name in enumerate(head)]
+    lines = [f"  {line}".rstrip() for line in columns([head, *rows[:most]])]
+    more = [f"  and {len(rows) - most} more (-o json)"] if len(rows) > most else []
     return ["", title, *lines, *more]

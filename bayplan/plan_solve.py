@@ -201,7 +201,7 @@ def _consolidate(
     if output == "json":
         echo_document(consolidation.as_json(answer, snapshot.cluster))
     else:
-        echo(*consolidation.answer_lines(answer, priced=bool(policy.plan.consolidation.prices)))
+        echo(*consolidation.answer_lines(answer, policy))
 
 
 def _read(path: Path) -> Snapshot:

@@ -72,13 +72,23 @@ def test_a_number_of_nodes_can_be_asked_for(run):
 
 
 def test_a_large_answer_is_summed_up(run):
-    cluster = cluster_of({f"n{at}": f"solo{at}" for at in range(40)})
+    cluster = cluster_of({f"n{at}": f"solo{at}" for at in range(40)} | {f"spare{at}": "" for at in range(12)})
 
     text = run("plan solve --consolidate FILE", cluster)
 
-    assert text.startswith("No node could be emptied")
-    assert "ready-floor 40 40 default/solo0-0 on n0" in text
-    assert "and 10 more (-o json)" in text
+    assert text.startswith("12 of 52 nodes could go without a move")
+    assert "and 7 more (-o json)" in text
+    assert "ready-floor 40 40 default/solo0-0: 0 Ready replicas" in text
+    assert "solo1-0" not in text
+
+
+def test_the_settings_that_lift_pins_are_named(run):
+    solo = cluster_of({"n1": "one", "n2": "two"})
+
+    assert "What to try eviction.surge" in run("plan solve --consolidate FILE", solo)
+    assert "eviction.surge lets" not in run("plan solve --consolidate FILE", solo, policy="preset: recommended")
+    assert "What to try eviction.discardEmptyDirs" in run("plan solve --consolidate FILE", PINNED)
+    assert "plan.consolidation.margin is 10%" in run("plan solve --consolidate FILE")
 
 
 @pytest.mark.parametrize("option", ["--order frozen", "--price 0", "--solver bayplan", "--no-curve"])
