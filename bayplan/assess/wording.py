@@ -1,5 +1,6 @@
 """Says an assessment in words, the most important first. The terminal and the HTML report share them."""
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -169,7 +170,15 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
                 f", such as {node} by {pin.pod}",
             )
         )
-    return Section(f"{headline(answer)} ({basis})", details)
+    return Section(f"{headline(answer)} ({basis})", [*details, *_most_common_stay(answer)])
+
+
+def _most_common_stay(answer: Consolidation) -> Iterator[Detail]:
+    """Yield the most common reason why nodes that no pod pins stay, if no node could go."""
+    stays = {} if answer.nodes else {name: stay for name, stay in answer.stays.items() if not stay.pins}
+    for reason, count in Counter(stay.reason for stay in stays.values()).most_common(1):
+        name = next(name for name, stay in stays.items() if stay.reason is reason)
+        yield Detail(f"{format_count(count, 'node')} kept ({reason})", f", such as {name}: {stays[name].message}")
 
 
 def _hold(hold: Hold) -> Detail:

@@ -155,6 +155,12 @@ def test_assess_empties_no_node_into_overload(run, cores, nodes):
     assert (len(found["consolidation"]["nodes"]), found["consolidation"]["basis"]) == (nodes, "load")
 
 
+def test_assess_says_why_no_node_could_go(run):
+    cluster = cluster_of(nodes={name: {"annotations": {SCALE_DOWN_DISABLED: "true"}} for name in QUARTER_FULL})
+
+    assert "4 nodes kept (protected), such as n1: " in run("assess FILE", cluster)
+
+
 def test_assess_answers_without_or_tools(tmp_path):
     write_snapshot(Snapshot(cluster=cluster_of()), tmp_path / "saved")
     code = "import sys; sys.modules['ortools'] = None\nfrom bayplan.cli import main\nmain(['assess', sys.argv[1]])"

@@ -179,7 +179,7 @@ class Survey:
         pods = spare.pods_without_node(self.context, self.out_of_service)
         for pod, node, _ in spare.place_pods(pods, self.occupancy, among=self.open, rank=self._rank()):
             self.coming.append(replace(pod, uid=f"{pod.uid}+", node=node))
-            self._keep(node, StayReason.NEEDED, f"{pod} needs a node")
+            self._keep(node, StayReason.NEEDED, f"it keeps room for {pod}, which needs a node")
         for pod in self.coming:
             if pod.node not in self.question.must_empty:
                 self._keep(pod.node or "", StayReason.NEEDED, f"the replacement of {pod} is expected there")
