@@ -20,6 +20,7 @@ _CHOICES: Final = 4  # of nodes by the totals
 _CHOOSING: Final = 3_000  # work after which no further choice is tried
 # Local search stops after so much work without a gain: a base, an amount for each pod, and at most.
 _PATIENCE, _PATIENCE_PER_POD, _MOST_PATIENCE = 150, 8, 12_000
+_CELLS: Final = 10_000  # of the knapsack, which each step reads, for the work of one placement
 _GAIN: Final = 200  # a gain in moves counts from one in so many
 _LEAST_STEP: Final = 10  # work that a step of local search counts as when the kinds of step take turns
 
@@ -93,7 +94,7 @@ class HeuristicSearch:
             step, before = min(spent, key=spent.__getitem__), placer.work
             step()
             packing.commit()
-            placer.work += 1
+            placer.work += 1 + self.knapsack.uses.size // _CELLS
             spent[step] += max(placer.work - before, _LEAST_STEP)
             if packing.score > score._replace(saving=score.saving + -score.saving // _GAIN):
                 if score[:2] < incumbent.limit[:2] <= packing.score[:2]:

@@ -35,6 +35,8 @@ def search(consolidation: ConsolidationProblem, options: Options, stop: Stop) ->
         began = clock.wall()
         stage()
         timings[name] = clock.wall() - began
+        if name == "totals":  # later stages gain little, so they leave enough for a machine that has become busier
+            solve.placer.seconds_per_move *= 2
     best = incumbent.best
     return Consolidation(
         nodes=best.nodes,
