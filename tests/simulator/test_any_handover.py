@@ -93,7 +93,8 @@ class RandomSite(SpareNode):
     def change_deployment(self, changes):
         """Merge changes into the spec of a Deployment whose additional pod would have had a node without Bayplan."""
         free = (app for app, raw in self.workloads.items() if not any(word in str(raw) for word in CONFINING))
-        self.changed = next(free, None)
+        terms = str([raw["spec"]["template"]["spec"].get("affinity") for raw in self.workloads.values()])
+        self.changed = next((app for app in free if app not in terms), None)
         if self.changed:
             with self.server.writing() as writer:
                 writer.patch(DEPLOYMENTS, ("shop", self.changed), {"spec": changes(self.workloads[self.changed])})
