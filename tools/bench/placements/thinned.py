@@ -87,10 +87,10 @@ def ordinary(nodes: int, *, seed: int, margin: Fraction = Fraction(1, 10)) -> Co
     shapes = [_SHAPES[shape] for shape in chance.integers(len(_SHAPES), size=nodes)]
     rooms = np.array(shapes, np.int64) - np.array(_DAEMONSETS, np.int64)
     cluster = _Workloads(chance, rooms.copy())
-    while len(cluster.items) < _PODS_PER_NODE * nodes:
-        cluster.add(
-            min(int(chance.pareto(1.2) * 3) + 1, nodes // 4 + 1, 200, _PODS_PER_NODE * nodes - len(cluster.items))
-        )
+    pods = _PODS_PER_NODE * nodes
+    for _ in range(pods):  # a small cluster may be full before it has so many
+        if missing := pods - len(cluster.items):
+            cluster.add(min(int(chance.pareto(1.2) * 3) + 1, nodes // 4 + 1, 200, missing))
     problem = Problem(
         resources=("cpu", "memory", "pods"),
         sites=tuple(
