@@ -8,7 +8,7 @@ import json
 import math
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from pathlib import Path
 from types import NoneType
@@ -282,10 +282,7 @@ def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
     Raises:
         SnapshotErrors: the content is not a valid snapshot; lists all errors.
     """
-    given = parse_snapshot_json(content, file)
-    _check_head(given, file)
-    flaws = [*_invalid_values(given, file), *_negative(given, file), *_duplicate_objects(given, file)]
-    flaws += _invalid_times(given, file)
+    flaws = _flaws_beyond_types(content, file)
     try:
         found = ADAPTER.validate_json(content, strict=True)
     except ValidationError as invalid:
@@ -294,6 +291,14 @@ def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
     if flaws:
         raise SnapshotErrors(flaws)
     return snapshot_of(found)
+
+
+def _flaws_beyond_types(content: bytes, file: str) -> list[SnapshotProblem]:
+    """Return the errors that validation by type misses. The parsed JSON is freed before that builds its own."""
+    given = parse_snapshot_json(content, file)
+    _check_head(given, file)
+    checks = (_invalid_values, _negative, _duplicate_objects, _invalid_times)
+    return [flaw for check in checks for flaw in check(given, file)]
 
 
 def _check_head(given: object, file: str) -> None:
@@ -308,7 +313,7 @@ def _check_head(given: object, file: str) -> None:
 
 def _invalid_values(given: object, file: str) -> Iterator[SnapshotProblem]:
     """Yield errors that type validation misses: duplicate keys, huge integers and unpaired surrogates."""
-    left: list[tuple[Location, object]] = [((), given)]
+    left: list[tuple[Location, object]] = [] if _has_only_valid_values([given], DEEPEST) else [((), given)]
     while left:
         at, value = left.pop()
         if len(at) > DEEPEST:
@@ -324,6 +329,24 @@ def _invalid_values(given: object, file: str) -> Iterator[SnapshotProblem]:
             yield SnapshotProblem(file, path_text(at), f"expected {-LARGEST_AMOUNT} to {LARGEST_AMOUNT}, got {value}")
         elif isinstance(value, str) and _SURROGATE.search(value):
             yield SnapshotProblem(file, path_text(at), _half(value))
+
+
+def _has_only_valid_values(values: Iterable[Any], depth: int) -> bool:
+    """Return whether `_invalid_values` would find nothing. Keeping no paths makes this several times faster."""
+    for value in values:
+        kind = type(value)
+        if kind is str:
+            valid = value.isascii() or not _SURROGATE.search(value)
+        elif kind is int:
+            valid = abs(value) <= LARGEST_AMOUNT
+        elif kind is dict or kind is list:
+            members = ("".join(value), *value.values()) if kind is dict else value
+            valid = not value or (depth > 0 and _has_only_valid_values(members, depth - 1))
+        else:
+            valid = kind is not DictWithDuplicates
+        if not valid:
+            return False
+    return True
 
 
 def _half(text: str) -> str:
