@@ -65,6 +65,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         surge.check_detached,
         consolidation.check_component,
         consolidation.check_nodes,
+        consolidation.check_cluster_autoscaler,
         consolidation.check_karpenter,
         consolidation.check_other_descheduler,
         pods.check_evictable,

@@ -1,5 +1,6 @@
 """Checks consolidation: the permission to close nodes, nodes left closed, and tools that work against it."""
 
+import re
 from collections.abc import Iterator
 from typing import Any, Final
 
@@ -10,6 +11,7 @@ from bayplan.doctor.surge import why_unfenced
 from bayplan.importing.finding import find_policies
 from bayplan.importing.profiles import read_profiles
 from bayplan.importing.settings import CannotImportError, Settings
+from policies.values.formatting import format_share
 from policies.values.handover import CLOSED_TAINT, OpenCause, closed_until, is_being_removed, is_closed, rests_until
 from policies.values.pods import OPENED_BECAUSE
 from sources.signals.reader import first_and_count
@@ -18,6 +20,10 @@ _NAME: Final = "bayplan-consolidation"
 _INSTALL: Final = "set `consolidation.enabled=true` with Helm, or add deploy/components/consolidation with Kustomize"
 _GRACE_SECONDS: Final = 60.0
 _NODE_POOLS: Final = "/apis/karpenter.sh/v1/nodepools"
+_SYSTEM_DEPLOYMENTS: Final = "/apis/apps/v1/namespaces/kube-system/deployments"
+_THRESHOLD_FLAG: Final = "--scale-down-utilization-threshold"
+_THRESHOLD: Final = re.compile(rf"{_THRESHOLD_FLAG}[= ](\d*\.?\d+)")
+_DEFAULT_THRESHOLD: Final = 0.5
 _CHART_LABEL: Final = "app.kubernetes.io/name=descheduler"
 _KUSTOMIZE_POLICY: Final = "/api/v1/namespaces/kube-system/configmaps/descheduler-policy-configmap"
 _TAINTS_PLUGIN: Final = "RemovePodsViolatingNodeTaints"
@@ -58,6 +64,22 @@ def check_nodes(installation: InstallationReader) -> Iterator[Finding]:
             "check the node group's minimum size, and limit plan.consolidation.nodeSelector to nodes that may go; "
             f"then end the rest with `{give_back}`",
         )
+
+
+def check_cluster_autoscaler(installation: InstallationReader) -> Iterator[Finding]:
+    """Report a Cluster Autoscaler in kube-system that still drains half-empty nodes by itself."""
+    if not installation.policy.consolidates:
+        return
+    for raw in (installation.find(_SYSTEM_DEPLOYMENTS) or {}).get("items", ()):
+        for container in raw["spec"]["template"]["spec"]["containers"]:
+            given = _THRESHOLD.findall(" ".join((*container.get("command", ()), *container.get("args", ()))))
+            threshold = float(given[-1]) if given else _DEFAULT_THRESHOLD
+            if "cluster-autoscaler" in container.get("image", "") and threshold >= _DEFAULT_THRESHOLD:
+                yield warning(
+                    f"kube-system/{raw['metadata']['name']} drains nodes up to {format_share(threshold)} requested "
+                    "by itself, which takes single replicas down",
+                    f"lower its {_THRESHOLD_FLAG} to just above your DaemonSets' share of a node",
+                )
 
 
 def check_karpenter(installation: InstallationReader) -> Iterator[Finding]:

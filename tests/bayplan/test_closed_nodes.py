@@ -147,6 +147,12 @@ def node_pool(**disruption):
     return raw_object("karpenter.sh/v1", "NodePool", "general") | {"spec": {"disruption": disruption}}
 
 
+def autoscaler(*args):
+    container = {"name": "main", "image": "registry.invalid/cluster-autoscaler:v1.37.0", "args": list(args)}
+    raw = raw_object("apps/v1", "Deployment", "cluster-autoscaler", namespace="kube-system")
+    return raw | {"spec": {"template": {"spec": {"containers": [container]}}}}
+
+
 def other_descheduler(point, plugin, **args):
     profile = {"pluginConfig": [{"name": plugin, "args": args}], "plugins": {point: {"enabled": [plugin]}}}
     policy = {"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy", "profiles": [profile]}
@@ -171,6 +177,9 @@ FINE = "No problems found."
         ({"layout": "base"}, "closes no node, as it runs only once"),
         ({"mode": "off", "node": closed(NOW - 600)}, "take no pods: n1\n   fix: bayplan give-back --only nodes"),
         ({"node": RESTING}, "no autoscaler removed the nodes that it emptied: n1"),
+        ({"more": [autoscaler()]}, "kube-system/cluster-autoscaler drains nodes up to 50% requested"),
+        ({"more": [autoscaler("--scale-down-utilization-threshold", "0.7")]}, "up to 70% requested"),
+        ({"more": [autoscaler("--scale-down-utilization-threshold=0.15")]}, FINE),
         ({"more": [node_pool()]}, "Karpenter packs the NodePool general too"),
         ({"more": [node_pool(consolidateAfter="Never")]}, "Karpenter never removes"),
         ({"more": [other_descheduler(*TAINTS)]}, f"add {CLOSED_TAINT.key} to excludedTaints"),

@@ -78,7 +78,7 @@ class PlacementGuards:
                 most = min(most, math.ceil(replicas / self._remaining_nodes(first, rows)))
             if most < min(replicas, slots):
                 yield Spread(
-                    name=f"the limit of {most} of the {replicas} replicas of {ref} on one node",
+                    name=f"the spread of {ref} (at most {most} of {replicas} replicas on a node)",
                     carriers=members,
                     counted=members,
                     domains=nodes,
