@@ -7,8 +7,8 @@ import pytest
 
 from descheduler import decisions, evicting, handover
 from descheduler.metrics import Metrics
-from descheduler.plans import guard, solving
 from descheduler.plans import outcome as plan_telling
+from descheduler.plans import solving
 from descheduler.plans.context import PlanMetrics
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.values.evictions import Landing, RecordState
@@ -57,15 +57,6 @@ def test_every_event_reason_stands_there() -> None:
 
 def test_every_phase_of_a_plan_stands_there() -> None:
     assert {str(phase) for phase in PlanPhase} <= names("Plans")
-
-
-def test_every_word_that_ends_a_plan_stands_there() -> None:
-    folder = Path(solving.__file__).parent
-    texts = [path.read_text() for path in folder.glob("*.py")]
-    words = {word for text in texts for word in re.findall(r'word="([a-z-]+)"', text)}
-
-    assert len(words) > 10
-    assert words - {guard._GONE} <= names("Plans")
 
 
 def test_every_word_of_an_attempt_without_a_plan_stands_there() -> None:

@@ -10,11 +10,14 @@ from prometheus_client import CollectorRegistry
 from prometheus_client.metrics_core import Metric
 
 from descheduler.metrics import Metrics
+from descheduler.plans import guard
 from descheduler.plans.context import PlanMetrics
 from extender.gauges import Gauges
 from extender.metrics import RequestMetrics
+from policies.eviction.gains import RESOLVED
 from policies.eviction.rails.order import RAILS
 from policies.placement.filter import TEXTS, Reason
+from policies.plans.purposes.registry import PURPOSES
 from simulator.clock import ManualClock
 from sources.policy_file import PolicyFile
 from tests.extender.test_polling import make_memory
@@ -122,7 +125,9 @@ def test_every_text_of_a_refused_node_has_a_row_that_says_what_to_do(reason: Rea
 
 
 def test_every_word_that_ends_a_plan_has_a_row_that_says_what_to_do() -> None:
-    words = rows((DOCS / "reference" / "descheduler.md").read_text(), "Plans")
+    texts = [path.read_text() for path in Path(guard.__file__).parent.glob("*.py")]
+    words = {word for text in texts for word in re.findall(r'word="([a-z-]+)"', text)}
+    of_purposes = {word for purpose in PURPOSES for word in purpose.overtaken_by} - {RESOLVED}
 
-    assert "overtaken" in words
-    assert {word for word in words if word[0].islower()} <= set(rows(TROUBLES, "A plan was aborted"))
+    assert len(words) > 10
+    assert (words | of_purposes) - {guard._GONE} <= set(rows(TROUBLES, "A plan was aborted"))

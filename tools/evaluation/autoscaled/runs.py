@@ -19,22 +19,18 @@ from policies.model.policy import Policy
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Arm:
-    """What runs beside Cluster Autoscaler. `consolidation` is Bayplan's mode for it; with None, there is no Bayplan.
-
-    An arm with `only_in` runs in that cluster alone, to save time.
-    """
+    """What runs beside Cluster Autoscaler. `consolidation` is Bayplan's mode for it; with None, there is no Bayplan."""
 
     label: str
     consolidation: str | None = None
     packs: bool = False
     drains: bool = True
-    only_in: str | None = None
 
 
 ARMS: Final = {
     "alone": Arm(label="autoscaler alone"),
     "consolidation": Arm(label="consolidation", consolidation="enforce"),
-    "no-drains": Arm(label="consolidation, no drains", consolidation="enforce", drains=False, only_in="Google"),
+    "no-drains": Arm(label="consolidation, no drains", consolidation="enforce", drains=False),
     "packing": Arm(label="`MostAllocated`", packs=True),
 }
 # A trace, and the share of its request that a typical workload without an autoscaler uses when it is busy.
@@ -69,7 +65,7 @@ def _experiment(name: str, *, with_bayplan: bool, cost: float) -> Experiment:
     runs = [
         ExperimentRun(settings={"cluster": cluster, "arm": arm}, seed=seed, cost=cost)
         for seed, arm, cluster in product(SEEDS, ARMS, CLUSTERS)
-        if (ARMS[arm].consolidation is not None) == with_bayplan and ARMS[arm].only_in in {None, cluster}
+        if (ARMS[arm].consolidation is not None) == with_bayplan
     ]
     return Experiment(name=name, runs=runs, measure=_measure)
 

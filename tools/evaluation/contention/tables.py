@@ -33,6 +33,17 @@ _COLUMNS: Final = {
     "never_ran": ("pods that never ran", ".1f"),
 }
 _OUTCOMES: Final = ("admitted", "compliance", "violation", "node_evictions", "allocated", "compliant_cpu")
+_BALANCE: Final = ("compliance", "Δcompliance", "violation", "evictions")
+_HEADLINE_BALANCERS: Final = (
+    "stock",
+    "LowNodeUtilization by requests ±10",
+    "LowNodeUtilization by use ±10",
+    "extender alone",
+    "defaults",
+    "defaults + pinning",
+    "oracle",
+    "both",
+)
 _MOVES: Final = ("compliance", "Δcompliance", "violation", "Δviolation", "evictions")
 _SCORES: Final = ("Δcompliance", "Δcompliant_cpu", "median_violation", "cpu", "llc", "bandwidth", "Δscore")
 HEADLINE: Final = (*GROUPS["windows"][:-1], "buoyancy", "both", "defaults")
@@ -164,7 +175,8 @@ def blocks(results: ResultsByName) -> dict[str, str]:
         ),
         "plans-gain": _cell(sizes[8], planned, "Δcompliant_cpu", waiting),
         "plans-gain-100": _cell(sizes[100], planned, "Δcompliant_cpu", waiting),
-        "balancers": _comparison(balancers, ("compliance", "Δcompliance", "violation", "evictions")),
+        "balancers": _comparison(balancers, _BALANCE, only=_HEADLINE_BALANCERS),
+        "balancers-all": _comparison(balancers, _BALANCE),
         "balancers-against-defaults": _comparison(balancers, (*_MOVES, "Δevictions", "pending"), baseline="defaults"),
         "defaults-overload": _cell(sizes[8], "defaults", "Δcompliance"),
         "defaults-overload-32": _cell(sizes[32], "defaults", "Δcompliance"),

@@ -100,7 +100,7 @@ def _days(model: ResultSet, services: ResultSet) -> Iterator[list[str]]:
     for at, (kind, hours) in enumerate(DAYS):
         played, modelled = (one.where(cluster=kind, hours=hours) for one in (services, model))
         rows = _rows(played, (STOCK, BASELINE, RECOMMENDED))
-        beside = (BASELINE, RECOMMENDED, *TOOLS, CLAIRVOYANT) if at == 0 else (RECOMMENDED,)
+        beside = (BASELINE, RECOMMENDED) if at == 0 else (RECOMMENDED,)
         rows += _rows(modelled, beside, prefix="model: ") if rows else []
         yield from ([f"{kind}, {hours} h" if row is rows[0] else "", *row] for row in rows)
 
