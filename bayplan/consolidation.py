@@ -97,9 +97,9 @@ def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
     if priced and answer.nodes:
         yield f"Their price is {format_number(answer.saving)}"
     if answer.proven:
-        yield from ["No answer is better"] * bool(answer.nodes)
+        yield from ["This is optimal"] * bool(answer.nodes)
     elif answer.bound <= answer.saving:
-        yield from ["No answer frees more, but one may need fewer moves"] * bool(answer.nodes)
+        yield from ["No more can be freed, but fewer moves might do"] * bool(answer.nodes)
     else:
         most = f"a price of {format_number(answer.bound)}" if priced else format_count(answer.nodes_bound, "node")
         yield f"This may not be the best answer, but none frees more than {most}"

@@ -30,7 +30,7 @@ from descheduler.solver.solution import LARGEST
 from policies.model.policy import Policy
 from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
-from sources.runtime import SystemClock
+from sources.runtime import COLLECTOR, SystemClock
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
 from sources.snapshots.snapshot import Snapshot
 
@@ -159,7 +159,8 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
         else live_snapshot(ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), wanted)
     )
     if consolidate:
-        _consolidate(taken, wanted, namespace=namespace, seed=seed, max_nodes=max_nodes, output=output)
+        with COLLECTOR.paused():  # each full collection would search the whole snapshot
+            _consolidate(taken, wanted, namespace=namespace, seed=seed, max_nodes=max_nodes, output=output)
         return
     stop = stop_on_signals()
     bench = DryRunner(

@@ -21,6 +21,7 @@ from policies.model.document import path_text
 from policies.model.fields import Location
 from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
+from sources.runtime import COLLECTOR
 from sources.snapshots.from_objects import KUBECTL_GET, MalformedObjectsError, snapshot_from_objects
 from sources.snapshots.kubectl import ObjectsByKind, files_in, is_kubectl_output, parse_objects
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
@@ -245,6 +246,7 @@ def snapshot_in(content: bytes, path: Path) -> Snapshot:
     return parse_snapshot(content, file=str(path))
 
 
+@COLLECTOR.paused()
 def read_kubectl_files(
     paths: Sequence[Path], *, read: Callable[[Path], bytes] = read_input
 ) -> tuple[Snapshot, ObjectsByKind]:
@@ -276,6 +278,7 @@ def read_kubectl_files(
         raise SnapshotErrors([SnapshotProblem(names, "", one) for one in cause.problems]) from cause
 
 
+@COLLECTOR.paused()
 def parse_snapshot(content: bytes, *, file: str) -> Snapshot:
     """Parse a snapshot from JSON bytes. `file` is the name to show in errors.
 
