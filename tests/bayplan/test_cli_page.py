@@ -11,6 +11,7 @@ from bayplan.common import Exit, common_options
 from bayplan.policy import policy
 
 PAGE = (Path(__file__).parents[2] / "docs" / "reference" / "cli.md").read_text()
+SHARED_OPTIONS = {"--kubeconfig", "--context", "--namespace"}  # these stand once, in the first table
 
 
 @click.command()
@@ -70,7 +71,7 @@ def test_every_option_of_a_command_stands_in_its_own_table(name: str) -> None:
     assert isinstance(found, click.Group)
     chosen = found.get_command(click.Context(found), command)
     assert chosen is not None
-    assert set(undocumented(chosen.params, own)) <= {"--kubeconfig", "--context", "--namespace"}  # the shared table's
+    assert set(undocumented(chosen.params, own)) <= SHARED_OPTIONS
 
 
 def test_an_option_without_a_row_is_found() -> None:

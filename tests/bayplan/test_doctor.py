@@ -22,7 +22,7 @@ from sources.kube.decode_fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
 from sources.loopback import REMARKS_WITHHELD
 from sources.signals.prober import NOT_YET
-from tests.bayplan.test_cli_page import PAGE, undocumented
+from tests.bayplan.test_cli_page import PAGE, SHARED_OPTIONS, undocumented
 from tests.builders import NOW
 from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE, rendered
 from tests.raw import owner_reference, raw_lease, raw_node, raw_object, raw_pod, raw_workload
@@ -143,7 +143,7 @@ def test_crd_outlines_are_current():
 def test_options_and_checks_are_documented():
     section = PAGE.partition("### `bayplan doctor`")[2].partition("\n##")[0]
 
-    assert undocumented(doctor.params, section) == []
+    assert set(undocumented(doctor.params, section)) <= SHARED_OPTIONS
     assert all(f"\n| `{name}` |" in section for name in CHECKS)
 
 
