@@ -344,7 +344,7 @@ class EvictionAuditor:
     def __init__(self, plane: ControlPlane, namespace: str) -> None:
         self._plane = plane
         self._namespace = namespace
-        self._began = time.time()
+        self.began = time.time()
         self._observers = {kind: Observer(plane.admin, path.format(namespace)) for kind, path in _COLLECTIONS.items()}
         self._stack = contextlib.ExitStack()
 
@@ -367,9 +367,7 @@ class EvictionAuditor:
         """Audit everything recorded so far."""
         seen = {kind: observer.changes for kind, observer in self._observers.items()}
         calls = [
-            call
-            for call in self._plane.audit.requests()
-            if call.namespace == self._namespace and call.at >= self._began
+            call for call in self._plane.audit.requests() if call.namespace == self._namespace and call.at >= self.began
         ]
         return audit_evictions(in_order(seen), calls, rules)
 
