@@ -152,6 +152,7 @@ def descheduler():
     running = threading.Thread(target=run, args=(command, handlers), daemon=True)
     with noted(CollectorRegistry) as registries:
         running.start()
+        until(lambda: signal.SIGTERM in handlers)  # by then the thread has changed the environment, which `fetch` reads
         until(lambda: fetch(f"http://127.0.0.1:{port}/readyz")[0] == HTTPStatus.OK)
     try:
         yield f"http://127.0.0.1:{port}", registries
