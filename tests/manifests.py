@@ -10,7 +10,7 @@ from pathlib import Path
 
 import yaml
 
-from simulator.kube.objects import Raw, merged
+from simulator.kube.objects import Raw
 from simulator.kube.rbac import Rights, rights_of
 
 DEPLOY = Path(__file__).resolve().parents[1] / "deploy"
@@ -125,17 +125,29 @@ def _config_map(folder: Path, generator: Raw) -> Raw:
 
 
 def _apply(patch: Raw, objects: Objects) -> None:
-    (key,) = [key for key in objects if (key[0], key[2]) == (patch["target"]["kind"], patch["target"]["name"])]
-    change = yaml.safe_load(patch["patch"])
-    if isinstance(change, dict) and change.get("$patch") == "delete":
-        del objects[key]
-        return
-    for step in change:
-        *way, last = [part.replace("~1", "/") for part in step["path"].strip("/").split("/")]
-        wanted: Raw = {last: step["value"]}
-        for part in reversed(way):
-            wanted = {part: wanted}
-        objects[key] = merged(objects[key], wanted)
+    target, change = patch["target"], yaml.safe_load(patch["patch"])
+    keys = [key for key in objects if key[2] == target["name"] and key[0] == target.get("kind", key[0])]
+    assert keys, f"no object is {target}"
+    for key in keys:
+        if isinstance(change, dict) and change.get("$patch") == "delete":
+            del objects[key]
+        else:
+            for step in change:
+                _apply_step(step, objects[key])
+
+
+def _apply_step(step: Raw, raw: Raw) -> None:
+    """Apply one operation of a JSON patch in place."""
+    *way, last = [int(part) if part.isdecimal() else part.replace("~1", "/") for part in step["path"].split("/")[1:]]
+    for part in way:
+        raw = raw[part]
+    match step["op"]:
+        case "test":
+            assert raw[last] == step["value"]
+        case "remove":
+            del raw[last]
+        case _:
+            raw[last] = step["value"]
 
 
 def _tag(raw: Raw, images: dict[str, str]) -> None:

@@ -16,7 +16,13 @@ def manifests():
         essence = _essence(raw)
         return known.setdefault(json.dumps(essence), essence) if essence else {}
 
-    layouts = (*deploy.LAYOUTS, "components/plan-nominate", "components/scalable-owners")
+    components = ("plan-nominate", "scalable-owners", "consolidation")
+    layouts = (
+        *deploy.LAYOUTS,
+        "overlays/recommended",
+        "overlays/descheduler",
+        *(f"components/{one}" for one in components),
+    )
     return {layout: {_name(raw): shared(raw) for raw in deploy.rendered(layout)} for layout in layouts}
 
 

@@ -40,21 +40,58 @@ trace generate new.json --nodes 2 --duration 10s
 trace run trace.json --output json
 trace run problem.json
 """
+# What 119573ae added, on an installation with a detached pod, its surge's record and a closed node.
+RUNS_WITH_MARKS = """
+status --output json
+status --kubeconfig nowhere.yaml
+assess --output json
+assess snapshot-119573ae.json --output json
+assess problem.json
+explain eviction uid-api-1 --policy policy.yaml --output json
+explain pod default/api-1 --snapshot snapshot-119573ae.json --policy policy.yaml --output json
+plan solve snapshot-119573ae.json --consolidate --policy policy.yaml --output json
+replay recording-119573ae.jsonl --policy policy.yaml --output json
+simulate scenario-119573ae.yaml --output json
+pause --reason incident
+pause --kubeconfig nowhere.yaml
+resume
+give-back --dry-run
+give-back
+give-back --kubeconfig nowhere.yaml
+enrolment stop
+"""
 KEYED_BY_DATA = {"missing", "refusalsByRail", "evidence", "maskedNames"}
 
 
 def reports():
     """Return each run's exit code, and the type of each field that it prints."""
-    found = {}
     with tempfile.TemporaryDirectory() as folder, running.surroundings(Path(folder)) as cluster:
-        ledger = running.MOMENT.sub(timestamp(time.time()), Path("ledger.yaml").read_text())
-        cluster.server.put(*yaml.safe_load_all(ledger))
-        for command in RUNS.strip().splitlines():
-            result = running.run(command)
-            found[command] = {"exit": int(result.exit_code)}
-            if result.stdout.startswith("{"):
-                found[command]["fields"] = dict(_fields(json.loads(result.stdout), ""))
-    return found
+        cluster.server.put(*_objects("ledger.yaml"))
+        found = _reports(RUNS)
+        cluster.server.put(*_objects("marks.yaml"), *_installation())
+        return found | _reports(RUNS_WITH_MARKS)
+
+
+def _objects(file):
+    return yaml.load_all(running.MOMENT.sub(timestamp(time.time()), Path(file).read_text()), yaml.CSafeLoader)
+
+
+def _installation():
+    """Return the workloads of the layout `base`, and a policy that reads the Prometheus on loopback."""
+    metadata = {"name": "bayplan-policy", "namespace": "bayplan-system"}
+    data = {"policy.yaml": Path("policy.yaml").read_text()}
+    workloads = [raw for raw in _objects("base-layout.yaml") if raw["kind"] in {"Deployment", "CronJob"}]
+    return [*workloads, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}]
+
+
+def _reports(commands):
+    return {command: _report(running.run(command)) for command in commands.strip().splitlines()}
+
+
+def _report(result):
+    if not result.stdout.startswith("{"):
+        return {"exit": int(result.exit_code)}
+    return {"exit": int(result.exit_code), "fields": dict(_fields(json.loads(result.stdout), ""))}
 
 
 def _fields(value, path):

@@ -22,6 +22,9 @@ policy check invalid.yaml
 policy check invalid.yaml --output json
 policy check --preset unknown
 policy check --preset kubelet-psi
+policy check short-policy.yaml --output json
+policy import descheduler-policy.yaml
+policy import policy.yaml
 policy preset
 policy preset unknown
 policy schema

@@ -61,6 +61,14 @@ bayplan extender run:
   --page:
     type: flag
     variables: [BAYPLAN_PAGE]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --diagnostics-access:
+    type: choice
+    choices: [any, loopback]
+    default: any
+    variables: [BAYPLAN_DIAGNOSTICS_ACCESS]
 bayplan descheduler: {}
 bayplan descheduler run:
   --kubeconfig:
@@ -117,6 +125,14 @@ bayplan descheduler run:
     type: choice
     choices: [table, json]
     default: table
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --diagnostics-access:
+    type: choice
+    choices: [any, loopback]
+    default: any
+    variables: [BAYPLAN_DIAGNOSTICS_ACCESS]
 bayplan plan: {}
 bayplan plan solve:
   SNAPSHOT: {type: file}
@@ -153,6 +169,11 @@ bayplan plan solve:
     type: choice
     choices: [table, json]
     default: table
+  --consolidate: {type: flag}
+  --max-nodes: {type: integer range}
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan plan replay:
   PROBLEM: {type: file, required: true}
   --policy:
@@ -182,6 +203,9 @@ bayplan plan show:
     type: choice
     choices: [table, json]
     default: table
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan plan abort:
   NAME: {type: text}
   --reason: {type: text, default: asked for on the command line}
@@ -196,6 +220,9 @@ bayplan plan abort:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan snapshot: {}
 bayplan snapshot save:
   FILE: {type: file, required: true}
@@ -214,6 +241,9 @@ bayplan snapshot save:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan policy: {}
 bayplan policy check:
   FILE: {type: file}
@@ -231,6 +261,10 @@ bayplan policy check:
     type: choice
     choices: [table, json]
     default: table
+  --effective: {type: flag}
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan policy preset:
   NAME: {type: text}
 bayplan policy schema: {}
@@ -269,6 +303,9 @@ bayplan explain:
     type: choice
     choices: [table, json]
     default: table
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan page:
   --kubeconfig:
     type: file
@@ -283,6 +320,9 @@ bayplan page:
     variables: [BAYPLAN_NAMESPACE]
   --port: {type: integer range}
   --no-browser: {type: flag}
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan simulate:
   SCENARIO: {type: text}
   --policy: {type: file}
@@ -327,6 +367,9 @@ bayplan record:
     type: choice
     choices: [table, json]
     default: table
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan replay:
   FILE: {type: file, required: true}
   --policy:
@@ -345,6 +388,7 @@ bayplan replay:
     type: choice
     choices: [table, json]
     default: table
+  --keep-schedulers: {type: flag}
 bayplan doctor:
   --scheduler-config: {type: file}
   --prometheus-url: {type: text}
@@ -371,6 +415,9 @@ bayplan doctor:
     type: choice
     choices: [table, json]
     default: table
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
 bayplan trace: {}
 bayplan trace generate:
   FILE: {type: file, required: true}
@@ -392,3 +439,134 @@ bayplan trace run:
     type: choice
     choices: [table, json]
     default: table
+bayplan assess:
+  FILES: {type: path, many: true}
+  --past: {type: text, default: 7d}
+  --prometheus-url: {type: text}
+  --cloud-auth:
+    type: choice
+    choices: [aws, google, azure]
+  --write-policy: {type: file}
+  --html: {type: file}
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan status:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table
+bayplan pause:
+  --reason: {type: text}
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+bayplan resume:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+bayplan enrolment: {}
+bayplan enrolment start:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+bayplan enrolment stop:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+bayplan give-back:
+  --dry-run: {type: flag}
+  --only:
+    type: choice
+    choices: [pods, nodes]
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+bayplan policy import:
+  FILE: {type: file, required: true}
+  --interval: {type: text}
+  --pick: {type: integer range}

@@ -21,6 +21,7 @@ bayplan.live:
   ClusterAccess: '*, kubeconfig, namespace'
   policy_or_default: path
   cluster_connection: kubeconfig
+  check_destination: file
 bayplan.logs:
   set_up: level, log_format, *, stream=
   TextLines: fmt=, datefmt=, style=, validate=, *, defaults=
@@ -31,6 +32,7 @@ bayplan.options:
   port_option: flag, *, default, meaning
 bayplan.plan_abort:
   asked: api, namespace, *, name, reason
+  request_plan_abort: api, namespace, *, name, reason
 bayplan.plan_show:
   found: api, namespace, name
   print_found: plans, *, single, output
@@ -80,6 +82,7 @@ descheduler.decisions:
   EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, evidence='
   notices: result, cluster
   DecisionLogger: ''
+  describe_surge: record
 descheduler.elector:
   Terms: '*, namespace, holder, name=, duration=, deadline=, retry='
   Elector: api, terms, *, clock, seed=
@@ -104,6 +107,8 @@ descheduler.evictor:
   last_check_for: '*, leads, stopping, outdated'
   recheck_pod: api, pod
   recorded_pod_runs: api, record
+  check_unchanged: seen, pod
+  delete_unbound: api, pod
 descheduler.ledger:
   LedgerUnreadable: '*args'
   Ledger: '*, records, now'
@@ -113,6 +118,9 @@ descheduler.ledger:
   retention: policy
   expired_records: records, policy, *, now
   is_open: record
+  deletable_records: records, cluster, policy
+  crd_is_missing: kube, namespace
+  EmptyLedgerKeeper: api, *, namespace, writer, clock
 descheduler.measuring:
   measure: metrics, scene, result, *, situation
   grids: history
@@ -132,6 +140,8 @@ descheduler.observing:
   measure_landed: scene
   settling_time: policy
   without_destination: outcome
+  without_signals: cluster, ledger, policy
+  stranded_pods: outcomes, troubled
 descheduler.optimiser.baselines.ground:
   Ground: '*, rooms, reach, homes'
   survey: problem, *, ties
@@ -586,6 +596,8 @@ descheduler.process:
   CycleRunner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval=, listeners='
   DeschedulerConfig: '*, api, policy, open_signals, namespace, holder, clock=, stop=, interval=, seed=, failed_solves=, open_solver=, run_probes='
   LoopComponents: '*, watch, plans, runner'
+  CrdsMissing: '*args'
+  report_rejected_policy: api, cause, *, namespace, holder
 descheduler.proposing:
   inventory_of: cluster
   propose: scene
@@ -606,6 +618,7 @@ descheduler.reporting:
   last_run: result
   added: totals, result
   updated_totals: totals, result
+  encode_state: status, before, *, at
 descheduler.running:
   NotLeading: '*args'
   Runner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval='
@@ -954,6 +967,9 @@ policies.model.eviction:
   CoolDown: '*, initial=, factor=, max='
   EmptyDirs: '*, all=, memory=, maxSizeLimit='
   ScalableOwner: '**data'
+  MoveCost: '*, statefulSet=, claims='
+  DeschedulerAnnotations: '*, evictLiftsRails=, noEvictionPolicy='
+  Surging: '*, enabled=, withoutProbe='
 policies.model.explaining:
   explain: error, *, written
 policies.model.fields:
@@ -972,6 +988,7 @@ policies.model.fields:
   Remark: '*, at, message, about='
   Section: '**data'
   all_warnings: section
+  Matching: pattern, kind, allowed, longest=
 policies.model.limits:
   Limit: '*, scope, max, window'
   given_twice: limits
@@ -989,6 +1006,8 @@ policies.model.loading:
   policy_to_dict: policy
   dump: policy
   content_hash: policy
+  load_preset: name
+  yaml_text: settings
 policies.model.plan:
   PlanEviction: '*, limits=, minReadyReplicas=, minPodAge=, coolDown='
   Plan: '*, trigger=, mode=, relief=, blocking=, interval=, stableFor=, timeLimit=, solver=, command=, order=, evictForCount=, price=, maxDisruptions=, maxGrace=,
@@ -1002,6 +1021,7 @@ policies.model.policy:
   rate_window: between
   adaptive_queries: policy
   with_rate_windows: policy, windows
+  needs_loop: signals
 policies.model.problems:
   Problem: '*, file, line, path, message'
   PolicyErrors: problems
@@ -1013,6 +1033,7 @@ policies.model.reference:
   render: ''
   json_schema: ''
   default_text: value
+  render_rules: ''
 policies.model.schema:
   json_schema: ''
   default_text: value
@@ -1034,6 +1055,7 @@ policies.model.signals:
   window_text: window
 policies.model.slos:
   Slo: '*, name, selector, namespaces=, indicator, age=, per=, atMost=, atLeast=, window=, evictBelow=, clearAbove='
+  samples_wanted: window, step
 policies.model.structure:
   keys: section
   section_at: at
@@ -1208,6 +1230,7 @@ policies.plans.reservations:
   targets_by_node: plan
   node_reservations: share, node, pods, *, leaving, nominated=
   kinds_among: pods, controllers
+  PlanKinds: kinds, covering=
 policies.plans.sameness:
   Circumstances: '*, policy_hash=, hot=, fixed=, allowed='
   state_hash: cluster, circumstances
@@ -1386,6 +1409,7 @@ policies.values.pods:
   Group: '*, kind, namespace, name, minimum=, singly=, whole='
   NodeVolume: '*, name, host_path=, memory=, size_limit='
   live_pods: pods
+  Preferences: '*, nodes=, pods=, spread='
 policies.values.quantities:
   QuantityError: '*args'
   parse_quantity: text
@@ -1412,6 +1436,8 @@ policies.values.resources:
   Requirement: key, operator, values=
   LabelSelector: requirements=
   NodeSelectorTerm: expressions=, fields=
+  ContainerRequests: name, requests, ends=
+  RequestParts: '*, containers=, pod_level=, overhead='
 policies.values.selectors:
   Operator: '*, IN=, NOT_IN=, EXISTS=, DOES_NOT_EXIST=, GREATER=, LESS='
   Requirement: key, operator, values=
@@ -1426,6 +1452,7 @@ policies.values.signals:
   Undecided: '*, resources, slos'
   Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
   NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent='
+  UseHistory: '*, times=, row=, values='
 policies.values.standings:
   Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
   NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent='
@@ -1482,6 +1509,8 @@ simulator.controllers.standard:
   Kubelets: '*, start_after=, gets_ready='
   Binder: place
   stop_kubelet: node, writer
+  QuotaController: ''
+  set_ready: key, writer, *, ready
 simulator.controllers.stateful_sets:
   StatefulSets: ''
 simulator.dispatching:
@@ -1607,6 +1636,10 @@ sources.kube.credentials:
   authorization: configuration
   kubeconfig_files: given
   apply_kubeconfig: given, configuration
+  KubeConfiguration: host=, api_key=, api_key_prefix=, username=, password=, access_token=, server_index=, server_variables=, server_operation_index=, server_operation_variables=,
+    ignore_operation_servers=, ssl_ca_cert=, retries=, ca_cert_data=, cert_file=, key_file=, verify_ssl=, assert_hostname=, tls_server_name=, connection_pool_maxsize=,
+    proxy=, no_proxy=, proxy_headers=, proxy_ssl_context=, safe_chars_for_path_param=, client_side_validation=, socket_options=, datetime_format=, date_format=, *,
+    debug=
 sources.kube.custom:
   custom_path: namespace, plural, name
   member: kind, text, otherwise
@@ -1750,6 +1783,7 @@ sources.policy_file:
   read_policy: path
   PolicyFile: path, *, listener=, clock=
   read_yaml_text: path
+  log_single_run_warnings: loaded
 sources.prometheus.adapter:
   PrometheusSource: settings, *, clock=
 sources.prometheus.errors:
@@ -1796,6 +1830,7 @@ sources.signals.naming:
   without_port: value
 sources.signals.opening:
   open_signals: policy, inventory, *, api=, clock=
+  keeps_reader: old, new
 sources.signals.probing:
   Probe: '*, name, query, series=, matched=, trouble='
   probe: policy, source, inventory, *, at
@@ -1803,6 +1838,7 @@ sources.signals.probing:
   Report: '*, policy, probes=, lost=, troubles='
   probe_prometheus: policy, source, targets
   probe_metrics_server: policy, api, targets
+  probe_kubelets: policy, api, targets
 sources.signals.prometheus_reader:
   QuerySource: '*args, **kwargs'
   PrometheusReader: policy, source, inventory, *, clock=
@@ -1828,6 +1864,7 @@ sources.signals.queries:
   ThreadedQueryRunner: '*, timeout, clock'
   SampleSource: '*args, **kwargs'
   ScrapeIntervals: policy, source, clock, *, also=
+  is_history: name
 sources.signals.reader:
   SignalReader: '*args, **kwargs'
   OpenReader: '*args, **kwargs'
@@ -1860,6 +1897,8 @@ sources.snapshots.reading:
   DictWithDuplicates: pairs
   parse_snapshot_json: content, file
   too_deep: file
+  snapshot_in: content, path
+  read_kubectl_files: paths, *, read=
 sources.snapshots.snapshot:
   Snapshot: '*, cluster, records=, standings=, use='
   Document: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
@@ -1910,6 +1949,12 @@ bayplan.common:
   BadSnapshot: message
   NotInstalled: message
   stop_on_signals: stop=
+  kube_context: ''
+  kubeconfig_option: command
+  live_kubeconfig_option: command
+  offline_kubeconfig_option: command
+  kubeconfig_unless_files_option: command
+  diagnostics_access_option: diagnostics
 bayplan.demo:
   render_progress: title, moment, told, *, height
   demand_bar: demand
@@ -1941,6 +1986,7 @@ bayplan.doctor.pods:
   check_placed: site
   check_bypassed: site
   check_evictable: site
+  check_reservations: site
 bayplan.doctor.replicas:
   ReplicaStatus: '*, name, readyz=, samples=, failure='
   read_replicas: get_page, pods
@@ -1949,6 +1995,7 @@ bayplan.doctor.rights:
   extender_rights: policy, own
   descheduler_rights: policy, own, *, once, optional=
   check_rights: site, *, service
+  is_allowed: installation, account, right
 bayplan.doctor.scheduler:
   ExtenderEntry: '*, urlPrefix=, filterVerb=, prioritizeVerb=, preemptVerb=, bindVerb=, httpTimeout=, nodeCacheCapable=, ignorable=, managedResources='
   ProfileEntry: '*, schedulerName=, percentageOfNodesToScore='
@@ -1986,6 +2033,7 @@ bayplan.explain.inputs:
 bayplan.explain.printing:
   render: answer, *, everything
   sparkline: values, *, threshold, bad
+  columns: rows
 bayplan.page:
   PageForwarder: client, namespace
   create_forwarding_app: forwarder
@@ -2009,12 +2057,14 @@ bayplan.trials.printing:
   TrialReport: '*, source, seed, duration, notes, start=, outcomes='
   report_as_dict: report
   print_report: report, out
+  total_rows: outcomes
 descheduler.events:
   Notice: '*, kind, namespace, name, uid=, reason, message, key=, type='
   about_pod: pod, *, reason, message, key=
   about_workload: ref, uid, *, reason, message, key=
   about_node: name, uid, *, reason, message, key=
   EventWriter: api, *, instance, clock, repeat=, most=, on_failure=
+  MutedEventWriter: api, *, instance, clock, repeat=, most=, on_failure=
 descheduler.evicting:
   RetryBackoff: '*, first=, factor=, longest=, jitter='
   EvictionAttempt: '*, victim, record=, answer=, refusal='
@@ -2092,6 +2142,9 @@ descheduler.plans.layout:
   attach_slots: layout
   attachment_amounts: layout
   ResourceDemand: '*, amounts, crowded'
+  check_shared_volumes: pod, context
+  expected_replacements: context
+  replacement_amounts: layout
 descheduler.plans.measurements:
   LoadMeasurements: '*, standings=, use=, ratios='
   collect_measurements: scene, *, pods, workloads
@@ -2126,6 +2179,7 @@ descheduler.plans.problem:
   accepting: layout, measured
   BuiltProblem: '*, situation, problem, pods, nodes, priorities, fixed=, left_out=, ignored_resources='
   build: situation, *, measured=, relief=, resting=, placeholders=
+  item_of: pod, layout, *, requests, eligible, priorities
 descheduler.plans.recovery:
   UnwrittenResult: '*, plan, word, counted='
   PlanRecovery: tools, _recent=, _settled=, _looked_at=, _doubtful_until=, _owed=, _trouble=
@@ -2432,6 +2486,7 @@ extender.decisions:
   HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room='
   ExtenderHandler: state
   explain: pod, names, *, judge, nodes, objects=
+  Gathered: scores, node
 extender.holds:
   Hold: since, until, asleep=, wakes=
   BuoyancyHolds: ''
@@ -2462,6 +2517,9 @@ extender.page.timeline:
   describe_record: record
   describe_plan: plan
   describe_budgets: policy, records, *, now
+  describe_benefits: records
+  describe_slo: slo
+  describe_rule_budgets: policy, records, *, now
 extender.room:
   RoomTracker: census, rulings
 extender.server:
@@ -2489,6 +2547,7 @@ policies.eviction.choosing:
 policies.eviction.context:
   ClusterIndex: cluster, records
   EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, hypothetical=, view='
+  VictimIndex: victims, cluster
 policies.eviction.destinations:
   ClusterForecast: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
   forecast_cluster: situation, standings, troubled
@@ -2498,11 +2557,14 @@ policies.eviction.destinations:
   DestinationSearch: '*, ranked=, closed, useless, afterwards='
   destinations: candidate, situation, *, standings, troubled
   search_destinations: candidate, outlook, *, only=
+  nodes_that_cause_repairs: pod, forecast
 policies.eviction.rails.cluster:
   check_paused: _candidate, situation
   check_readable: candidate, situation
   check_ledger: _candidate, situation
   check_unusable_nodes: _candidate, situation
+  check_policy_rejected: _candidate, context
+  check_extender: candidate, context
 policies.eviction.rails.history:
   check_recorded: candidate, situation
   check_refused_lately: candidate, situation
@@ -2525,12 +2587,21 @@ policies.eviction.rails.limits:
   check_pdb: candidate, situation
   budgets_of: pod, situation
   exempt_from_pdb: pod, pdb
+  limit_key_of: candidate, limit, context
+  sized_limit: limit, candidate, context
+  sized_for_key: limit, key, view
+  limits_for: candidate, context
 policies.eviction.rails.order:
   Rail: name, check, prose
   first_refusal: candidate, situation
   under_plan_rules: policy
   under_plan: situation
   first_plan_refusal: candidate, situation, *, resting=
+  waived_for: candidate
+  rails_for: candidate
+  first_halt: candidate, context
+  check_max_grace: candidate, context
+  check_failed_plan: candidate, context, resting
 policies.eviction.rails.pod:
   check_static: candidate, _situation
   check_daemon_set: candidate, situation
@@ -2552,6 +2623,7 @@ policies.eviction.rails.storage:
   check_claims: candidate, situation
   check_node_bound_volume: candidate, situation
   check_device_claims: candidate, _situation
+  check_stateful_set: candidate, context
 policies.eviction.rails.workload:
   check_source_node: candidate, situation
   check_rollout: candidate, situation
@@ -2575,8 +2647,14 @@ policies.eviction.rules.analysis:
   build_candidate: world, pod, *, rule, reason, slack
   apply_fall_back: pods, *, fall_back
   is_evictable_kind: pod
+  pods_to_size: analysis
+  with_memory: analysis, wanted, use, past
+  with_memory_growth: analysis, loads
 policies.eviction.rules.buoyancy:
   propose: world
+  propose_for: analysis, wanted, *, cheapest_first
+  relieve: analysis, node, resource, *, since, rise
+  blind_spot: analysis
 policies.eviction.rules.departures:
   evidence: '*, node, pod, **figures'
   grace_in: recorded
@@ -2605,8 +2683,11 @@ policies.eviction.rules.objectives:
 policies.eviction.rules.registry:
   RuleInput: cluster, policy, analysis
   Rule: '*, name, propose, needs_signals=, gain='
+  rules_for: policy, built_in=
+  typical_candidate: pod, context
 policies.eviction.rules.soft_slo:
   propose: world
+  blind_spot: analysis
 policies.eviction.what_if:
   EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown='
   EvictionVerdict: '*, proposed, wanted, declined, refusals, destination'
@@ -2646,6 +2727,7 @@ policies.model.document:
   YamlDocument: file, data=, lines=, problems=
   value_at: data, at
   parse_yaml_document: text, *, file, kind=
+  parse_yaml_documents: text, *, file
 policies.model.queries:
   expand: query, texts
   fixed_ranges: query
@@ -2668,6 +2750,11 @@ policies.placement.filter:
   FilterDecision: '*, passed, refused=, exempt='
   decide_filter: pod, names, view
   special_nodes: pod, view
+  check_placeholders: _pod, field, view
+  check_surge: _pod, field, view
+  check_left_out: _pod, field, view
+  check_checked_node: _pod, field, view
+  check_awaiting: pod, field, view
 policies.placement.preempt:
   VictimRelief: standing=, relief=
   PreemptionOption: node, priorities=, violations=, look=, most=, victims=
@@ -2678,6 +2765,7 @@ policies.placement.prioritize:
   decide_prioritize: pod, names, view
   neutral: scores
   unrated_score: node, middle, ratings
+  pinned_node_for: pod, names, view
 policies.placement.verdicts:
   FilterAnswer: pod, view, decision, opened
   ask_filter: pod, names, view, standing
@@ -2731,6 +2819,8 @@ policies.plans.room:
   why_not_quiet: situation, room
   moves_left: situation
   moved_lately: pod, situation
+  scheduler_node_terms: policy
+  suits: node, pod
 policies.plans.validation:
   validate_plan: plan, situation, *, resting=
   validate_step: plan, entry, situation
@@ -2840,6 +2930,7 @@ policies.values.cluster:
     groups=, dra_resources=, unreadable='
   newly_ready: cluster, min_age
   list_of: workload, controller
+  NodeCondition: type, status, since=
 policies.values.evictions:
   Scope: '*, POD=, WORKLOAD=, NODE=, NAMESPACE=, CLUSTER='
   Refusal: rail, message, scope=
@@ -2853,12 +2944,18 @@ policies.values.evictions:
   Verification: '*, landing=, replacement=, replacement_uid=, node=, ready_at=, before=, after='
   EvictionRecord: '*, name, pod_uid, pod, namespace, node, rule, reason, at, ended_at=, state=, workload=, controller=, destination=, alternatives=, writer=, policy_hash=,
     answer=, evidence=, verification=, resource_version='
+  Action: '*, MOVE=, RESTART=, CLEAN_UP='
+  Gain: '*args, **kwargs'
+  Overload: '*, resource, additive, score, gap, needed, pressure=, leverage=, pods=, unmeasured='
+  Verdict: '*, HELPED=, IN_VAIN=, UNKNOWN='
+  Benefit: '*, verdict=, removed=, seconds=, at=, final='
 simulator.cluster:
   node: name, *, cores=, gigabytes=
   deployment: name, *, namespace, replicas, cores, annotations=, spec=
   budget: name, *, namespace, unavailable=
   spread_over_nodes: name, *, strictly=
   SimulatedCluster: seed=, machine=, loads=, start_after=, preemption=, solve_pace=
+  daemon_set: name, *, namespace, cores
 simulator.controllers.workloads:
   kind_named: plural, group=
   owned: store, kind, owner
@@ -2871,6 +2968,7 @@ simulator.controllers.workloads:
   ReplicaSets: ''
   Deployments: ''
   StatefulSets: ''
+  counts_of: store, owner
 simulator.kube.connection:
   ApiBackend: '*args, **kwargs'
   Connection: server, user, rights=
@@ -2882,6 +2980,7 @@ simulator.kube.encoding:
   encode_selector: selector
   encode_pod_group: group
   encode_storage: cluster
+  encode_template: template
 simulator.kube.faults:
   RecordedCall: '*, user, method, path, target, query=, body=, at='
   ApiCallLog: ''
@@ -2933,6 +3032,7 @@ simulator.kube.store:
   request_predicate: query, kind, namespace
   ListContinuation: version, left
   Lister: store, _open=, _tokens=
+  Index: '*args, **kwargs'
 simulator.kube.watches:
   Stream: '*, path, target, query, position, frozen=, ended=, broken=, pending=, idle_at='
   Watches: '*, store, clock, changed, _open='
@@ -2952,9 +3052,12 @@ simulator.loads:
   DemandModel: profiles=, surges=, idle=
   demand_oscillation: pod, moment, *, share=
   contention: demands, machine
+  cpu_pressure: demand
+  cache_misses: demand
 simulator.page:
   PageRecorder: cluster, *, name, policy=
   write_page: file, runs, *, title, notes=
+  RunSummary: '*, description=, totals=, warnings='
 simulator.prometheus:
   SimulatedScrape: '*, at, values, places'
   RunningPod: name, app, node
@@ -2991,6 +3094,9 @@ simulator.scenarios.model:
   ScenarioSpec: '**data'
   shipped_scenarios: ''
   read_scenario: path
+  AutoscalerSpec: '**data'
+  PodReadiness: '*, probe=, after='
+  NodeChange: '**data'
 simulator.scenarios.trial:
   ScenarioTrial: scenario, policy, *, seed=, installed=
 simulator.scheduling.cache:
@@ -3035,6 +3141,7 @@ simulator.scheduling.queue:
   Queue: _all=, _heaps=, _asleep=, _tickets=
 simulator.scheduling.scheduler:
   KubeScheduler: server, *, name=, extenders=, preemption=, seed=
+  existing_objects: writer
 simulator.scheduling.scores:
   spread_scores: info, standing, chosen, siblings
   affinity_scores: info, standing, chosen
@@ -3131,6 +3238,7 @@ sources.kube.custom_resources:
   decode_plan: raw
   encode_slot: slot, namespace
   decode_slot: raw
+  encode_benefit: benefit
 sources.kube.decode:
   decode_node: raw
   decode_device_class: raw
@@ -3170,6 +3278,8 @@ sources.kube.decode_pods:
   decode_pod: raw
   decode_lean_pod: raw
   controller_of: metadata
+  has_soft_spread: spec
+  decode_lean_pod_with_protections: raw
 sources.kube.extender_proxy:
   ExtenderPod: '*, namespace, name, port, node=, phase=, ready=, loopback='
   AdminPage: status, body
@@ -3218,6 +3328,7 @@ sources.prometheus.responses:
   compact: answer
   decode: body
   without_annotations: warnings
+  label_name: name
 sources.recordings.format:
   RecordingLine: ''
   RecordingHeader: '*, kind=, version=, start, step, masked=, namespace=, queries=, rate_windows='
@@ -3229,6 +3340,7 @@ sources.recordings.format:
   change_between: before, after
   apply_change: before, change
   for_recording: snapshot
+  HistoryLine: '*, kind=, at, values='
 sources.recordings.reading:
   RecordedSeries: '*, row, values, failed_steps='
   Recording: '*, header, snapshot, times, changes=, series=, truncated=, from_snapshot='
@@ -3268,11 +3380,13 @@ sources.signals.grids:
 sources.signals.metrics_server:
   UsageSample: '*, name, at, amounts='
   MetricsServerReader: policy, api, inventory
+  read_pod_usage: api, pod
 sources.signals.narrowing:
   narrow: query, labels, pattern
   NarrowingReader: policy, source, inventory, *, clock=, asker=
   NarrowedQueryRunner: policy, inventory, *, residents, replicas
   ProxiedPrometheus: api, path, *, name, timeout
+  node_pattern: nodes
 sources.signals.prober:
   Prober: run_probes, *, policy, targets, clock
   probe_in_child: policy, targets, stop
@@ -3291,6 +3405,7 @@ sources.signals.slack_worker:
   SlackAggregator: policy, source, *, by_workload=
   serve: folder, incoming, outgoing
   main: ''
+  serve_requests: connection, aggregator
 sources.text_files:
   read_utf8: path, *, most=
   read_secret: path
@@ -3312,3 +3427,988 @@ sources.prometheus.columns:
   Columns: labels, counts, times, values
   ColumnarSeries: initlist=
   decode_columns: body, expected
+bayplan.assess.advice:
+  Invocation: '*, arguments=, kubeconfig=, context='
+  write_policy_text: assessment, prometheus
+  next_commands: assessment, written, given
+bayplan.assess.assessment:
+  Assessment: '*, at, pods, has_nodes, basis, prometheus_url, use, seconds, overloads, misplaced, stuck, waiting, gain, mobility, unknown, consolidation='
+  assess_cluster: inputs, *, past
+  as_json: assessment, *, policy, commands
+bayplan.assess.fewer_nodes:
+  find_fewer_nodes: cluster, policy, use
+bayplan.assess.gain:
+  Gain: '*, start, end, nodes, overload_without, overload_with, moves, cluster_full'
+  PresentCluster: '*, cluster, occupancy, workloads, movable'
+  estimate_gain: present, use, source, policy
+bayplan.assess.inputs:
+  AssessInputs: '*, cluster, source, basis, prometheus_url=, unknown='
+  read_live: api, stack, *, prometheus
+  read_saved: paths, stack, *, prometheus
+bayplan.assess.overload:
+  Cause: '*, workload, use, requests'
+  Overload: '*, node, resource, seconds, peak, causes='
+  Workloads: cluster
+  find_overloads: use
+  find_causes: overload, use, source, workloads
+bayplan.assess.pods:
+  PodTrouble: '*, pod, kind, reason'
+  Hold: '*, rail, reason, pods, example, remedy'
+  Mobility: '*, pods, movable, holds'
+  find_misplaced: cluster
+  find_stuck: cluster
+  admitting_nodes: pod, occupancy, nodes
+  find_waiting: cluster, occupancy
+  find_mobility: cluster, policy
+bayplan.assess.report:
+  render_report: assessment, *, policy, commands
+bayplan.assess.screen:
+  screen_lines: assessment, commands
+bayplan.assess.wording:
+  Detail: subject, text, notes=
+  Section: headline, details=
+  describe_source: assessment
+  sections: assessment
+  moment: seconds
+  in_hours: seconds
+bayplan.chart_schema:
+  definitions: ''
+  render: folder=
+bayplan.consolidation:
+  as_json: answer, cluster
+  headline: answer
+  answer_lines: answer, policy
+  pins_by_rail: answer
+bayplan.doctor.consolidation:
+  check_component: installation
+  check_nodes: installation
+  check_cluster_autoscaler: installation
+  check_karpenter: installation
+  check_other_descheduler: installation
+bayplan.doctor.enrolment:
+  check_enrolment: installation
+  is_installed: installation
+  can_be_enrolled: installation, pod
+  enrolment_step: installation, pods
+bayplan.doctor.history:
+  check_history: policy, source, inventory, *, at
+bayplan.doctor.rules:
+  check_rule_scopes: installation
+bayplan.doctor.scheduler_rules:
+  check_profiles: installation
+bayplan.doctor.scope_fixes:
+  extended_schedulers: installation
+  scheduler_steps: installation, pods
+  scope_steps: installation, pod, live
+  can_be_in_scope: pod, scope
+bayplan.doctor.state:
+  check_pause: reader
+  check_state: reader
+bayplan.doctor.surge:
+  check_component: installation
+  why_unfenced: installation, account, *, fence
+  check_detached: installation
+bayplan.doctor.versions:
+  check_scheduler_version: installation
+bayplan.explain.consolidation:
+  explain_pin: context, pod
+  explain_emptying: inputs, context, name
+bayplan.explain.load:
+  LoadUnreadableError: '*args'
+  LoadReader: api, pool, policy, prometheus
+  measured_scores: row
+  describe_load: scores
+  reported_users: report, node, resource, *, pods, policy, now
+  describe_user: user
+bayplan.explain.replacement:
+  replacement_differences: pod, cluster, scheduler
+bayplan.importing.command:
+  import_policy: file, *, interval, pick
+bayplan.importing.evictor:
+  Evictor: '*, scope, evicts_local_storage, protects_claims, protected_classes, is_preference_mandatory'
+  read_evictor: args
+bayplan.importing.finding:
+  FoundPolicy: '*, policy, origin, running=, caveats='
+  find_policies: text
+bayplan.importing.packing:
+  Packing: '*, plan, scope, eviction, evictor, taken'
+  read_packing: profiles, rules, schedule, limits
+bayplan.importing.plugins:
+  validate: section, settings
+  percentages: args, key
+  Plugin: point, translate, difference=, selects_by=
+bayplan.importing.profiles:
+  Profile: '*, name, evictor, plugins'
+  read_profiles: policy
+bayplan.importing.schedule:
+  Schedule: interval, windows=
+  read_schedule: running, flags
+bayplan.importing.scopes:
+  selector: args, key, *, to
+  lists: args, key, *, to
+  owner_kinds: args
+  excluded_owners: args
+  both: first, second
+  other_nodes: text
+bayplan.importing.settings:
+  CannotImportError: '*args'
+  Outcome: '*, SAME=, OTHERWISE=, NOT_HERE=, NEVER_RAN='
+  Note: outcome, setting, text
+  Settings: values, label, notes, written_as=, _read=
+bayplan.importing.translation:
+  Translation: '*, policy, notes'
+  translate: found, *, interval=
+bayplan.interrupts:
+  interruptible: ''
+bayplan.status.moves:
+  describe_moves: records
+  describe_plan: plan
+bayplan.status.printing:
+  render: status
+bayplan.status.reading:
+  StatusReader: api, pool, *, namespace
+bayplan.tables:
+  FilteredConsole: '*, width'
+bayplan.terminal:
+  echo: '*lines, err='
+  echo_document: document
+  escape_document: text
+  LogHandler: stream=
+  writing: '*, err='
+  Task: title, share=, began=
+  progress: title
+descheduler.closing:
+  close_node: api, name, *, by, until, only_if
+  open_node: api, name, cause, *, at, only_if
+  unmark_node: api, name, *, only_if
+  list_marked: api
+  open_all: api, cause, *, at
+descheduler.controls:
+  ControlsReader: '*, api, namespace, clock, rejection=, schedulers='
+descheduler.cycle_moves:
+  CycleMoves: deps
+descheduler.cycle_signals:
+  CycleSignals: open_reader, *, rules, timed
+descheduler.detaching:
+  read_pod: api, pod
+  is_attached: raw
+  list_detached: api
+  detach: api, raw, *, move, deadline, dry_run=
+  give_back: api, pod, *, move
+descheduler.enrolment:
+  EnrolmentKeeper: '*, api, namespace, clock, leads, wait'
+  wait_for_admission: api, namespace, *, enrols, wait
+  recreate_stranded: api, *, wait, may_go_on=
+descheduler.handover:
+  HandoverDependencies: '*, api, namespace, holder, watch, controls, events, reporter, metrics, clock, leads, stopping, policy'
+  HandoverKeeper: deps
+descheduler.judging:
+  judge: state, open_reader
+descheduler.ledger_archive:
+  period_at: now
+  period_of: raw
+  LedgerArchive: periods=, listed_at=
+descheduler.moving:
+  Mover: api, *, keeper, clock, controls, policy, leads, stopping
+descheduler.obstacles:
+  ObstacleFinder: api, *, clock, namespace
+descheduler.plans.consolidation.answers:
+  CancelledError: '*args'
+  Answers: latest=, _state=, _policy_hash=, _solved_at=, _due_at=, _dip=, _single=, _searched=, _peaks=
+  summarize: answer
+  to_report: answer, policy
+descheduler.plans.consolidation.dry_run:
+  consolidate_snapshot: snapshot, policy, *, own_namespace, stop, seed=, enrolled=, most_nodes=
+  consolidation_as_dict: answer
+  pin_as_dict: pin
+descheduler.plans.consolidation.emptying:
+  Consolidator: keeper, answers=, _moves=, _doubted_at=, _planned=, _waits_for=, _failures=, _checked_at=, _forbidden_until=
+descheduler.plans.consolidation.finding:
+  find_consolidation: question, stop, *, solver=
+descheduler.plans.consolidation.load:
+  PeakLoad: context, measured, *, enforcing
+descheduler.plans.consolidation.placement:
+  PlacementGuards: layout, *, closed
+descheduler.plans.consolidation.problem:
+  PosedConsolidation: '*, survey, layout, problem, unit_price'
+  pose: survey
+descheduler.plans.consolidation.recheck:
+  check_moves: context, moves, nodes, *, measured
+descheduler.plans.consolidation.surge_checks:
+  find_checking_surges_last: question, find
+descheduler.plans.consolidation.survey:
+  ConsolidationInput: '*, context, time_limit, measured=, must_empty=, most_nodes=, only=, avoid=, resting=, enforcing=, seed='
+  pinned: pins
+  Survey: question, *, moving=
+descheduler.plans.disruptions:
+  PlanProgressMonitor: guard, loaded, surroundings, validated=, since=, evicted_at=, _seen=
+  DisruptionRunner: watch, journal
+descheduler.plans.given:
+  plan_given_moves: moves, question, template
+descheduler.plans.installation:
+  enter_gate: tools, name
+  await_replica_liveness: tools
+  install: guard
+  take_slot: tools, plan
+  await_acknowledgement: guard
+descheduler.plans.nominations:
+  Nominator: api, plan
+  pending_nominations: plan, cluster
+descheduler.plans.posing:
+  SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, purpose=, for_room=, only_if_quiet=, start='
+  ComputedPlan: '*, plan=, why_none=, refusal=, built=, solution=, state=, seconds=, question='
+  GivenMoves: '*, targets, surge_only='
+  given_moves: question
+  problem_to_solve: question
+descheduler.plans.preferred_targets:
+  with_preferred_targets: built, solution, options
+descheduler.plans.surges:
+  PlanSurges: guard, *, evicted
+descheduler.plans.violation_requests:
+  ViolationRequests: ask
+descheduler.plans.violations:
+  build_for_violations: context, misplaced, *, measured, resting
+descheduler.reserving:
+  ReservationWaiter: '*, api, namespace, clock, pause'
+descheduler.solver.checker.consolidation:
+  check_consolidation: consolidation, nodes, moves
+descheduler.solver.checker.steps:
+  Replay: problem, moving
+  least_count: spread, counts, domains
+descheduler.solver.clock:
+  SolveClock: options, stop, *, pods
+descheduler.solver.consolidation.bounds:
+  Relaxation: bound, taken, gain
+  Choice: chosen, weight, most, least
+  Knapsack: cluster, solve
+  solve_by_tightest_row: values, uses, limits
+descheduler.solver.consolidation.cluster:
+  MarginRoom: '*, name, inside, room, request, spare, partial, outside'
+  Cluster: consolidation
+  covers: room, request
+  usable_amounts: amounts, requests
+  distinct_rows: rows
+descheduler.solver.consolidation.exact:
+  ExactResult: nodes, places, score, bound
+  ExactModel: cluster, prepared, areas
+  exact_models: cluster, areas
+descheduler.solver.consolidation.exchanges:
+  NodeSearch: placer, knapsack
+descheduler.solver.consolidation.heuristic:
+  HeuristicSearch: cluster, clock, stop, *, seed, solve=
+descheduler.solver.consolidation.incumbent:
+  Incumbent: placer, knapsack, stop
+descheduler.solver.consolidation.obstacles:
+  find_obstacles: packing
+descheduler.solver.consolidation.optimising:
+  OptimisingSearch: cluster, clock, stop, *, seed
+descheduler.solver.consolidation.ordering:
+  OrderedPlan: nodes=, moves=, score=
+  put_in_order: placer
+descheduler.solver.consolidation.packing:
+  Score: closed, weight, saving
+  Packing: cluster
+descheduler.solver.consolidation.pattern_program:
+  PatternProgram: sizes, knapsack, placer, most_weight, clock
+  follow: patterns, sizes, placer, may_empty
+descheduler.solver.consolidation.patterns:
+  Pattern: group, leaving, slots=, emptied=
+  Sizes: cluster, size_of
+descheduler.solver.consolidation.placing:
+  Placer: packing, clock, random
+descheduler.solver.consolidation.problem:
+  Margin: '*, resource, share, sites, credit='
+  ConsolidationProblem: '*, problem, weights, closed=, margins=, max_nodes=, max_departures='
+  Move: item, site, serves
+  ObstacleKind: '*, NO_DESTINATION=, BUDGET=, MARGIN=, MAX_NODES=, CONSTRAINT=, NO_ROOM='
+  Obstacle: kind, item=, name=
+  Consolidation: '*, nodes=, moves=, weight=, cost=, nodes_bound=, weight_bound=, cost_bound=, proven=, obstacles=, timings=, troubles='
+descheduler.solver.consolidation.programs:
+  solve_linear: values, uses, limits
+  SmallSolver: clock, seed
+descheduler.solver.consolidation.solving:
+  Consolidating: '*args, **kwargs'
+  consolidate: consolidation, options, stop, *, solver=
+descheduler.solver.consolidation.stages:
+  search: consolidation, options, stop
+descheduler.solver.consolidation.ties:
+  DomainChoice: domains, only=
+  Tie: name, regions, home, *roles
+  SpreadArea: regions, over
+  Ties: problem, home
+descheduler.solver.constraints.domains:
+  PodsPerDomain: '*args'
+  DomainNodes: domains
+  IdentityMemo: make
+descheduler.status:
+  status_of: state, context, outcomes, *, denied=
+  cluster_halts: context
+  EvictionRight: api, clock
+descheduler.swapping:
+  search: outcomes, state, context, *, open_reader
+  mention: swaps, outcomes
+  swap_request: swaps, state, *, at
+descheduler.top_users:
+  hottest_nodes: saturation, policy
+  top_users: pods, use, resource, *, shares
+  in_shares: policy, resource
+descheduler.undoing:
+  Undoer: api, *, keeper, clock, namespace, leads
+extender.page.consolidation:
+  describe_consolidation: report, nodes, *, mode
+extender.pinning:
+  PinTracker: cache, compiled_policies
+extender.reservations:
+  ReservationTracker: cache
+policies.enrolment:
+  excluded_namespaces: policy, own_namespace
+  wanted_enrolment: current, policy, *, own_namespace, live
+  labelled_namespaces: cluster
+  with_enrolment: cluster, enrolment
+  was_enrolled: pod
+  opts_out: pod, cluster
+  scheduler_by_enrolment: pod, cluster
+  next_scheduler: pod, cluster
+  relies_on_enrolment: pod, policy
+  is_stranded: pod
+policies.eviction.benefit:
+  verdict_of: record
+  is_no_better: record
+  is_for_load: record
+  describe_benefit: benefit
+  unjudged: records, *, now, settled_after
+  is_due: record, now
+  MeasuredUse: '*, nodes, pods'
+  judge_moves: moves, use, *, cluster, policy
+policies.eviction.bystanders:
+  ReliefCheck: overload, forecast, check, _too_small=
+  check_relief: victim, overload, context, *, check, forecast
+policies.eviction.cost:
+  is_stateful: pod
+  asks_to_go_last: pod
+  move_cost: pod, policy
+policies.eviction.failed_surges:
+  Rest: '*, record, message, left'
+  find_rest: ref, context
+  find_unstarted: ref, context
+  recently_unstarted: context
+policies.eviction.forecast:
+  ClusterForecast: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving=, shifted=, _memos='
+  forecast_cluster: situation, standings, troubled
+  awaiting_replacement: situation
+  representative_pod: record, situation
+policies.eviction.gains:
+  ForecastGain: '*, otherwise=, by_node=, rejects=, is_needed=, check_timing=, check_landing=, advise='
+  check_needed: candidate, forecast
+  check_landing: victim, forecast
+  with_advice: refusal, candidate, forecast
+policies.eviction.lasting:
+  lasting_refusals: pod, context
+policies.eviction.limit_usage:
+  limit_key: limit, *, workload, namespace, node
+  limit_usage: limit, records, *, now
+  frees_at: limit, times
+policies.eviction.memory:
+  memory_rules: policy
+  short_of_memory: contention, policy, *, after=
+  PodsToSize: '*, candidates=, young=, oldest='
+  PodMemory: '*, size, requested, siblings=, replaced=, moved_for_memory=, growing=, young='
+  MemoryOutlook: '*, pods=, growth='
+  memory_outlook: wanted, use, past, *, cluster, policy, origins
+  bytes_at_limit: node, cluster, policy
+policies.eviction.moves:
+  MoveState: '*, context, failure=, troubled='
+  surge_of: record
+  begin: candidate, context, *, plan=
+  in_phase: record, phase, **changes
+  giving_back: record, cause, message
+  ended: record, phase, *, now
+  next_step: record, state
+  after_refusal: record, refusal, state
+  last_refusal: candidate, context
+  is_halted: context
+  is_stray: marks, moving, *, namespace, now
+  candidate_of: record, pod
+policies.eviction.obstacles:
+  EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown=, past_memory=, settled='
+  EvictionVerdict: '*, proposed, wanted, declined, refusals, destination, no_surge='
+  judge_eviction: case, uid
+  unproposed_candidate: case, uid
+policies.eviction.optional_history:
+  landed_badly: record, node
+  ruled_out_by_history: candidate, context
+  moves_that_led_to: candidate, context
+policies.eviction.optional_moves:
+  may_propose: pod, given
+  optional_candidate: pod, reason, given, *, gain=
+  gain_in: aim
+  gain_in_evenness: useless, is_needed
+policies.eviction.overload_gain:
+  capacities: nodes, resource, signals
+  OverloadGain: resource, model, pressure=, otherwise=
+  best_first: candidates, forecast, check
+policies.eviction.packed_nodes:
+  packed_nodes: context
+  empty_packed_nodes: context
+policies.eviction.placeholders:
+  looks_like_placeholder: pod
+  idle_workloads: cores
+  find_placeholders: context, *, is_idle
+  only_placeholders_up_to: priority, context
+policies.eviction.rails.back_off:
+  check_back_off: candidate, context
+  next_attempt: pod, context
+policies.eviction.rails.failed_starts:
+  check_failed_replacement: candidate, context
+  check_pods_not_starting: _candidate, context
+  overdue_records: context
+policies.eviction.rails.resting:
+  check_resting: candidate, context
+  resting_rules: context
+policies.eviction.rails.surge:
+  check_detached: candidate, _context
+  check_no_surge: candidate, context
+  check_failed_surge: candidate, context
+policies.eviction.rails.template:
+  check_template: candidate, context
+policies.eviction.rails.window:
+  check_window: candidate, context
+policies.eviction.replacement_health:
+  LandingTimes: '*, ready_for, timeout'
+  can_judge: record, view
+  never_ready: record
+  is_overdue: record, now, times
+  has_failed: record, view, times
+  recovered_at: record, view, times
+policies.eviction.reservations:
+  reserve_destination: draft, pod, context
+  Reservation: record, node, until
+  ReservedNodes: '*, own=, others='
+  reserved_nodes: pod, records, *, now
+  LandedOn: '*, DESTINATION=, ALTERNATIVE=, OTHER='
+  landed_on: record, seen
+policies.eviction.rule_reasons:
+  why_not_proposed: case, pod, verdict
+policies.eviction.rule_scope:
+  CompiledRuleScope: scope, view
+policies.eviction.rules.expected_overload:
+  build: settings
+  propose: given, *, settings
+policies.eviction.rules.low_utilization:
+  build: settings
+policies.eviction.rules.memory:
+  build: settings
+policies.eviction.rules.rule:
+  RuleInput: cluster, policy, analysis, shared=, settings=
+  Rule: '*, name=, propose, needs_signals=, gain=, action=, otherwise=, is_local=, settings='
+policies.eviction.rules.soft_placement:
+  build: settings
+policies.eviction.rules.stuck:
+  build_too_many_restarts: settings
+  build_failed_pods: settings
+  build_pod_lifetime: settings
+policies.eviction.rules.violations:
+  build: rule
+policies.eviction.surge:
+  why_no_surge: candidate, context
+  why_never_surges: candidate, context
+  explain_no_surge: refusal, why
+  why_opted_out: pod, workload
+  why_unavailable: workload, view
+  detached_labels: pod
+  why_selection_changes: pod, selectors
+  why_adopted: pod, selectors
+policies.eviction.swaps:
+  Swap: '*, leaving, partner, surge_only='
+  swapping_rules: policy
+  stuck_proposals: outcomes, policy, *, now
+  find_swaps: stuck, forecast, measure
+policies.feasibility.preferences:
+  preferences_of: pod
+  avoids: constraints, taint
+  avoided_taints: pod, occupancy
+  node_affinity_weights: pod, occupancy
+  pod_affinity_weights: pod, occupancy, *, counts, original=
+  count_by_domain: pods, key, occupancy, *, on=
+  spread_term: constraint, namespace
+  spread_nodes: pod, constraint, occupancy, *, together
+  spread_excess: pod, occupancy
+  duplicate_excess: pod, occupancy
+  even_share: pod, replicas, occupancy
+  pods_by_controller: occupancy
+  with_room: pod, occupancy
+  allowed_nodes: pod, occupancy
+  Aim: name, cost
+  bound_pods: occupancy
+  TermIndex: terms_of, by_label=
+policies.feasibility.replacement:
+  expected_replacement: pod, template
+  beside_original: replacement
+  replacement_scheduler: pod, template
+  Replacements: cluster, scheduler=
+policies.feasibility.scheduler_scores:
+  PodToPlace: '*, pod, original=, default_spread=, built_in='
+  score_nodes: placing, occupancy, feasible
+  scored_share: nodes, feasible
+policies.feasibility.violations.affinity:
+  AffinityCheck: ''
+  is_partner: pod, terms, occupancy
+  partners_of: terms, occupancy
+  nodes_that_break_affinity: pod, replacement, occupancy
+policies.feasibility.violations.anti_affinity:
+  AntiAffinityCheck: ''
+policies.feasibility.violations.base:
+  Violation: '*, constraint, pods, reasons, moves='
+  Check: '*args, **kwargs'
+  EnforcedByScheduler: ''
+  remains: pod, occupancy
+  is_movable: pod, occupancy
+  constrained_pods: occupancy
+  domain_of: pod, key, occupancy
+  by_disruption: pod
+policies.feasibility.violations.landing:
+  harmful_nodes: pod, replacement, occupancy, check
+  possible_nodes: pod, replacement, occupancy, *, surge
+policies.feasibility.violations.listing:
+  list_violations: cluster, checks=
+policies.feasibility.violations.of_nodes:
+  TaintCheck: included=, excluded=
+  NodeAffinityCheck: ''
+  ConditionCheck: conditions=
+policies.feasibility.violations.spread:
+  SpreadCheck: ''
+  nodes_that_break_spread: pod, replacement, occupancy
+  spread_counts: pod, occupancy
+policies.model.consolidation:
+  ConsolidationSettings: '*, mode=, nodeSelector=, requestedBelow=, margin=, peakWindow=, prices=, quietFor=, maxNodes=, limits=, removeWithin='
+policies.model.differences:
+  changed_settings: first, second
+policies.model.kubelet:
+  Kubelet: '*, timeout=, caFile=, insecureSkipVerify='
+policies.model.merging:
+  MergedPolicy: text, *, file, keys_at
+policies.model.presets:
+  preset_names: ''
+  preset_text: name
+policies.model.rules.base:
+  condition_status: value
+  RuleNamespaces: '*, include=, exclude='
+  OwnerKinds: '*, include=, exclude='
+  RuleScope: '*, namespaces=, namespaceSelector=, podSelector=, nodeSelector=, ownerKinds=, priorityBelow=, minReplicas=, minPodAge=, onlyWithPdb='
+  RuleSettings: '**data'
+policies.model.rules.catalog:
+  settings_class: name, written
+  name_conflicts: listed
+policies.model.rules.expected_overload:
+  ExpectedOverloadRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, price=, swaps='
+policies.model.rules.load:
+  SoftSloRule: '**data'
+  BuoyancyRule: '**data'
+policies.model.rules.memory:
+  MemoryRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, after='
+policies.model.rules.soft:
+  LowNodeUtilizationRule: '**data'
+  PreferNoScheduleRule: '**data'
+  PreferredNodeAffinityRule: '**data'
+  PreferredPodAffinityRule: '**data'
+  SoftTopologySpreadRule: '**data'
+  DuplicatesRule: '**data'
+policies.model.rules.stuck:
+  TooManyRestarts: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, threshold=, states=, includeInitContainers='
+  FailedPods: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, olderThan=, reasons=, exitCodes=, includeInitContainers='
+  PodConditionMatch: '**data'
+  PodLifetime: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, olderThan=, states=, conditions=, exitCodes=, includeInitContainers=, includeEphemeralContainers='
+policies.model.rules.violations:
+  NodeTaintsRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, includedTaints=, excludedTaints='
+  NodeAffinityRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination='
+  NamedCondition: '**data'
+  NodeConditionsRule: '**data'
+  PodAntiAffinityRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination='
+  PodAffinityRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination='
+  TopologySpreadRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination='
+policies.model.rules.windows:
+  TimeWindow: '**data'
+  seconds_until_open: windows, now
+policies.model.scheduler_profiles:
+  DefaultConstraint: '**data'
+  NodeRequirement: '**data'
+  NodeTerm: '**data'
+  RequiredNodes: '**data'
+  AddedAffinity: '**data'
+  SchedulerProfile: '**data'
+policies.model.scratch:
+  MountMatch: '**data'
+policies.node_scope:
+  unmeasurable_kind: node
+  excluded_nodes: nodes, policy
+  left_out_nodes: nodes, policy, *, measured=
+  nodes_with_series: history
+policies.placement.gathering:
+  Gathering: '*, rail, pinned, zones, replicas, measured'
+  choose_pinned_node: pod, names, gathering, ratings, *, avoid
+policies.placement.pinned_nodes:
+  PinnedNodes: policy, own_namespace, nodes, pods
+policies.placement.placeholders:
+  ExpectedPreemption: nodes, up_to
+  expected_preemption: pod, records, *, now
+policies.placement.saved_ranking:
+  save_deviations: expected, pods
+  rank_snapshot: context, standings, *, use, deviations
+  saved_replica_use: pods, *, use, deviations
+policies.plans.consolidation.immovable:
+  goes_with_node: pod
+  ImmovablePods: policy, own_namespace
+policies.plans.consolidation.limits:
+  under_consolidation: context
+policies.plans.consolidation.nodes:
+  why_never_emptied: node, policy
+  why_too_full: node, context
+  evened_out_by: node, policy
+  why_out_of_service: node, context, *, closed
+  why_not_yet: node, context
+policies.plans.consolidation.opening:
+  Opening: cause, message
+  why_abandoned: node, *, namespace, now
+  why_halted: policy, controls
+  why_overdue: node, policy, *, now, pods, empty_for
+  is_waiting: pod
+  pods_that_fit: cluster, policy, nodes, *, stranded=
+policies.plans.consolidation.pacing:
+  NextMoves: '*, moves=, refusal=, failure='
+  group_by_node: answer
+  outstanding: moves, context
+  next_moves: moves, context
+  seconds_needed: moves, context
+policies.plans.consolidation.peaks:
+  RequestPeaks: _totals=
+  with_wider_margin: context, dip
+  explain_dip: answer, dip
+policies.plans.consolidation.pins:
+  is_leaving: pod, context
+  can_wait_for: pin
+  pin_by: pod, refusal, *, lasting=
+  PinFinder: context, *, resting
+policies.plans.consolidation.quiet:
+  why_not_quiet: context, remembered
+policies.plans.consolidation.spare:
+  Pool: '*, nodes, extra_pods='
+  find_pools: context, occupancy, *, among
+  fitting_nodes: requests, free
+  largest_extra_pods: pool, free, *, among
+  pods_without_node: context, out_of_service
+  place_pods: pods, occupancy, *, among, rank
+  highest: values, among
+  kept_places: context
+policies.plans.purposes.base:
+  PlanPurpose: ''
+  PlacePendingPods: ''
+  RelieveNodes: ''
+policies.plans.purposes.consolidation:
+  EmptyNodes: targets=, surge_only=, node=
+policies.plans.purposes.kept_room:
+  KeepRoomFree: ''
+  check_room_plan: plan, situation
+  check_room_gain: plan, situation, *, waiting=
+policies.plans.purposes.registry:
+  purpose_of: trigger
+  enabled_purposes: policy
+policies.plans.purposes.swap:
+  SwapPods: swaps=, found_in=
+policies.plans.purposes.violations:
+  MisplacedPod: candidate, check
+  MendViolations: misplaced=
+policies.plans.surges:
+  check_surge_instead: refusal, candidate, context, *, resting
+  TargetRoom: plan, context
+  order_surges: plan, context, *, surge_only
+  can_surge: step, context
+  why_order_fails: plan, context
+  check_target_is_free: plan, step, context
+policies.scope:
+  PodScope: '*, scope, selector, own_namespace, cluster='
+  owners: pod
+  workload_of: pod
+  steers: record, *, now, avoid_source
+  steered_nodes: records, *, now, avoid_source
+  confining_nodes: records, *, now
+policies.scoring.estimating:
+  estimate_use: history, *, signals, requested, turns
+  estimate_use_of: by_node, history, *, signals, ratios_for
+  workloads_by_node: by_node
+  recent_bindings: pods, *, signals, now
+  requested_by_workload: pods
+policies.scoring.expected_use:
+  history_times: now
+  deviations: present, history
+  expected_use: present, deviation
+  ReplicaUse: '*, row, present, deviations'
+  ExpectedUse: '*, ratios=, replicas=, residents='
+policies.scoring.overload:
+  RiskModel: '*, limit=, penalty=, error=, present=, price=, doubling='
+  risk_model: buoyancy
+  present_load: scores, pressure, buoyancy
+  time_over_limit: load, model
+  expected_overload: load, model, *, crowding=
+  NodeLoads: '*, use, capacity, pods=, model='
+  move_price: model, *, recent_moves, pods
+  is_cluster_overloaded: nodes
+  relief: nodes, source, use
+  added_overload: nodes, use
+  move_gains: nodes, source, use
+  swap_gains: nodes, source, use, *, partner_use, partner_nodes
+  Choice: pod, target, gain
+  best_choice: gains, *, prices, allowed=
+  marginal_overload: nodes
+  exposure: nodes, *, pods_per_node
+  placement_scores: added
+policies.scoring.ranking:
+  ExpectedLoad: '*args'
+  RiskRanking: standings, estimator, workloads, buoyancy
+policies.values.consolidation:
+  StayReason: '*, CONTROL_PLANE=, NOT_SELECTED=, UNUSABLE=, PROTECTED=, EVENED_OUT=, PINNED=, KEPT_ROOM=, NEW=, RESTING=, NEEDED=, MARGIN=, CONSTRAINT=, NO_ROOM=,
+    NOT_CHOSEN='
+  Pin: '*, uid, pod, rail, message, lasting='
+  Stay: '*, reason, message, pins='
+  Move: '*, uid, pod, workload, source, target, surge_only=, serves='
+  EmptiedNode: '*, name, price=, moves='
+  Consolidation: '*, at=, nodes=, moves=, stays=, bound=, nodes_bound=, proven=, margin=, free=, by_load=, duration=, notes=, failure='
+policies.values.controls:
+  Pause: '*, by=, at=, reason='
+  Controls: '*, pause=, schedulers=, unreadable=, rejection='
+policies.values.enrolment:
+  Enrolment: '*, enabled=, stopped=, include=, exclude=, working=, message='
+policies.values.formatting:
+  printable: text
+  format_number: value
+  format_share: share
+  format_headroom: headroom
+  format_slack: slack
+  format_duration: seconds
+  format_quantity: resource, amount
+  format_count: count, noun
+policies.values.handover:
+  OpenCause: '*, NOT_REMOVED=, NOT_EMPTIED=, CANNOT_EMPTY=, POD_PENDING=, HOT_NODE=, PAUSED=, SWITCHED_OFF=, POLICY_REJECTED=, BLIND=, SHUTDOWN=, ABANDONED=, GIVEN_BACK='
+  is_closed: node
+  is_being_removed: node
+  is_deletion_candidate: node
+  closed_by: node
+  closed_until: node
+  opened_at: node
+  rests_until: node
+  format_time: seconds
+  ClosedNode: '*, name, deadline, pods'
+  StayingNode: '*, name, reason, message=, pod='
+  ConsolidationReport: '*, at, mode, node_count=, moves=, bound=, removable=, staying=, staying_by_reason=, closed=, waiting='
+policies.values.health:
+  ContainerHealth: '*, role=, restarts=, state=, exit_code='
+  PodCondition: '*, type, status, cause=, since='
+  PodHealth: '*, state=, containers=, conditions='
+policies.values.index:
+  ClusterIndex: cluster, records, *, left_out=
+policies.values.status:
+  State: '*, PAUSED=, POLICY_REJECTED=, NO_RIGHT_TO_EVICT=, BLIND=, STOPPED=, RESTING=, OBSERVING=, ACTING='
+  Status: causes
+policies.values.surges:
+  Detachment: '*, template_hash, move=, deadline='
+  SurgePhase: '*, RECORDED=, DETACHED=, LANDED=, EVICTING=, GIVING_BACK=, DONE=, UNDONE=, ABANDONED=, OBSERVED='
+  Cause: '*, NOT_DETACHED=, NOT_CREATED=, UNSCHEDULABLE=, NOT_READY=, BAD_NODE=, REFUSED=, HALTED=, DRAIN=, WORKLOAD_CHANGED=, POD_ENDED=, PLAN_ENDED='
+  Surge: '*, phase, started_at=, deadline=, generation=, plan=, confined=, cause=, message='
+  Strategy: '*, recreate=, max_surge=, paused=, min_ready_seconds=, generation='
+policies.values.taints:
+  belongs_to_drain: key
+  is_temporary: key
+  is_selected: taint, *, included, excluded
+policies.values.templates:
+  PodTemplate: '*, controller_uid, selector=, edited=, labels=, node=, scheduler_name=, request_parts=, constraints=, soft_spread=, claims=, probed='
+simulator.autoscaling.fitting:
+  FitSimulation: cache, daemon_sets
+  is_daemon: pod
+  blocks_drain: pod, writer
+simulator.autoscaling.nodes:
+  NodeGroup: '*, template, min_size=, max_size=, boot_time=, threshold=, unneeded_time=, delay_after_add='
+  ScalingLog: ordered=, deleted=, evicted=, node_seconds=
+  ClusterAutoscaler: server, group
+simulator.autoscaling.replicas:
+  ReplicaAutoscaler: '*, target, min_replicas, max_replicas, _recommended='
+simulator.controllers.budgets:
+  DisruptionController: ''
+simulator.controllers.daemons:
+  DaemonSets: ''
+  daemon_pod: daemon_set, node
+simulator.controllers.ranking:
+  ready_since: pod
+  in_deletion_order: pods, *, related, now
+simulator.controllers.replicas:
+  is_active: pod
+  OwnedPods: total=, ready=, ordinals=, revisions=, active=, active_ready=, hashes=, ready_since=
+  ReplicaCounts: store
+simulator.controllers.rollouts:
+  size_of: workload
+  count_of: workload, name
+  recreates: deployment
+  grown_size: deployment, current, old
+  shrunk_sizes: deployment, new, old
+simulator.estimate.buoyancy:
+  ExtenderStrategy: policy
+  BuoyancyStrategy: policy
+simulator.estimate.cluster:
+  Move: '*, slot, pod, source, destination, checked=, partner='
+  Strategy: ''
+  ModelCluster: history, strategy, *, seed=
+  spread_points: siblings, feasible
+simulator.estimate.history:
+  ClusterHistory: '*, allocatable, requests, demand, node, workload, movable, start=, step=, namespace=, allowed=, background=, rollouts='
+  fill_gaps: samples, default
+simulator.estimate.outcome:
+  Estimate: '*, hot_pod_time, hot_node_time, excess, unavoidable_excess, moves, moves_per_pod_day, in_vain, landed, node_demand'
+  estimate: history, strategy, *, seed=
+simulator.estimate.overload:
+  OverloadStrategy: policy, model=, *, swaps=
+simulator.estimate.rails:
+  ModelRails: cluster, eviction
+simulator.kube.enrolment:
+  enrol: kind, raw, store
+simulator.kube.quotas:
+  quota_use: quota, store
+  check_quotas: pod, store
+simulator.memory:
+  MemoryProfile: '*, size=, warm_up='
+  MemoryGrowth: '*, since, size=, over=, leak='
+  MemoryModel: '*, profiles=, growth=, system=, started='
+  is_working_set: name, signal
+  MemoryEnforcer: server, model
+simulator.replay.overload:
+  OverloadSum: seconds=, excess=
+  OverloadMeter: before=, after=, measured=
+simulator.samples:
+  RunningPod: name, app, node
+  running: pods
+  RunningPods: ''
+  Samples: names, samples
+  ScrapeTargets: nodes, pods
+simulator.scenarios.gaps:
+  GapMeter: clock
+simulator.scenarios.nodes:
+  NodeChanges: server, clock
+  describe_change: change
+simulator.story.assertions:
+  ScenarioAssertion: sentence, true, evidence=
+  check_vetoes: vetoed, *, running, refused
+  check_evictions: granted, *, moves, lost
+simulator.story.surges:
+  PodSurge: pod, cores, ratio=
+  size_surge: pod, ratio, *, pods, profiles, machine
+sources.connections:
+  verify_like_go: context
+  accept_like_go: manager
+  extend_connections: manager, mixin, *, schemes
+sources.input_files:
+  InputError: '*args'
+  read_input: path, *, limit=
+  parse_foreign_yaml: content
+sources.kube.consolidation_report:
+  encode_consolidation: report
+  encode_closed: nodes
+  decode_consolidation: status
+sources.kube.decode_health:
+  decode_health: status, *, ready
+sources.kube.decode_templates:
+  decode_template: controller, *, selector, edited=, added_labels=
+sources.kube.enrolment:
+  enrolments_path: namespace, name=
+  decode_enrolment: raw
+  StoredEnrolment: value=, metadata=
+  read_enrolment: api, namespace
+  write_enrolment: api, namespace, stored, value
+  scheduler_is_live: api, namespace, *, now
+  admission_enrols: api, namespace
+  stranded_pods: api
+  EnrolmentReader: api, namespace, clock
+sources.kube.leases:
+  leases_path: namespace, name=
+  encode_pause: pause, namespace
+  decode_pause: raw
+  read_controls: api, namespace, *, schedulers, now
+  replicas_without_reservation: api, namespace, record, *, now
+  served_schedulers: raw
+sources.kube.quotas:
+  quota_shortfall: quota, pod
+sources.kube.replicas:
+  replica_test: owner, ref, find
+  speaks_for_siblings: replica
+sources.kube.reviews:
+  who_am_i: api
+  may_evict: api, namespace
+  may_patch_pods: api, namespace
+sources.kube.surroundings:
+  Surroundings: '*, selectors, controllers, full_quota'
+  read_surroundings: api, pod
+  MoveReader: api, server_time
+sources.kube.transport:
+  proxy_from_environment: url
+  open_pools: configuration, *, proxy
+  open_socket: manager, url, *, timeout
+sources.kubelet.client:
+  KubeletError: '*args'
+  Endpoint: '*, node, url, cores'
+  list_endpoints: api
+  KubeletClient: settings, *, authorization, cluster_ca
+  connect_kubelets: settings, api
+sources.kubelet.polling:
+  SummarySource: '*args, **kwargs'
+  Answer: '*, endpoint, summary, at'
+  KubeletPoller: source, list_endpoints, *, timeout
+sources.kubelet.rates:
+  Rates: '*, names, values, lags, present'
+  RateWindow: window
+sources.kubelet.summary:
+  Summary: '*, node, names, uids, times, started, counters, averages, working_sets, available_memory'
+  decode_summary: raw
+sources.loopback:
+  is_loopback_host: host
+  is_loopback_request: peer, host
+sources.output_files:
+  write_whole: content, path, *, private=
+sources.prometheus.cloud:
+  CloudAuth: settings
+sources.prometheus.discovery:
+  find_prometheus_urls: api
+sources.prometheus.proxied:
+  ProxiedPrometheus: api, path, *, name, timeout
+sources.signals.allocatable:
+  share_of_allocatable: used, available, nodes, *, resource
+sources.signals.history:
+  HistoryCache: ''
+sources.signals.kubelet_reader:
+  KubeletReader: policy, poller, inventory
+sources.signals.past_use:
+  NodeUse: '*, nodes, times, step, shares, problems='
+  PodUse: pod, node, values
+  UseSource: '*args, **kwargs'
+  capacity: node, resource
+  in_base_units: resource, amount
+  PrometheusUse: source, cluster
+  PresentUse: cluster, pods, nodes
+sources.signals.pushdown:
+  preserved_labels: query, labels
+sources.signals.sample_log:
+  SampleLog: ''
+  evaluation_times: at, *, span, step
+  timed_grid: names, cells, *, stale_after
+sources.signals.unmeasured:
+  EmptyReader: step, *, lost=
+sources.snapshots.from_objects:
+  MalformedObjectsError: problems
+  snapshot_from_objects: objects, *, saved_at
+sources.snapshots.kubectl:
+  is_kubectl_output: content
+  files_in: path
+  parse_objects: content
+sources.workers:
+  WorkerError: '*args'
+  WorkerTimeoutError: '*args'
+  StopFlag: '*args, **kwargs'
+  Worker: module, *arguments, stop_interval=
+  parent_connection: ''
+  spawn_with_pipe: module, *arguments
+  spawn_module: module, *arguments, **options

@@ -33,6 +33,10 @@ extender:
   bayplan_extender_slo_slack: {type: gauge, labels: slo}
   bayplan_extender_slo_compliance: {type: gauge, labels: slo}
   bayplan_extender_room_places: {type: gauge, labels: entry requests state}
+  bayplan_extender_immovable_pods_total: {type: counter, labels: result}
+  bayplan_extender_left_out_nodes: {type: gauge, labels: none}
+  bayplan_extender_pinned_nodes: {type: gauge, labels: none}
+  bayplan_descheduler_state: {type: gauge, labels: state}
 descheduler:
   bayplan_descheduler_cycles_total: {type: counter, labels: result}
   bayplan_descheduler_decisions_total: {type: counter, labels: decision rule}
@@ -68,3 +72,15 @@ descheduler:
   bayplan_descheduler_plan_solve_seconds: {type: histogram, labels: none}
   bayplan_descheduler_plan_seconds: {type: histogram, labels: outcome}
   bayplan_descheduler_plan_repairs_total: {type: counter, labels: none}
+  bayplan_descheduler_landings_total: {type: counter, labels: on rule}
+  bayplan_descheduler_verdicts_total: {type: counter, labels: rule verdict}
+  bayplan_descheduler_overload_removed_seconds_total: {type: counter, labels: resource rule}
+  bayplan_descheduler_overload_added_seconds_total: {type: counter, labels: resource rule}
+  bayplan_descheduler_surges_total: {type: counter, labels: outcome rule}
+  bayplan_descheduler_stray_pods_total: {type: counter, labels: none}
+  bayplan_descheduler_consolidation_nodes_total: {type: counter, labels: step}
+  bayplan_descheduler_consolidation_openings_total: {type: counter, labels: cause}
+  bayplan_descheduler_state: {type: gauge, labels: state}
+  bayplan_descheduler_detached_pods: {type: gauge, labels: none}
+  bayplan_descheduler_consolidation_closed_nodes: {type: gauge, labels: state}
+  bayplan_descheduler_consolidation_removable_nodes: {type: gauge, labels: none}

@@ -53,8 +53,33 @@ on objects:
   scheduling.volcano.sh/group-min-member: {}
   scheduling.volcano.sh/group-name: {}
   scheduling.x-k8s.io/pod-group: {}
+  bayplan.dev/closed-by: {documented: true}
+  bayplan.dev/closed-until: {}
+  bayplan.dev/detached: {documented: true}
+  bayplan.dev/enroll: {documented: true}
+  bayplan.dev/enrolled: {}
+  bayplan.dev/move: {documented: true}
+  bayplan.dev/move-deadline: {}
+  bayplan.dev/move-for-load: {documented: true}
+  bayplan.dev/opened-at: {}
+  bayplan.dev/opened-because: {}
+  bayplan.dev/pause-reason: {documented: true}
+  bayplan.dev/period: {documented: true}
+  bayplan.dev/reservations: {documented: true}
+  bayplan.dev/schedulers: {documented: true}
+  bayplan.dev/surge: {documented: true}
+  cluster-autoscaler.kubernetes.io/scale-down-disabled: {}
+  controller.kubernetes.io/pod-deletion-cost: {}
+  karpenter.sh/nodepool: {}
+  node-role.kubernetes.io/master: {}
+  node.cloudprovider.kubernetes.io/shutdown: {}
+  node.kubernetes.io/memory-pressure: {}
+  status-taint.cluster-autoscaler.kubernetes.io/bayplan: {documented: true}
+  virtual-kubelet.io/provider: {}
 in the environment:
   COLUMNS: {documented: true}
   HOME: {}
   KUBERNETES_SERVICE_HOST: {}
   PYTHONPATH: {}
+  BAYPLAN_KUBECONFIG: {documented: true}
+  TERM: {documented: true}

@@ -22,6 +22,8 @@ policy check policy.yaml --output json:
           matchLabels: {}
           matchExpressions: []
         schedulerNames: [bayplan-scheduler]
+        enrolment: false
+        excludeNodes: []
       signals:
         source: prometheus
         prometheus:
@@ -40,6 +42,7 @@ policy check policy.yaml --output json:
           cpu: {node: node_cpu, gate: a number, pod: pod_cpu, podPer: allocatable, age: age_by_node, podAge: age_by_pod, zero: a number, full: a number, rateWindow: 1m,
             additive: true}
         pinned: []
+        kubelet: {timeout: 5s, insecureSkipVerify: false}
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       eviction:
@@ -67,9 +70,23 @@ policy check policy.yaml --output json:
         retryFor: 30s
         landingTimeout: 10m
         maxRecords: 5000
-        discardEmptyDirs: {all: false, memory: false, maxSizeLimit: 'off'}
+        discardEmptyDirs:
+          all: false
+          memory: false
+          maxSizeLimit: 'off'
+          matching: []
         scalableOwners: []
-      steering: {avoidSource: 10m}
+        restAfter: 0
+        minRelief: a number
+        placeholderRoom: true
+        maxFailedWorkloads: 1
+        protectedStorageClasses: []
+        evictPodsWithHostPaths: false
+        moveCost: {statefulSet: 1, claims: 1}
+        statefulSetsForLoad: always
+        deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
+        surge: {enabled: false, withoutProbe: false}
+      steering: {avoidSource: 10m, reserveDestination: false, requireExtender: true}
       plan:
         trigger: 'off'
         mode: observe
@@ -103,9 +120,28 @@ policy check policy.yaml --output json:
         blockFor: 2s
         keepRoom: []
         room: {quietFor: 5m, maxMoves: 4, maxMovesPerDay: 12}
+        violations: false
+        forNegativePriority: false
+        consolidation:
+          mode: 'off'
+          nodeSelector:
+            matchLabels: {}
+            matchExpressions: []
+          requestedBelow: {}
+          margin: a number
+          peakWindow: 1h
+          prices: {}
+          quietFor: 10m
+          maxNodes: 2
+          limits:
+          - {scope: workload, max: 3, window: 10m}
+          - {scope: cluster, max: 60, window: 10m}
+          removeWithin: 30m
       scheduler:
         ignoredResources: []
         ignoredResourceGroups: []
+        profiles: []
+      rules: {}
 policy check invalid.yaml: {exit: 3}
 policy check invalid.yaml --output json:
   exit: 3
@@ -282,6 +318,9 @@ descheduler run --once --policy policy.yaml --output json:
       evidence: {headroom: a number, node.cpu: a number, pod.cpu: a number}
     landings: []
     troubles: {}
+    surges: []
+    state: observing
+    cause: a text
 descheduler run --once --policy invalid.yaml: {exit: 3}
 descheduler run --once --policy policy.yaml --interval 15: {exit: 2}
 descheduler run --once --policy policy.yaml --kubeconfig nowhere.yaml: {exit: 5}
@@ -289,3 +328,376 @@ extender run --policy invalid.yaml: {exit: 3}
 extender run --policy policy.yaml --host 10.0.0.7: {exit: 2}
 extender run --policy policy.yaml --port 8889: {exit: 2}
 extender run --policy policy.yaml --kubeconfig nowhere.yaml: {exit: 5}
+policy check short-policy.yaml --output json:
+  exit: 0
+  json:
+    valid: true
+    errors: []
+    hash: a hash
+    warnings: []
+    policy:
+      apiVersion: bayplan.dev/v1alpha1
+      kind: Policy
+      scope:
+        namespaces:
+          include: []
+          exclude: [kube-system, bayplan-system, monitoring]
+        podSelector:
+          matchLabels: {}
+          matchExpressions: []
+        schedulerNames: [default-scheduler]
+        enrolment: false
+        excludeNodes: []
+      scheduler:
+        ignoredResources: []
+        ignoredResourceGroups: []
+        profiles: []
+      signals:
+        source: prometheus
+        prometheus:
+          url: http://prometheus.observability:9090
+          timeout: 5s
+          insecureSkipVerify: false
+          headers: {}
+        kubelet: {timeout: 5s, insecureSkipVerify: false}
+        step: 15s
+        staleAfter: 1m
+        pinned: []
+        minCoverage: a number
+        nodeLabel: [node, instance, kubernetes_node]
+        podLabel: [pod]
+        namespaceLabel: [namespace]
+        workloadLabel: [workload, deployment, statefulset]
+        resources:
+          cpu: {node: a text, pressure: a text, gate: a number, pod: a text, podPer: allocatable, workload: a text, history: a text, age: a text, podAge: a text,
+            zero: a number, full: a number, rateWindow: 1m, additive: true}
+          memory: {node: a text, nodePer: allocatable, available: a text, gate: a number, pod: a text, podPer: allocatable, age: a text, podAge: a text, zero: a number,
+            full: a number, rateWindow: 1m, additive: true}
+      slos: []
+      buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
+      rules:
+        memory:
+          type: memory
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+          after: 45s
+        expectedOverload:
+          type: expectedOverload
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+          price: a number
+          swaps: true
+        nodeTaints:
+          type: nodeTaints
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+          includedTaints: []
+          excludedTaints: []
+        nodeAffinity:
+          type: nodeAffinity
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+        podAntiAffinity:
+          type: podAntiAffinity
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+        podAffinity:
+          type: podAffinity
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+        topologySpread:
+          type: topologySpread
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+        tooManyRestarts:
+          type: tooManyRestarts
+          enabled: true
+          scope:
+            namespaces:
+              include: []
+              exclude: []
+            namespaceSelector:
+              matchLabels: {}
+              matchExpressions: []
+            podSelector:
+              matchLabels: {}
+              matchExpressions: []
+            nodeSelector:
+              matchLabels: {}
+              matchExpressions: []
+            ownerKinds:
+              include: []
+              exclude: []
+            minReplicas: 0
+            minPodAge: 0s
+            onlyWithPdb: false
+          limits: []
+          windows: []
+          withoutDestination: false
+          threshold: 100
+          states: [CrashLoopBackOff]
+          includeInitContainers: true
+      eviction:
+        mode: enforce
+        paused: false
+        limits:
+        - {scope: workload, max: 1, window: 10m}
+        - {scope: namespace, max: 5, window: 10m}
+        - {scope: node, max: 1, window: 3m}
+        - {scope: cluster, max: 10, window: 10m, orShare: a number}
+        victimsPerNode: 1
+        minReadyReplicas: 2
+        minPodAge: 5m
+        readyFor: 30s
+        consecutive: 3
+        coolDown: {initial: 10m, factor: a number, max: 1d}
+        restAfter: 5
+        onlyIfNodeBelow: a number
+        maxBreachedShare: a number
+        fallBack: next
+        destination: required
+        netGain: required
+        minRelief: a number
+        placeholderRoom: true
+        maxUnusableNodes: a number
+        maxFailedWorkloads: 1
+        evictPodsWithClaims: true
+        protectedStorageClasses: []
+        evictPodsWithHostPaths: false
+        discardEmptyDirs:
+          all: false
+          memory: false
+          maxSizeLimit: 'off'
+          matching:
+          - paths: [/tmp, /var/tmp, /tmp/nginx, /dev/shm, /run, /run/*, /var/run, /var/run/*, /opt/bitnami/*/tmp, /opt/bitnami/*/var/run]
+            names: []
+            ownerKinds: []
+          - paths: []
+            names: [istio-envoy, istio-data, workload-socket, credential-socket, workload-certs, linkerd-identity-end-entity, linkerd-proxy-init-xtables-lock]
+            ownerKinds: []
+          - paths: [/cache, /var/cache, /var/cache/*, /.cache, /root/.cache, /home/*/.cache]
+            names: []
+            ownerKinds: [Deployment]
+          - paths: [/opt/bitnami/*/conf, /opt/bitnami/*/etc, /bitnami/*/conf, /bitnami/*/rendered-conf, /opt/bitnami/*/logs, /opt/bitnami/*/log, /emptydir, /certs,
+              /etc/ssl/certs, /app/config/gpg/keys, /opt/bitnami/metrics-server/apiserver.local.config, /etc/nginx, /nginx, /ingress-controller, /etc/ingress-controller,
+              /etc/ingress-controller/telemetry, /usr/local/apisix, /opt/bitnami/kong/server, /.config, /.console, /.mongodb]
+            names: [empty-dir]
+            ownerKinds: [Deployment]
+        moveCost: {statefulSet: 4, claims: 3}
+        statefulSetsForLoad: opt-in
+        deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
+        surge: {enabled: true, withoutProbe: false}
+        scalableOwners: []
+        protectedNamespaces: [kube-system, bayplan-system, monitoring]
+        retryFor: 30s
+        landingTimeout: 10m
+        maxRecords: 5000
+      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true}
+      plan:
+        trigger: 'off'
+        mode: observe
+        relief: false
+        violations: false
+        blocking: false
+        repairs: 2
+        blockFor: 2s
+        interval: 8s
+        stableFor: 8s
+        timeLimit: 10s
+        solver: bayplan
+        command: []
+        order: placement-first
+        evictForCount: false
+        forNegativePriority: false
+        price: 8
+        maxDisruptions: 20
+        maxGrace: 1m
+        hold: reservations
+        maxHeld: 50
+        beforePreemption: 0s
+        realiseWithin: 30s
+        nominate: false
+        keepRoom: []
+        room: {quietFor: 5m, maxMoves: 4, maxMovesPerDay: 12}
+        consolidation:
+          mode: 'off'
+          nodeSelector:
+            matchLabels: {}
+            matchExpressions: []
+          requestedBelow: {}
+          margin: a number
+          peakWindow: 1h
+          prices: {}
+          quietFor: 10m
+          maxNodes: 2
+          limits:
+          - {scope: workload, max: 3, window: 10m}
+          - {scope: cluster, max: 60, window: 10m}
+          removeWithin: 30m
+        eviction:
+          limits:
+          - {scope: workload, max: 1, window: 10m}
+          - {scope: node, max: 5, window: 10m}
+          - {scope: cluster, max: 40, window: 10m}
+          victimsPerWorkload: 1
+          minReadyReplicas: 1
+          minPodAge: 5m
+          coolDown: {initial: 10m, factor: a number, max: 1d}
+    preset: recommended
+    differences:
+    - {path: 'scope.schedulerNames[0]', preset: bayplan-scheduler, value: default-scheduler}
+    - {path: scope.enrolment, preset: true, value: false}
+    - {path: signals.prometheus.url, preset: 'http://prometheus.monitoring:9090', value: 'http://prometheus.observability:9090'}
+    - path: signals.resources.io
+      preset: {node: a text, gate: a number, pod: a text, podPer: one, age: a text, podAge: a text, zero: a number, full: a number, rateWindow: 1m, additive: false}
+      value: null
+    - {path: eviction.mode, preset: observe, value: enforce}
+policy import descheduler-policy.yaml: {exit: 0}
+policy import policy.yaml: {exit: 3}

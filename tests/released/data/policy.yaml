@@ -53,7 +53,7 @@ signals:
 signals.source:
   type: [string]
   allowed: choices
-  choices: [prometheus, metrics-server]
+  choices: [prometheus, metrics-server, kubelet, none]
   default: prometheus
 signals.prometheus:
   type: [object]
@@ -623,3 +623,583 @@ plan.eviction.victimsPerWorkload:
   type: [integer, string]
   allowed: any
   default: '1'
+scope.enrolment:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+scope.excludeNodes:
+  type: [array]
+  allowed: any
+  default: '[]'
+scope.excludeNodes[].matchLabels:
+  type: [object]
+  allowed: any
+scope.excludeNodes[].matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+scope.excludeNodes[].matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+scope.excludeNodes[].matchExpressions[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist]
+  required: true
+scope.excludeNodes[].matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles[].schedulerName:
+  type: [string]
+  allowed: any
+  required: true
+scheduler.profiles[].defaultConstraints:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles[].defaultConstraints[].topologyKey:
+  type: [string]
+  allowed: any
+  required: true
+scheduler.profiles[].defaultConstraints[].maxSkew:
+  type: [integer]
+  allowed: minimum 1
+  required: true
+scheduler.profiles[].defaultConstraints[].whenUnsatisfiable:
+  type: [string]
+  allowed: choices
+  choices: [DoNotSchedule, ScheduleAnyway]
+  required: true
+scheduler.profiles[].defaultConstraints[].minDomains:
+  type: [integer]
+  allowed: minimum 1
+  default: '1'
+scheduler.profiles[].defaultConstraints[].nodeAffinityPolicy:
+  type: [string]
+  allowed: choices
+  choices: [Honor, Ignore]
+  default: Honor
+scheduler.profiles[].defaultConstraints[].nodeTaintsPolicy:
+  type: [string]
+  allowed: choices
+  choices: [Honor, Ignore]
+  default: Ignore
+scheduler.profiles[].addedAffinity:
+  type: [object]
+  allowed: any
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution:
+  type: [object]
+  allowed: any
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+? scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchExpressions[].operator
+: type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist, Gt, Lt]
+  required: true
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchFields:
+  type: [array]
+  allowed: any
+  default: '[]'
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchFields[].key:
+  type: [string]
+  allowed: any
+  required: true
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchFields[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist, Gt, Lt]
+  required: true
+scheduler.profiles[].addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[].matchFields[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+signals.prometheus.cloudAuth:
+  type: ['null', string]
+  allowed: any
+signals.kubelet:
+  type: [object]
+  allowed: any
+  default: '{''timeout'': ''5s'', ''caFile'': None, ''insecureSkipVerify'': False}'
+signals.kubelet.timeout:
+  type: [duration]
+  allowed: any
+  default: 5s
+signals.kubelet.caFile:
+  type: ['null', string]
+  allowed: any
+signals.kubelet.insecureSkipVerify:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+signals.resources.*.nodePer:
+  type: ['null', string]
+  allowed: any
+signals.resources.*.available:
+  type: ['null', query]
+  allowed: any
+signals.resources.*.history:
+  type: ['null', query]
+  allowed: any
+rules:
+  type: [object]
+  allowed: any
+rules.*.type:
+  type: [string]
+  allowed: const topologySpread
+  default: topologySpread
+rules.*.enabled:
+  type: [boolean]
+  allowed: any
+  default: 'True'
+rules.*.scope:
+  type: [object]
+  allowed: any
+rules.*.scope.namespaces:
+  type: [object]
+  allowed: any
+rules.*.scope.namespaces.include:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.namespaces.exclude:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.namespaceSelector:
+  type: [object]
+  allowed: any
+rules.*.scope.namespaceSelector.matchLabels:
+  type: [object]
+  allowed: any
+rules.*.scope.namespaceSelector.matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.namespaceSelector.matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+rules.*.scope.namespaceSelector.matchExpressions[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist]
+  required: true
+rules.*.scope.namespaceSelector.matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.podSelector:
+  type: [object]
+  allowed: any
+rules.*.scope.podSelector.matchLabels:
+  type: [object]
+  allowed: any
+rules.*.scope.podSelector.matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.podSelector.matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+rules.*.scope.podSelector.matchExpressions[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist]
+  required: true
+rules.*.scope.podSelector.matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.nodeSelector:
+  type: [object]
+  allowed: any
+rules.*.scope.nodeSelector.matchLabels:
+  type: [object]
+  allowed: any
+rules.*.scope.nodeSelector.matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.nodeSelector.matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+rules.*.scope.nodeSelector.matchExpressions[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist]
+  required: true
+rules.*.scope.nodeSelector.matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.ownerKinds:
+  type: [object]
+  allowed: any
+rules.*.scope.ownerKinds.include:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.ownerKinds.exclude:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.scope.priorityBelow:
+  type: [integer, 'null', string]
+  allowed: any
+rules.*.scope.minReplicas:
+  type: [integer]
+  allowed: minimum 0
+  default: '0'
+rules.*.scope.minPodAge:
+  type: [duration]
+  allowed: any
+  default: 0s
+rules.*.scope.onlyWithPdb:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+rules.*.limits:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.limits[].scope:
+  type: [string]
+  allowed: choices
+  choices: [workload, namespace, node, cluster]
+  required: true
+rules.*.limits[].max:
+  type: [integer]
+  allowed: minimum 0
+  required: true
+rules.*.limits[].window:
+  type: [duration]
+  allowed: any
+  required: true
+rules.*.limits[].orShare:
+  type: ['null', number, string]
+  allowed: any
+rules.*.windows:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.windows[].days:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.windows[].start:
+  type: [string]
+  allowed: any
+  default: 00:00
+rules.*.windows[].end:
+  type: [string]
+  allowed: any
+  default: 00:00
+rules.*.windows[].timeZone:
+  type: [string]
+  allowed: any
+  default: UTC
+rules.*.withoutDestination:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+rules.*.price:
+  type: [number]
+  allowed: any
+  default: '0.02'
+rules.*.swaps:
+  type: [boolean]
+  allowed: any
+  default: 'True'
+rules.*.after:
+  type: [duration]
+  allowed: any
+  default: 45s
+rules.*.thresholds:
+  type: [object]
+  allowed: minProperties 1
+  default: '{''cpu'': 0.2, ''memory'': 0.2, ''pods'': 0.2}'
+rules.*.targetThresholds:
+  type: [object]
+  allowed: minProperties 1
+  default: '{''cpu'': 0.5, ''memory'': 0.5, ''pods'': 0.5}'
+rules.*.useDeviationThresholds:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+rules.*.numberOfNodes:
+  type: [integer]
+  allowed: minimum 0
+  default: '0'
+rules.*.includedTaints:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.excludedTaints:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.threshold:
+  type: [integer]
+  allowed: minimum 1
+  default: '100'
+rules.*.states:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.includeInitContainers:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+rules.*.olderThan:
+  type: [duration, 'null']
+  allowed: any
+rules.*.reasons:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.exitCodes:
+  type: [array]
+  allowed: any
+  default: '[]'
+rules.*.conditions:
+  type: [array]
+  allowed: minItems 1
+  required: true
+rules.*.conditions[].type:
+  type: [string]
+  allowed: any
+  required: true
+rules.*.conditions[].status:
+  type: [string]
+  allowed: choices
+  choices: ['True', 'False', Unknown]
+  default: 'True'
+rules.*.conditions[].reason:
+  type: [string]
+  allowed: any
+  default: ''
+rules.*.conditions[].lasting:
+  type: [duration]
+  allowed: any
+  default: 0s
+rules.*.includeEphemeralContainers:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+rules.*.conditions[].for:
+  type: [duration]
+  allowed: any
+  default: 5m
+eviction.limits[].orShare:
+  type: ['null', number, string]
+  allowed: any
+eviction.restAfter:
+  type: [integer]
+  allowed: minimum 0
+  default: '0'
+eviction.minRelief:
+  type: [number, string]
+  allowed: any
+  default: 50%
+eviction.placeholderRoom:
+  type: [boolean]
+  allowed: any
+  default: 'True'
+eviction.maxFailedWorkloads:
+  type: [integer]
+  allowed: minimum 0
+  default: '1'
+eviction.protectedStorageClasses:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.evictPodsWithHostPaths:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+eviction.discardEmptyDirs.matching:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.discardEmptyDirs.matching[].paths:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.discardEmptyDirs.matching[].names:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.discardEmptyDirs.matching[].ownerKinds:
+  type: [array]
+  allowed: any
+  default: '[]'
+eviction.moveCost:
+  type: [object]
+  allowed: any
+  default: '{''statefulSet'': 1, ''claims'': 1}'
+eviction.moveCost.statefulSet:
+  type: [integer]
+  allowed: maximum 100, minimum 1
+  default: '1'
+eviction.moveCost.claims:
+  type: [integer]
+  allowed: maximum 100, minimum 1
+  default: '1'
+eviction.statefulSetsForLoad:
+  type: [string]
+  allowed: choices
+  choices: [always, opt-in]
+  default: always
+eviction.deschedulerAnnotations:
+  type: [object]
+  allowed: any
+  default: '{''evictLiftsRails'': False, ''noEvictionPolicy'': ''Mandatory''}'
+eviction.deschedulerAnnotations.evictLiftsRails:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+eviction.deschedulerAnnotations.noEvictionPolicy:
+  type: [string]
+  allowed: choices
+  choices: [Mandatory, Preferred]
+  default: Mandatory
+eviction.surge:
+  type: [object]
+  allowed: any
+  default: '{''enabled'': False, ''withoutProbe'': False}'
+eviction.surge.enabled:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+eviction.surge.withoutProbe:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+steering.reserveDestination:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+steering.requireExtender:
+  type: [boolean]
+  allowed: any
+  default: 'True'
+plan.violations:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+plan.forNegativePriority:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+plan.consolidation:
+  type: [object]
+  allowed: any
+  default: '{''mode'': ''off'', ''nodeSelector'': {''matchExpressions'': [], ''matchLabels'': {}}, ''requestedBelow'': {}, ''margin'': 0.1, ''peakWindow'': ''1h'',
+    ''prices'': {}, ''quietFor'': ''10m'', ''maxNodes'': 2, ''limits'': [{''max'': 3, ''scope'': ''workload'', ''window'': ''10m''}, {''max'': 60, ''scope'': ''cluster'',
+    ''window'': ''10m''}], ''removeWithin'': ''30m''}'
+plan.consolidation.mode:
+  type: [string]
+  allowed: choices
+  choices: ['off', observe, enforce]
+  default: 'off'
+plan.consolidation.nodeSelector:
+  type: [object]
+  allowed: any
+plan.consolidation.nodeSelector.matchLabels:
+  type: [object]
+  allowed: any
+plan.consolidation.nodeSelector.matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+plan.consolidation.nodeSelector.matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+plan.consolidation.nodeSelector.matchExpressions[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist]
+  required: true
+plan.consolidation.nodeSelector.matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+plan.consolidation.requestedBelow:
+  type: [object]
+  allowed: any
+  default: '{}'
+plan.consolidation.margin:
+  type: [number, string]
+  allowed: any
+  default: 10%
+plan.consolidation.peakWindow:
+  type: [duration]
+  allowed: any
+  default: 1h
+plan.consolidation.prices:
+  type: [object]
+  allowed: any
+  default: '{}'
+plan.consolidation.quietFor:
+  type: [duration]
+  allowed: any
+  default: 10m
+plan.consolidation.maxNodes:
+  type: [integer]
+  allowed: minimum 0
+  default: '2'
+plan.consolidation.limits:
+  type: [array]
+  allowed: any
+  default: '[{''scope'': ''workload'', ''max'': 3, ''window'': ''10m''}, {''scope'': ''cluster'', ''max'': 60, ''window'': ''10m''}]'
+plan.consolidation.limits[].scope:
+  type: [string]
+  allowed: choices
+  choices: [workload, namespace, node, cluster]
+  required: true
+plan.consolidation.limits[].max:
+  type: [integer]
+  allowed: minimum 0
+  required: true
+plan.consolidation.limits[].window:
+  type: [duration]
+  allowed: any
+  required: true
+plan.consolidation.limits[].orShare:
+  type: ['null', number, string]
+  allowed: any
+plan.consolidation.removeWithin:
+  type: [duration]
+  allowed: any
+  default: 30m
+plan.eviction.limits[].orShare:
+  type: ['null', number, string]
+  allowed: any
+preset:
+  type: [string]
+  allowed: choices
+  choices: [cadvisor-resctrl-perf, cautious, kubelet-psi, metrics-server, paper, recommended, standalone]

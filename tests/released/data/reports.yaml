@@ -5,7 +5,7 @@ explain pod default/web-0 --policy policy.yaml --output json:
     'eviction.whatIf[].changes[]': text, 'eviction.whatIf[].lifts': list, 'eviction.whatIf[].lifts[]': text, 'eviction.whatIf[].leaves': list, series: list, 'series[].name': text,
     'series[].values': list, 'series[].step': number, 'series[].threshold': number, 'series[].bad': text, lastRun.at: text, lastRun.duration: number, lastRun.mode: text,
     lastRun.policyHash: text, lastRun.summary: text, lastRun.decisions: list, lastRun.omitted: number, lastRun.rules.buoyancy: number, events: list, records: list,
-    missing: object}
+    missing: object, eviction.notProposed: list, replacement: list}
 explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, mode: text, placement.pod: text, placement.uid: text, placement.holdOver: true or false, placement.emptied: true
@@ -14,7 +14,7 @@ explain pod default/late-0 --snapshot snapshot-d7e32ce.json --policy policy.yaml
     'placement.nodes[].buoyancy.score': number, 'placement.nodes[].headroom': number, 'placement.nodes[].contested': text, 'placement.nodes[].resources.cpu.score': number,
     'placement.nodes[].resources.cpu.assumed': number, 'placement.nodes[].resources.cpu.state': text, 'placement.nodes[].verdict': text, 'placement.nodes[].reason': text,
     'placement.nodes[].text': text, 'placement.nodes[].spared': true or false, 'placement.nodes[].score': number, pending.pod: text, pending.scheduler: text, pending.plans: list,
-    'pending.plans[]': text, missing: object}
+    'pending.plans[]': text, missing: object, schedulerRules: list}
 explain node n1 --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, mode: text, pods: list, 'pods[].pod': text, 'pods[].node': text, 'pods[].verdict': text, 'pods[].rules': list,
@@ -24,13 +24,13 @@ explain node n1 --policy policy.yaml --output json:
     'lastRun.decisions[].pod': text, 'lastRun.decisions[].workload': text, 'lastRun.decisions[].destination': text, 'lastRun.decisions[].reason': text, 'lastRun.decisions[].answer': text,
     lastRun.omitted: number, lastRun.rules.buoyancy: number, records: list, 'records[].name': text, 'records[].at': text, 'records[].pod': text, 'records[].node': text,
     'records[].rule': text, 'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text, 'records[].destination': text, 'records[].alternatives': list,
-    'records[].alternatives[]': text, 'records[].state': text, 'records[].answer': text, 'records[].before.headroom': number, missing: object}
+    'records[].alternatives[]': text, 'records[].state': text, 'records[].answer': text, 'records[].before.headroom': number, missing: object, topUsers: list, 'pods[].notProposed': list}
 explain workload default/web --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, policyHash: text, mode: text, pods: list, 'pods[].pod': text, 'pods[].node': text, 'pods[].verdict': text, 'pods[].rules': list,
     'pods[].declined': list, 'pods[].rails': list, 'pods[].rails[].rail': text, 'pods[].rails[].message': text, series: list, lastRun.at: text, lastRun.duration: number,
     lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, lastRun.decisions: list, lastRun.omitted: number, lastRun.rules.buoyancy: number, records: list,
-    missing: object}
+    missing: object, 'pods[].notProposed': list}
 explain eviction uid-api-0 --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, records: list, 'records[].name': text, 'records[].at': text, 'records[].pod': text, 'records[].node': text, 'records[].rule': text,
@@ -40,7 +40,8 @@ explain plan plan-1 --policy policy.yaml --output json:
   exit: 0
   fields: {kind: text, name: text, plan.name: text, plan.phase: text, plan.mode: text, plan.trigger: text, plan.reason: text, plan.placed: text, plan.moved: text,
     plan.evicted: text, plan.finishedAt: text, plan.policyHash: text, plan.conditions: list, plan.entries: list, 'plan.entries[].action': text, 'plan.entries[].pod': text,
-    'plan.entries[].uid': text, 'plan.entries[].from': text, 'plan.entries[].to': text, 'plan.entries[].reason': text, records: list, missing: object}
+    'plan.entries[].uid': text, 'plan.entries[].from': text, 'plan.entries[].to': text, 'plan.entries[].reason': text, records: list, missing: object, 'plan.entries[].surge': true
+      or false}
 explain pod default/unknown --policy policy.yaml: {exit: 2}
 explain pod default/web-0 --snapshot problem.json: {exit: 6}
 explain node n1 --kubeconfig nowhere.yaml: {exit: 5}
@@ -63,7 +64,9 @@ replay recording.jsonl --policy policy.yaml --enforce --output json:
     'runs[].totals.pendingAtEnd': number, 'runs[].totals.waitingPodSeconds': number, 'runs[].evictions': list, 'runs[].evictions[].at': number, 'runs[].evictions[].pod': text,
     'runs[].evictions[].workload': text, 'runs[].evictions[].state': text, 'runs[].evictions[].rule': text, 'runs[].evictions[].node': text, 'runs[].evictions[].destination': text,
     'runs[].evictions[].reason': text, 'runs[].evictions[].evidence': object, 'runs[].refusalsByRail': object, 'runs[].refusals': list, 'runs[].plans': list, 'runs[].waiting': list,
-    'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, differences: list, modelled: list, 'modelled[]': text}
+    'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, differences: list, modelled: list, 'modelled[]': text, 'runs[].totals.overloadedNodeSecondsBefore': number,
+    'runs[].totals.overloadedNodeSecondsAfter': number, 'runs[].overload.verdict': text, 'runs[].overload.above': number, 'runs[].overload.before.seconds': number,
+    'runs[].overload.before.excess': number, 'runs[].overload.after.seconds': number, 'runs[].overload.after.excess': number}
 replay masked.jsonl --policy policy.yaml --compare extender.yaml --output json:
   exit: 8
   fields: {source: text, start: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number,
@@ -80,11 +83,12 @@ replay masked.jsonl --policy policy.yaml --compare extender.yaml --output json:
     changedSettings.plan.timeLimit: list, 'changedSettings.plan.timeLimit[]': text, changedSettings.plan.solver: list, 'changedSettings.plan.solver[]': text, changedSettings.plan.eviction.minReadyReplicas: list,
     'changedSettings.plan.eviction.minReadyReplicas[]': number, changedSettings.plan.eviction.minPodAge: list, 'changedSettings.plan.eviction.minPodAge[]': text,
     differences: list, 'differences[].at': number, 'differences[].pod': text, 'differences[].kind': text, 'differences[].sides': list, 'differences[].sides[]': text,
-    modelled: list, 'modelled[]': text}
+    modelled: list, 'modelled[]': text, 'runs[].totals.overloadedNodeSecondsBefore': number, 'runs[].totals.overloadedNodeSecondsAfter': number, 'runs[].overload.verdict': text,
+    'runs[].overload.above': number, 'runs[].overload.before.seconds': number, 'runs[].overload.before.excess': number, 'runs[].overload.after.seconds': number, 'runs[].overload.after.excess': number}
 replay problem.json --policy policy.yaml: {exit: 6}
 simulate --output json:
   exit: 0
-  fields: {fragmentation: text, hot-node: text, noisy-neighbour: text, outages: text}
+  fields: {fragmentation: text, hot-node: text, noisy-neighbour: text, outages: text, low-memory: text, misplaced-pods: text, ordinary-cluster: text, spare-nodes: text}
 simulate scenario.yaml --output json:
   exit: 0
   fields: {source: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number, 'runs[].totals.observedEvictions': number,
@@ -92,7 +96,7 @@ simulate scenario.yaml --output json:
     'runs[].totals.waitingPodSeconds': number, 'runs[].totals.oversubscribedNodeSeconds': number, 'runs[].totals.missedObjectivePodSeconds': number, 'runs[].evictions': list,
     'runs[].refusalsByRail': object, 'runs[].refusals': list, 'runs[].refusals[].subject': text, 'runs[].refusals[].rail': text, 'runs[].refusals[].message': text,
     'runs[].refusals[].first': number, 'runs[].refusals[].last': number, 'runs[].refusals[].cycles': number, 'runs[].plans': list, 'runs[].waiting': list, 'runs[].preempted': list,
-    'runs[].missingQueries': list, 'runs[].warnings': list, 'runs[].warnings[]': text, differences: list, modelled: list, 'modelled[]': text}
+    'runs[].missingQueries': list, 'runs[].warnings': list, 'runs[].warnings[]': text, differences: list, modelled: list, 'modelled[]': text, 'runs[].totals.belowWantedWorkloadSeconds': number}
 simulate invalid.yaml: {exit: 3}
 trace generate new.json --nodes 2 --duration 10s: {exit: 0}
 trace run trace.json --output json:
@@ -101,3 +105,95 @@ trace run trace.json --output json:
     default.sampledLatency: number, default.naturalEnds: number, default.preemptions: number, default.evictions: number, default.sampledDeletions: number, default.placedByPlans: number,
     default.plans: number, default.plansCompleted: number, default.plansRepaired: number, default.solves: number}
 trace run problem.json: {exit: 6}
+status --output json:
+  exit: 0
+  fields: {namespace: text, at: text, lastRun.at: text, lastRun.mode: text, lastRun.policyHash: text, lastRun.summary: text, services: list, 'services[].workload': text,
+    'services[].runs': list, 'services[].runs[]': text, 'services[].ready': number, 'services[].wanted': number, 'services[].schedule': text, 'services[].suspended': true
+      or false, load.source: text, load.hotAbove: number, load.measured: number, load.unmeasured: number, load.hot: list, 'load.hot[].node': text, 'load.hot[].scores.cpu': number,
+    'load.hot[].resource': text, load.busiestOther.node: text, load.busiestOther.scores.cpu: number, load.busiestOther.resource: text, moves.underWay: list, 'moves.underWay[].record': text,
+    'moves.underWay[].at': text, 'moves.underWay[].pod': text, 'moves.underWay[].rule': text, 'moves.underWay[].from': text, 'moves.underWay[].to': text, 'moves.underWay[].outcome': text,
+    'moves.underWay[].message': text, moves.last: list, 'moves.last[].record': text, 'moves.last[].at': text, 'moves.last[].pod': text, 'moves.last[].rule': text,
+    'moves.last[].from': text, 'moves.last[].to': text, 'moves.last[].outcome': text, 'moves.last[].message': text, moves.outcomes.only observed: number, moves.since: text,
+    budgets: list, 'budgets[].section': text, 'budgets[].scope': text, 'budgets[].max': number, 'budgets[].window': number, 'budgets[].member': text, 'budgets[].left': number,
+    'budgets[].freesAt': text, refusals: list, missing: object}
+status --kubeconfig nowhere.yaml: {exit: 5}
+assess --output json:
+  exit: 0
+  fields: {at: text, nodes: number, pods: number, source.kind: text, source.seconds: number, source.stepSeconds: number, overloaded: list, 'overloaded[].node': text,
+    'overloaded[].resource': text, 'overloaded[].peak': number, 'overloaded[].causes': list, misplaced: list, stuck: list, waiting: list, mobility.pods: number, mobility.movable: number,
+    mobility.holds: list, 'mobility.holds[].rail': text, 'mobility.holds[].reason': text, 'mobility.holds[].pods': number, 'mobility.holds[].example': text, 'mobility.holds[].remedy': text,
+    consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number, consolidation.saving: number, consolidation.bound.nodes: number,
+    consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number, consolidation.free.cpu: number, consolidation.free.memory: number,
+    consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text, consolidation.stays.n1.message: text, consolidation.stays.n2.reason: text,
+    consolidation.stays.n2.message: text, consolidation.pins: list, 'consolidation.pins[].node': text, 'consolidation.pins[].pod': text, 'consolidation.pins[].rail': text,
+    'consolidation.pins[].message': text, 'consolidation.pins[].lasting': true or false, consolidation.notes: list, 'consolidation.notes[]': text, unknown: list,
+    'unknown[]': text, policy: text, next: list, 'next[]': text}
+assess snapshot-119573ae.json --output json:
+  exit: 0
+  fields: {at: text, nodes: number, pods: number, source.kind: text, source.seconds: number, source.stepSeconds: number, overloaded: list, 'overloaded[].node': text,
+    'overloaded[].resource': text, 'overloaded[].peak': number, 'overloaded[].causes': list, 'overloaded[].causes[].workload': text, 'overloaded[].causes[].use': number,
+    'overloaded[].causes[].requests': number, misplaced: list, stuck: list, waiting: list, estimate.start: text, estimate.end: text, estimate.nodes: number, estimate.overloadWithout: number,
+    estimate.overloadWith: number, estimate.moves: number, estimate.clusterFull: true or false, mobility.pods: number, mobility.movable: number, mobility.holds: list,
+    'mobility.holds[].rail': text, 'mobility.holds[].reason': text, 'mobility.holds[].pods': number, 'mobility.holds[].example': text, 'mobility.holds[].remedy': text,
+    consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number, consolidation.saving: number, consolidation.bound.nodes: number,
+    consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number, consolidation.free.cpu: number, consolidation.free.memory: number,
+    consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text, consolidation.stays.n1.message: text, consolidation.stays.n2.reason: text,
+    consolidation.stays.n2.message: text, consolidation.pins: list, 'consolidation.pins[].node': text, 'consolidation.pins[].pod': text, 'consolidation.pins[].rail': text,
+    'consolidation.pins[].message': text, 'consolidation.pins[].lasting': true or false, consolidation.notes: list, unknown: list, policy: text, next: list, 'next[]': text}
+assess problem.json: {exit: 6}
+explain eviction uid-api-1 --policy policy.yaml --output json:
+  exit: 0
+  fields: {kind: text, name: text, records: list, 'records[].name': text, 'records[].at': text, 'records[].pod': text, 'records[].node': text, 'records[].rule': text,
+    'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text, 'records[].destination': text, 'records[].alternatives': list, 'records[].alternatives[]': text,
+    'records[].state': text, 'records[].answer': text, 'records[].landing': text, 'records[].before.headroom': number, 'records[].surge.phase': text, 'records[].surge.message': text,
+    missing: object}
+explain pod default/api-1 --snapshot snapshot-119573ae.json --policy policy.yaml --output json:
+  exit: 0
+  fields: {kind: text, name: text, policyHash: text, mode: text, node: text, placement.pod: text, placement.uid: text, placement.holdOver: true or false, placement.emptied: true
+      or false, placement.whatIf: list, placement.nodes: list, 'placement.nodes[].node': text, 'placement.nodes[].congested': true or false, 'placement.nodes[].confidence': text,
+    'placement.nodes[].buoyancy.filter': number, 'placement.nodes[].buoyancy.score': number, 'placement.nodes[].headroom': number, 'placement.nodes[].contested': text,
+    'placement.nodes[].resources.cpu.score': number, 'placement.nodes[].resources.cpu.assumed': number, 'placement.nodes[].resources.cpu.state': text, 'placement.nodes[].verdict': text,
+    'placement.nodes[].reason': text, 'placement.nodes[].text': text, 'placement.nodes[].spared': true or false, 'placement.nodes[].evictedFromAt': number, 'placement.nodes[].score': number,
+    eviction.pod: text, eviction.node: text, eviction.verdict: text, eviction.rules: list, eviction.declined: list, eviction.notProposed: list, eviction.rails: list,
+    'eviction.rails[].rail': text, 'eviction.rails[].message': text, eviction.surge.possible: true or false, eviction.surge.whyNot: text, eviction.surge.detachedUntil: text,
+    eviction.whatIf: list, 'eviction.whatIf[].changes': list, 'eviction.whatIf[].changes[]': text, 'eviction.whatIf[].lifts': list, 'eviction.whatIf[].lifts[]': text,
+    'eviction.whatIf[].leaves': list, 'eviction.whatIf[].leaves[]': text, replacement: list, series: list, events: list, records: list, 'records[].name': text, 'records[].at': text,
+    'records[].pod': text, 'records[].node': text, 'records[].rule': text, 'records[].reason': text, 'records[].evidence': object, 'records[].policyHash': text, 'records[].destination': text,
+    'records[].alternatives': list, 'records[].alternatives[]': text, 'records[].state': text, 'records[].answer': text, 'records[].landing': text, 'records[].before.headroom': number,
+    'records[].surge.phase': text, 'records[].surge.message': text, missing: object}
+plan solve snapshot-119573ae.json --consolidate --policy policy.yaml --output json:
+  exit: 0
+  fields: {plan: list, 'plan[].action': text, 'plan[].surge': true or false, 'plan[].pod': text, 'plan[].from': text, 'plan[].to': text, 'plan[].priority': number,
+    'plan[].reason': text, why: text, consolidation.nodes: list, 'consolidation.nodes[]': text, consolidation.moves: number, consolidation.movesByNode.n3: number,
+    consolidation.saving: number, consolidation.bound.nodes: number, consolidation.bound.saving: number, consolidation.proven: true or false, consolidation.margin: number,
+    consolidation.free.cpu: number, consolidation.free.memory: number, consolidation.basis: text, consolidation.limitsNeedSeconds: number, consolidation.stays.n1.reason: text,
+    consolidation.stays.n1.message: text, consolidation.stays.n2.reason: text, consolidation.stays.n2.message: text, consolidation.pins: list, 'consolidation.pins[].node': text,
+    'consolidation.pins[].pod': text, 'consolidation.pins[].rail': text, 'consolidation.pins[].message': text, 'consolidation.pins[].lasting': true or false, consolidation.notes: list}
+replay recording-119573ae.jsonl --policy policy.yaml --output json:
+  exit: 0
+  fields: {source: text, start: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number,
+    'runs[].totals.observedEvictions': number, 'runs[].totals.plans': number, 'runs[].totals.completedPlans': number, 'runs[].totals.preemptions': number, 'runs[].totals.waitingPods': number,
+    'runs[].totals.pendingAtEnd': number, 'runs[].totals.waitingPodSeconds': number, 'runs[].totals.overloadedNodeSecondsBefore': number, 'runs[].totals.overloadedNodeSecondsAfter': number,
+    'runs[].overload.verdict': text, 'runs[].overload.above': number, 'runs[].overload.before.seconds': number, 'runs[].overload.before.excess': number, 'runs[].overload.after.seconds': number,
+    'runs[].overload.after.excess': number, 'runs[].evictions': list, 'runs[].evictions[].at': number, 'runs[].evictions[].pod': text, 'runs[].evictions[].workload': text,
+    'runs[].evictions[].state': text, 'runs[].evictions[].rule': text, 'runs[].evictions[].node': text, 'runs[].evictions[].destination': text, 'runs[].evictions[].reason': text,
+    'runs[].evictions[].evidence': object, 'runs[].refusalsByRail': object, 'runs[].refusals': list, 'runs[].refusals[].subject': text, 'runs[].refusals[].rail': text,
+    'runs[].refusals[].message': text, 'runs[].refusals[].first': number, 'runs[].refusals[].last': number, 'runs[].refusals[].cycles': number, 'runs[].plans': list,
+    'runs[].waiting': list, 'runs[].waiting[].pod': text, 'runs[].waiting[].since': number, 'runs[].waiting[].message': text, 'runs[].waiting[].seconds': number,
+    'runs[].waiting[].pending': true or false, 'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, 'runs[].warnings[]': text, differences: list,
+    modelled: list, 'modelled[]': text}
+simulate scenario-119573ae.yaml --output json:
+  exit: 0
+  fields: {source: text, duration: number, seed: number, runs: list, 'runs[].name': text, 'runs[].policyHash': text, 'runs[].totals.evictions': number, 'runs[].totals.observedEvictions': number,
+    'runs[].totals.plans': number, 'runs[].totals.completedPlans': number, 'runs[].totals.preemptions': number, 'runs[].totals.waitingPods': number, 'runs[].totals.pendingAtEnd': number,
+    'runs[].totals.waitingPodSeconds': number, 'runs[].totals.oversubscribedNodeSeconds': number, 'runs[].totals.belowWantedWorkloadSeconds': number, 'runs[].totals.misplacedPodSeconds': number,
+    'runs[].totals.kubeletEvictions': number, 'runs[].totals.oomKills': number, 'runs[].totals.nodeSeconds': number, 'runs[].totals.nodesAdded': number, 'runs[].totals.nodesRemoved': number,
+    'runs[].totals.autoscalerEvictions': number, 'runs[].evictions': list, 'runs[].refusalsByRail': object, 'runs[].refusals': list, 'runs[].plans': list, 'runs[].waiting': list,
+    'runs[].preempted': list, 'runs[].missingQueries': list, 'runs[].warnings': list, differences: list, modelled: list, 'modelled[]': text}
+pause --reason incident: {exit: 0}
+pause --kubeconfig nowhere.yaml: {exit: 5}
+resume: {exit: 0}
+give-back --dry-run: {exit: 0}
+give-back: {exit: 0}
+give-back --kubeconfig nowhere.yaml: {exit: 5}
+enrolment stop: {exit: 0}

@@ -123,6 +123,8 @@ extender admin:
       cycle:
         at: 'null'
         troubles: {}
+        state: 'null'
+        cause: text
       decisions: list
       rails: list
       budgets:
@@ -140,6 +142,8 @@ extender admin:
         steps:
         - {action: text, pod: text, source: text, target: text}
       noPlan: 'null'
+      benefits: list
+      consolidation: {mode: text, at: 'null', closed: list, finding: 'null'}
   GET /page/pods?by=node&value=n1:
     status: 200
     json:
