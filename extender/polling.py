@@ -13,14 +13,16 @@ from extender.node_scores import Readings
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.scoring.node_scores import NO_SLACKS, NodeSlacks
+from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.signals import SignalHistory
 from sources.kube.api import KubeApi
 from sources.runtime import Clock, Health, supervise
+from sources.signals.node_copies import NodeChanges
 from sources.signals.opening import open_signals
 from sources.signals.reader import InventoryProvider, QueryErrorLog
 from sources.signals.slack import SlackPoller
-from sources.workers import Worker
+from sources.workers import Worker, WorkerHandle
 
 # The poll interval while pods are refused for buoyancy: they must be woken within 2 s of a sample showing recovery.
 EAGER: Final = 1.0
@@ -160,11 +162,13 @@ Addresses: TypeAlias = Mapping[str, tuple[str, ...]]
 class SignalReadRequest:
     """A request to the reader process for the signal values at a given time.
 
-    Node addresses are included only when they have changed.
+    `nodes` holds what has changed since the last request. `addresses` replaces all nodes by ones that have nothing but
+    addresses, and so no shares of allocatable.
     """
 
     at: float
     addresses: Addresses | None = None
+    nodes: NodeChanges | None = None
 
 
 class SubprocessSignalReader:
@@ -176,12 +180,15 @@ class SubprocessSignalReader:
     process raised the p99 latency of webhook calls to 24 ms, against a target of 10 ms.
     """
 
-    def __init__(self, policy: Policy, inventory: InventoryProvider) -> None:
+    def __init__(
+        self, policy: Policy, inventory: InventoryProvider, *, start_worker: Callable[[str], WorkerHandle] = Worker
+    ) -> None:
+        self._start_worker = start_worker
         self._policy = policy
         self._inventory = inventory
         self._timeout = 2 * policy.signals.prometheus.timeout + _DECODING
-        self._worker: Worker | None = None
-        self._sent: Addresses | None = None
+        self._worker: WorkerHandle | None = None
+        self._sent: Mapping[str, Node] = {}
         self._closed = False
         self._troubles = QueryErrorLog()
         self._lock = threading.Lock()
@@ -212,20 +219,16 @@ class SubprocessSignalReader:
         messages: list[object] = []
         try:
             if self._worker is None:
-                self._worker, self._sent = Worker("extender.signal_reader"), None
+                self._worker, self._sent = self._start_worker("extender.signal_reader"), {}
                 messages.append(dump(self._policy))
-            addresses = self._addresses()
-            messages.append(SignalReadRequest(at, None if addresses == self._sent else addresses))
+            nodes = dict(self._inventory().nodes)
+            messages.append(SignalReadRequest(at, nodes=NodeChanges.between(self._sent, nodes)))
             history: SignalHistory = self._worker.request(messages, timeout=self._timeout)
         except OSError as error:
             self._close_worker()
             return self._nothing(at, f"the worker failed and will be restarted: {error}")
-        self._sent = addresses
+        self._sent = nodes
         return history
-
-    def _addresses(self) -> Addresses:
-        """Return the addresses by which series are matched to each node."""
-        return {name: node.addresses for name, node in self._inventory().nodes.items()}
 
     def _nothing(self, at: float, cause: str) -> SignalHistory:
         return SignalHistory(times=np.array([at]), step=self._policy.signals.step, failures={"reading": cause})

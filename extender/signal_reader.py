@@ -23,8 +23,15 @@ class KnownNodes:
         self.nodes: Mapping[str, Node] = {}
 
     def take(self, addresses: Addresses) -> None:
-        """Replace the nodes."""
+        """Replace the nodes by ones that have nothing but addresses."""
         self.nodes = {name: Node(name=name, addresses=found) for name, found in addresses.items()}
+
+    def update(self, request: SignalReadRequest) -> None:
+        """Apply what a request says about nodes."""
+        if request.addresses is not None:
+            self.take(request.addresses)
+        if request.nodes is not None:
+            self.nodes = request.nodes.applied_to(self.nodes)
 
     def __call__(self) -> Inventory:
         """Return the inventory of nodes to measure."""
@@ -38,8 +45,7 @@ def serve(line: Connection) -> None:
     try:
         while True:
             question: SignalReadRequest = line.recv()
-            if question.addresses is not None:
-                known.take(question.addresses)
+            known.update(question)
             line.send(reader.latest(question.at))
             gc.collect()
     except (EOFError, OSError):

@@ -38,6 +38,18 @@ class StopFlag(Protocol):
         ...
 
 
+class WorkerHandle(Protocol):
+    """The parent's side of a worker. The simulator has one that needs no process."""
+
+    def request(self, messages: Iterable[object] = (), *, timeout: float) -> Any:  # noqa: ANN401  # each worker has its own replies
+        """Send the messages and return the worker's next reply."""
+        ...
+
+    def close(self) -> None:
+        """End the worker."""
+        ...
+
+
 class Worker:
     """A child process that runs `module`. The module's `main` must answer requests on `parent_connection()`.
 

@@ -14,9 +14,9 @@ from dataclasses import replace
 from typing import Final, TypeAlias
 
 from policies.model.policy import Policy
-from policies.values.cluster import Node
 from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
+from sources.signals.node_copies import for_signals
 from sources.signals.probing import Report, Targets, probe_prometheus
 from sources.workers import Worker, WorkerError, WorkerTimeoutError, parent_connection
 
@@ -89,7 +89,7 @@ def _has_queries(policy: Policy) -> bool:
 def probe_in_child(policy: Policy, targets: Targets, stop: threading.Event) -> Report | None:
     """Run the probes in a child process and return its report, or None if `stop` is set first."""
     began = time.monotonic()
-    nodes = {name: Node(name=name, addresses=node.addresses) for name, node in targets.inventory.nodes.items()}
+    nodes = {name: for_signals(node) for name, node in targets.inventory.nodes.items()}
     request = policy, replace(targets, inventory=replace(targets.inventory, nodes=nodes)), began
     with closing(Worker(__name__)) as worker:
         try:

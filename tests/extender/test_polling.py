@@ -37,7 +37,7 @@ from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.prometheus_reader import PrometheusReader
 from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller
-from tests.builders import NOW, make_node
+from tests.builders import GIB, NOW, make_node
 from tests.policies.placement.measured import make_history
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.waiting import eventually
@@ -296,6 +296,20 @@ def test_nodes_that_come_later_are_read_too(scene: Scene) -> None:
     scene.nodes = {"n3": make_node("n3")}
 
     assert scene.values() == {"n3": 0.75}
+
+
+def test_memory_is_a_share_of_what_a_node_can_allocate_now(scene: Scene) -> None:
+    memory = {"memory": ResourceSignal(node="bytes", node_per="allocatable")}
+    signals = scene.policy.signals.model_copy(update={"resources": memory})
+    policy = scene.policy.model_copy(update={"signals": signals})
+    scene.reading = SubprocessSignalReader(policy, lambda: Inventory(nodes=scene.nodes))
+    scene.fake.script(QUERY, vector(n1=2 * GIB, n2=2 * GIB))
+
+    before = scene.reading.latest(NOW).resources["memory"].node
+    scene.nodes["n1"] = make_node("n1", memory=4 * GIB)
+    after = scene.reading.latest(NOW).resources["memory"].node
+
+    assert (before.newest("n1"), after.newest("n1"), after.newest("n2")) == (0.25, 0.5, 0.25)
 
 
 def test_a_failing_query_is_told_and_not_raised(scene: Scene) -> None:

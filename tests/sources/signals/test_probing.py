@@ -190,3 +190,25 @@ def test_the_probing_process_is_sent_names_and_no_pods():
 
     assert b"default/web-0" in sent
     assert b"policies.values.pods" not in sent
+
+
+def test_a_child_process_expects_nothing_of_excluded_unready_or_unmeasurable_nodes():
+    nodes = NODES | {
+        "n2": make_node("n2", labels={"pool": "batch"}),
+        "n3": make_node("n3", ready=False),
+        "n4": make_node("n4", labels={"kubernetes.io/os": "windows"}),
+    }
+    result = [{"metric": {"node": name}, "value": [AT, "0.5"]} for name in ("n1", "n5")]
+    with serve(HttpFake()) as fake:
+        fake.script(
+            "/api/v1/query", Reply(body={"status": "success", "data": {"resultType": "vector", "result": result}})
+        )
+        policy = policy_of(cpu={"node": "use"})
+        signals = policy.signals.model_copy(update={"prometheus": Prometheus(url=fake.url)})
+        scope = Scope(exclude_nodes=(Selector(match_labels={"pool": "batch"}),))
+        policy = policy.model_copy(update={"signals": signals, "scope": scope})
+
+        report = probe_in_child(policy, Targets.of(policy, nodes=nodes, pods=[], at=AT), NEVER)
+
+    assert sorted(report.left_out) == ["n2", "n4"]
+    assert [(one.expected, one.fresh, one.trouble) for one in report.probes] == [(2, 2, None)]
