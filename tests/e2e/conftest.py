@@ -1,7 +1,7 @@
 """The shared control plane, exporter and Prometheus of the end-to-end tests.
 
 Everything below this folder is marked `e2e` and left out unless that is asked for (`-m e2e`, or `make e2e`), so that
-the default run stays hermetic. One control plane serves all tests; each test has a scene of its own on it.
+the default run stays hermetic. One control plane serves all tests; each test has its own tokens and scene on it.
 """
 
 import os
@@ -62,11 +62,25 @@ def binaries() -> build.Binaries:
 
 
 @pytest.fixture(scope="session")
-def plane(binaries: build.Binaries) -> Iterator[ControlPlane]:
+def shared_plane(binaries: build.Binaries) -> Iterator[ControlPlane]:
     """The shared control plane with a stock scheduler; E2E_KEEP=1 leaves its folder with all logs."""
     options = ControlPlaneOptions(scheduler=configs.without_extender(), keep=bool(os.environ.get("E2E_KEEP")))
     with ControlPlane(binaries, options) as started:
         yield started
+
+
+@pytest.fixture
+def plane(shared_plane: ControlPlane) -> Iterator[ControlPlane]:
+    """The shared control plane with tokens of the test's own, so its audit log has no other test's calls."""
+    with shared_plane.tenant() as own:
+        yield own
+
+
+@pytest.fixture(scope="module")
+def module_plane(shared_plane: ControlPlane) -> Iterator[ControlPlane]:
+    """The same for one set-up that the tests of a file look at together."""
+    with shared_plane.tenant() as own:
+        yield own
 
 
 @pytest.fixture
@@ -99,9 +113,9 @@ def exporter() -> Iterator[Exporter]:
 
 
 @pytest.fixture(scope="session")
-def prometheus(plane: ControlPlane, exporter: Exporter) -> Iterator[PrometheusProcess]:
+def prometheus(shared_plane: ControlPlane, exporter: Exporter) -> Iterator[PrometheusProcess]:
     """A real Prometheus with a scrape interval of 1 s."""
-    with PrometheusProcess(plane.run, [scrape("figures", exporter.address)], interval="1s") as started:
+    with PrometheusProcess(shared_plane.run, [scrape("figures", exporter.address)], interval="1s") as started:
         yield started
 
 

@@ -20,7 +20,7 @@ from simulator.kube.objects import merged
 from tests.e2e.descheduling import LEASE
 from tests.e2e.placing import SCHEDULER, Placing, granted, resource, shipped_configuration
 from tests.e2e.scenes import Scene, is_ready, node_of, summary
-from tests.e2e.services import installed
+from tests.e2e.services import Services, installed
 from tests.manifests import DEPLOY
 
 HASH = "pod-template-hash"
@@ -63,22 +63,27 @@ class Stage:
     """What all cases share: the extender, its scheduler, the measurements, and one watch of each kind."""
 
     def __init__(self, placing, stack):
-        self.placing, self.plane, self.services = placing, placing.scene.plane, placing.services
-        self._stack = stack
+        self.placing, self.plane = placing, placing.scene.plane
         paths = _AUDITED | {"records": RECORDS, "refusals": "/api/v1/events?fieldSelector=reason=EvictionRefused"}
         self.observers = {kind: stack.enter_context(Observer(self.plane.admin, path)) for kind, path in paths.items()}
 
-    def case(self):
-        """Return a new case, which may be used by a thread of its own."""
-        scene = self._stack.enter_context(closing(Scene(self.plane)))
-        scene.api = self._stack.enter_context(self.plane.admin.clone())
-        return Case(self, scene)
+    @contextmanager
+    def case(self, plane):
+        """Yield a case under the tokens of `plane`, for use by a thread of its own; its records end with it."""
+        with plane.admin.clone() as api, closing(Scene(plane)) as scene:
+            scene.api = api
+            case = Case(self, scene)
+            try:
+                yield case
+            finally:
+                for record in case.records():
+                    api.delete(f"{RECORDS}/{name_of(record)}")
 
     @contextmanager
-    def descheduler(self, *, launcher=(), **eviction):
-        """Run a descheduler under its shipped rights within the block, and kill it at the end."""
-        policy, rights = surge_policy(self.placing, **eviction), granted(self.plane, "descheduler")
-        with self.services.descheduler(policy, kubeconfig=rights, launcher=launcher) as process:
+    def descheduler(self, plane, *, launcher=(), **eviction):
+        """Run a descheduler under its shipped rights and a token of `plane`, and kill it after the block."""
+        policy, rights = surge_policy(self.placing, **eviction), granted(plane, "descheduler")
+        with Services(plane).descheduler(policy, kubeconfig=rights, launcher=launcher) as process:
             try:
                 yield process
             finally:
@@ -235,7 +240,7 @@ class Case:
 
     def writes(self):
         """Return what the descheduler has changed in this namespace, events apart."""
-        calls = self.stage.plane.audit.writes(user=USER)
+        calls = self.scene.plane.audit.writes(user=USER)
         return [one for one in calls if one.namespace == self.app and one.granted and one.resource != "events"]
 
     def wait(self, condition, what, *, timeout=90, interval=0.3, more=list):
@@ -250,7 +255,7 @@ class Case:
         """Give the workload a while to come to rest, assert that the auditor finds nothing, and return its result."""
 
         def judged():
-            calls = [one for one in self.stage.plane.audit.requests() if one.namespace == self.app]
+            calls = [one for one in self.scene.plane.audit.requests() if one.namespace == self.app]
             changes = in_order({kind: self.changes(kind) for kind in _AUDITED})
             return audit_evictions(changes, calls, replace(self.rules, **rules))
 

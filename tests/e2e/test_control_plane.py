@@ -1,13 +1,16 @@
 """The control plane itself: what other tests' judgements rest on is seen to be real."""
 
 import json
+import time
+from contextlib import closing
 
 import pytest
 
 from controlplane import objects
 from controlplane.api import ApiRefusedError
+from controlplane.cluster import ControlPlane
 from controlplane.observer import Observer, evicted
-from controlplane.waiting import never, wait_until
+from controlplane.waiting import wait_until
 from descheduler import evictor
 from descheduler.evictor import AnswerKind
 from sources.kube.api import status_error
@@ -25,14 +28,38 @@ def test_evicted_pod_ends_in_its_time_is_replaced_and_both_records_tell_of_it(
     first, second = scene.deployment("web", 2, shape)
     name, uid = first["metadata"]["name"], first["metadata"]["uid"]
 
+    asked = time.time()
     assert scene.evict(name, uid=uid) == 201
 
-    never(pod_observer.deleted, "the end of the pod", during=1)
-    wait_until(pod_observer.deleted, "the evicted pod to go")
+    (gone,) = wait_until(lambda: [one for one in pod_observer.changes if one.kind == "DELETED"], "the pod to go")
+    assert gone.at - asked >= 1  # the end of the grace period is rounded down to a whole second
     kept = second["metadata"]["uid"]
     assert kept in {pod["metadata"]["uid"] for pod in scene.wait_ready("web", 2)}
     assert evicted(pod_observer.deleted()) == [name]
     assert [(request.name, request.code) for request in scene.evictions()] == [(name, 201)]
+
+
+def test_tenants_are_the_same_users_but_each_finds_only_its_own_calls(shared_plane: ControlPlane) -> None:
+    with closing(Scene(shared_plane)) as scene, shared_plane.tenant() as first, shared_plane.tenant() as second:
+        namespace = scene.namespace
+
+        def evict(plane, name):
+            with plane.connect(plane.service_account_token(namespace, "default")) as account:
+                for api in (plane.admin, account):
+                    with pytest.raises(ApiRefusedError):
+                        api.create(
+                            f"/api/v1/namespaces/{namespace}/pods/{name}/eviction", objects.eviction(name, namespace)
+                        )
+
+        for plane, name in ((first, "one"), (second, "two"), (shared_plane, "three")):
+            evict(plane, name)
+        wait_until(lambda: len(scene.evictions()) == 6, "the calls of all three", seen=scene.evictions)
+
+        for plane, name in ((first, "one"), (second, "two")):
+            assert {(call.user, call.name, call.code) for call in plane.audit.requests()} == {
+                ("admin", name, 404),
+                (f"system:serviceaccount:{namespace}:default", name, 403),
+            }
 
 
 def test_a_short_watch_brings_a_trimmed_list_of_pods_up_to_date(scene: Scene) -> None:

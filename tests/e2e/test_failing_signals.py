@@ -13,7 +13,6 @@ import pytest
 import yaml
 
 from controlplane import configs
-from controlplane.cluster import ControlPlane
 from controlplane.exporter import Exporter, NodeUse, PodLocation, PodUse, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.objects import PodShape
 from controlplane.programs.prometheus import PrometheusProcess, scrape
@@ -21,9 +20,8 @@ from controlplane.waiting import never, wait_until
 from launching.services import ServiceProcess
 from policies.model.loading import load
 from tests.e2e.scenes import Scene, node_of
-from tests.e2e.services import Extender, Services, installed
+from tests.e2e.services import Extender, Services
 
-pytestmark = pytest.mark.together
 SCHEDULER = "bayplan-scheduler"
 # The rates of a node whose exporter is gone live on for this long: they are still there when the policy is in force.
 WINDOW = "30s"
@@ -148,18 +146,16 @@ def policy(url: str, namespace: str, *, extra: Mapping[str, Any] | None = None, 
     )
 
 
-@pytest.fixture(scope="module")
-def rig(plane: ControlPlane) -> Iterator[Rig]:
+@pytest.fixture
+def rig(scene: Scene, services: Services) -> Iterator[Rig]:
     """Everything running with a paused policy, and no node yet."""
-    scene = Scene(plane)
+    plane = scene.plane
     with ExitStack() as stack:
-        stack.callback(scene.close)
-        services = stack.enter_context(installed(plane))
         exporter = stack.enter_context(Exporter())
         figures = SyntheticNodeMetrics(SyntheticSeries(past=PAST))
         exporter.put("figures", figures.figures.exposition)
         jobs = [scrape("figures", exporter.address)]
-        prometheus = stack.enter_context(PrometheusProcess(plane.run, jobs, name="prometheus-failing"))
+        prometheus = stack.enter_context(PrometheusProcess(plane.run, jobs, name=f"{scene.name}-prometheus"))
         paused = policy(prometheus.url, scene.namespace)
         extender = stack.enter_context(services.extender(paused))
         plane.start_scheduler(SCHEDULER, configs.with_extender(extender.url))
@@ -228,10 +224,8 @@ def raw_headroom(rig: Rig, node: str) -> float:
 
 @pytest.mark.timeout(240)
 def test_nobody_is_evicted_while_a_query_fails_or_prometheus_is_down(rig: Rig) -> None:
-    rig.use(paused=True)
     hot, *calm = rig.scene.nodes(4)
     pod = rig.put("taker", hot)
-    before = rig.scene.evicted()
     for node in (hot, *calm):
         rig.figures.node(node, HOT if node == hot else CALM)
     rig.would_evict({pod})
@@ -259,11 +253,11 @@ def test_nobody_is_evicted_while_a_query_fails_or_prometheus_is_down(rig: Rig) -
     )
     assert rig.descheduler.readyz()["ready"]
     assert rig.descheduler.readyz()["signals"].keys() >= {"cpu.node", "cpu.age"}
-    never(lambda: rig.scene.evicted() != before, "an eviction without any figures", during=3)
+    never(rig.scene.evicted, "an eviction without any figures", during=3)
 
     rig.prometheus.program.start()
 
-    wait_until(lambda: rig.scene.evicted() == [*before, pod], "the eviction on good figures again", timeout=90)
+    wait_until(lambda: rig.scene.evicted() == [pod], "the eviction on good figures again", timeout=90)
     wait_until(
         lambda: rig.extender.metric("bayplan_extender_signal_nodes", resource="cpu", state="fresh") > 0,
         "the extender to know nodes again",

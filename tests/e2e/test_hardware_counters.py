@@ -5,6 +5,7 @@ anchors (bandwidth 0 to 80 GB/s, misses 0.1 to 0.6). Of the preset only Promethe
 """
 
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import dataclass
 
 import pytest
@@ -81,9 +82,16 @@ class Played:
 
 
 @pytest.fixture(scope="module")
-def played(plane: ControlPlane) -> Iterator[Played]:
+def scene(module_plane: ControlPlane) -> Iterator[Scene]:
+    """One scene for the tests of this file."""
+    with closing(Scene(module_plane)) as made:
+        yield made
+
+
+@pytest.fixture(scope="module")
+def played(scene: Scene) -> Iterator[Played]:
     """Nodes and pods as in the recording, and a Prometheus that has six minutes of it."""
-    scene = Scene(plane)
+    plane = scene.plane
     nodes = dict(zip(LETTERS, scene.nodes(len(LETTERS), NodeShape(cpu="2")), strict=True))
     for app, letter in PODS.items():
         fixed = {"nodeName": nodes[letter], "schedulerName": "bayplan-scheduler"}
@@ -99,7 +107,6 @@ def played(plane: ControlPlane) -> Iterator[Played]:
             wait_until(lambda: all(prometheus.value(query) == all_ for query, all_ in TOLD.items()), "the recording")
             policy = preset("cadvisor-resctrl-perf", signals={"prometheus": {"url": prometheus.url}})
             yield Played(scene, services, nodes, policy)
-    scene.close()
 
 
 def test_replayed_counters_give_the_expected_scores_and_answers(played: Played) -> None:

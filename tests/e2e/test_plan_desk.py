@@ -99,8 +99,7 @@ def test_a_person_looks_at_plans_and_ends_one(plans: Planning, tmp_path: Path) -
 
 def writes(plans: Planning, person: str) -> list[AuditedRequest]:
     """Return what a person has written; fail where Bayplan wrote anything but its own objects, events and evictions."""
-    # The log also has the calls of earlier tests on this control plane.
-    requests = [one for one in plans.scene.plane.audit.requests() if one.at >= plans.witness.began]
+    requests = [*plans.scene.plane.audit.requests()]
     ours = [one for one in requests if one.user in plans.rules.users and one.subresource != "eviction"]
     assert ours
     elsewhere = {"events", "selfsubjectaccessreviews"}  # a review is a question, and stores nothing

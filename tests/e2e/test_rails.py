@@ -16,9 +16,9 @@ pytestmark = [pytest.mark.together, pytest.mark.timeout(240)]
 
 
 @pytest.fixture(scope="module")
-def minute(plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) -> Minute:
+def minute(module_plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) -> Minute:
     """What one run left behind, for all tests of this file."""
-    return hot_nodes.run(plane, exporter, prometheus)
+    return hot_nodes.run(module_plane, exporter, prometheus)
 
 
 @pytest.mark.parametrize(("case", "rail"), PROTECTED.items())

@@ -18,9 +18,9 @@ LATE = 4  # seconds by which a busy machine may scrape
 
 
 @pytest.fixture(scope="module")
-def course(plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) -> Course:
+def course(module_plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) -> Course:
     """What one run left behind, for all tests of this file."""
-    return suffering.run(plane, exporter, prometheus)
+    return suffering.run(module_plane, exporter, prometheus)
 
 
 def test_under_a_hard_limit_the_very_next_cycle_evicts(course: Course) -> None:

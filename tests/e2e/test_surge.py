@@ -3,7 +3,7 @@
 import json
 import os
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 
 import pytest
 import yaml
@@ -23,8 +23,8 @@ WRITES = [*(f"write-{number}" for number in range(1, 8)), "eviction"] if os.envi
 
 
 @pytest.fixture(scope="module")
-def stage(plane, exporter, prometheus):
-    with staged(plane, exporter, prometheus) as made:
+def stage(module_plane, exporter, prometheus):
+    with staged(module_plane, exporter, prometheus) as made:
         yield made
 
 
@@ -39,9 +39,11 @@ def play(name, case):
 def played(stage, request):
     """The selected cases, played side by side: each by its name, with the future of its outcome."""
     selected = {getattr(item, "callspec", None) and item.callspec.params.get("name") for item in request.session.items}
-    cases = {name: stage.case() for name in CASES if name in selected}
-    with surge_rights(stage.plane), stage.descheduler(), ThreadPoolExecutor(AT_ONCE) as pool:
-        return {name: (case, pool.submit(play, name, case)) for name, case in cases.items()}
+    with ExitStack() as stack:
+        cases = {name: stack.enter_context(stage.case(stage.plane)) for name in CASES if name in selected}
+        with surge_rights(stage.plane), stage.descheduler(stage.plane), ThreadPoolExecutor(AT_ONCE) as pool:
+            outcomes = {name: (case, pool.submit(play, name, case)) for name, case in cases.items()}
+        yield outcomes
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -62,20 +64,19 @@ def test_explain_names_the_reason_for_a_refusal(stage, played, name, capsys):
 
 
 @pytest.fixture
-def case(stage):
+def case(stage, plane):
     """A single replica that is to move."""
-    made = stage.case().deploy().heat()
-    yield made
-    made.cool()
+    with stage.case(plane) as made:
+        yield made.deploy().heat()
 
 
-def test_without_the_right_to_patch_nothing_is_written(stage, case):
-    with stage.descheduler():
+def test_without_the_right_to_patch_nothing_is_written(stage, plane, case):
+    with stage.descheduler(plane):
         stays(case, "patch")
 
 
-def test_observing_writes_nothing_to_the_pod(stage, case):
-    with surge_rights(stage.plane), stage.descheduler(mode="observe"):
+def test_observing_writes_nothing_to_the_pod(stage, plane, case):
+    with surge_rights(plane), stage.descheduler(plane, mode="observe"):
         case.wait(case.records, "the record")
 
     assert (case.records()[0]["status"]["surge"]["phase"], case.writes()) == ("Observed", [])
@@ -88,21 +89,21 @@ def finishes(case):
 
 
 @pytest.mark.parametrize("write", ["detach", *WRITES])
-def test_successor_ends_the_move_of_a_killed_descheduler(stage, case, write):
-    with surge_rights(stage.plane):
-        with stage.descheduler(launcher=(*INTERRUPTED, f"stop-after:{write}")) as process:
+def test_successor_ends_the_move_of_a_killed_descheduler(stage, plane, case, write):
+    with surge_rights(plane):
+        with stage.descheduler(plane, launcher=(*INTERRUPTED, f"stop-after:{write}")) as process:
             case.wait(lambda: case.make_ready() and stopped(process.program.pid), "the write")
-        with stage.descheduler():
+        with stage.descheduler(plane):
             finishes(case)
 
 
-def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, case):
-    with surge_rights(stage.plane), stage.descheduler(launcher=(*INTERRUPTED, "stop-before")) as old:
+def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, plane, case):
+    with surge_rights(plane), stage.descheduler(plane, launcher=(*INTERRUPTED, "stop-before")) as old:
         case.probe(case.replacement())
         wait_stopped(old.program)
         case.probe(case.replacement(), ready=False)
         stage.plane.admin.delete(LEASE)
-        with stage.descheduler():
+        with stage.descheduler(plane):
             assert case.ended()["phase"] == "Undone"
             old.program.resume()
             (late,) = case.wait(case.scene.evictions, "the late call", interval=1)
@@ -112,8 +113,8 @@ def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, case):
     assert controller(case.current())
 
 
-def test_patch_without_an_answer_leaves_no_pod_detached(stage, case):
-    with surge_rights(stage.plane), stage.descheduler(launcher=(*INTERRUPTED, "lose-after:detach")):
+def test_patch_without_an_answer_leaves_no_pod_detached(stage, plane, case):
+    with surge_rights(plane), stage.descheduler(plane, launcher=(*INTERRUPTED, "lose-after:detach")):
         case.ended()
 
         assert [surge.end for surge in case.audit().surges] == ["given back"]

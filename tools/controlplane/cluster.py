@@ -1,10 +1,12 @@
 """The whole control plane of one run: etcd, API server, schedulers, controller-manager, KWOK."""
 
 import contextlib
+import copy
+import hashlib
 import secrets
 import subprocess
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from types import TracebackType
@@ -16,13 +18,15 @@ import yaml
 from controlplane import configs, objects
 from controlplane.api import Api, ApiRefusedError
 from controlplane.build import Binaries
-from controlplane.observer import AuditLog
+from controlplane.observer import TENANT_GROUP, AuditLog, credential_of
 from controlplane.processes import Program, RunSandbox, sigterm_interrupts
 from controlplane.programs import kubernetes
 from controlplane.programs.kubernetes import etcd, kube_controller_manager, kube_scheduler, kwok
 from controlplane.waiting import wait_until
 
 SchedulerConfiguration = Path | Mapping[str, Any]
+# The API server reads static tokens only when it starts, so the tenants' administrators are made in advance.
+_MAX_TENANTS = 1000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -47,18 +51,24 @@ class ControlPlaneOptions:
 
 
 class ControlPlane:
-    """A context manager that starts the control plane, waits until it is ready, and kills it on exit."""
+    """A context manager that starts the control plane, waits until it is ready, and kills it on exit.
+
+    `audit` is the API server's log of evictions and of writes from outside the control plane.
+    """
 
     def __init__(self, binaries: Binaries, options: ControlPlaneOptions | None = None) -> None:
         self.options = options or ControlPlaneOptions(scheduler=configs.without_extender())
         self.binaries = binaries
         self.programs: dict[str, Program] = {}
         self._stack = contextlib.ExitStack()
+        self._credentials: set[str] = set()
+        self._spare_admins = {f"{TENANT_GROUP}{number}": secrets.token_hex(16) for number in range(_MAX_TENANTS)}
 
     def __enter__(self) -> Self:
         with contextlib.ExitStack() as stack:
             stack.enter_context(sigterm_interrupts())
             self.run = stack.enter_context(RunSandbox(keep=self.options.keep))
+            self.audit = AuditLog(kubernetes.audit_log(self.run))
             stack.callback(self._kill_all)
             self._start(stack)
             self._stack = stack.pop_all()
@@ -74,25 +84,37 @@ class ControlPlane:
         """The URL of the API server."""
         return kubernetes.apiserver_url(self.run)
 
-    @property
-    def audit(self) -> AuditLog:
-        """The API server's audit log of evictions and of writes from outside the control plane."""
-        return AuditLog(kubernetes.audit_log(self.run))
+    @contextlib.contextmanager
+    def tenant(self) -> Iterator[Self]:
+        """Yield this control plane for one of those who share it: the same users and rights, but tokens of its own.
+
+        Its `audit` has only the calls made with its `admin`, `admin_kubeconfig` and `service_account_token`.
+        """
+        if not self._spare_admins:
+            raise RuntimeError(f"expected at most {_MAX_TENANTS} tenants of one control plane")
+        group, token = self._spare_admins.popitem()
+        tenant = copy.copy(self)
+        tenant._credentials = {group}  # noqa: SLF001  # a copy of self
+        tenant.audit = AuditLog(kubernetes.audit_log(self.run), tenant._credentials)  # noqa: SLF001
+        tenant.admin_kubeconfig = self.kubeconfig("admin", token)
+        with self.connect(token) as tenant.admin:
+            yield tenant
 
     def connect(self, token: str) -> Api:
         """Return a connection as the owner of a token; the caller closes it."""
         return Api(self.server, ca_file=str(kubernetes.ca_file(self.run)), token=token)
 
     def kubeconfig(self, name: str, token: str) -> Path:
-        """Write a kubeconfig for the owner of a token."""
+        """Write a kubeconfig for the owner of a token; each token has its own file, as a process may be reading one."""
         text = configs.kubeconfig(server=self.server, ca_file=str(kubernetes.ca_file(self.run)), token=token)
-        return self.run.write(f"{name}.kubeconfig", text)
+        return self.run.write(f"{name}-{hashlib.sha256(token.encode()).hexdigest()[:8]}.kubeconfig", text)
 
     def service_account_token(self, namespace: str, name: str, *, seconds: int = 3600) -> str:
         """Return a token of a ServiceAccount from the TokenRequest API (at least 600 s)."""
         path = f"/api/v1/namespaces/{namespace}/serviceaccounts/{name}/token"
         answer = self.admin.create(path, {"spec": {"expirationSeconds": seconds}})
         token: str = answer["status"]["token"]
+        self._credentials.add(credential_of(token))
         return token
 
     def kubectl(self, *arguments: str, given: str | None = None) -> str:
@@ -157,7 +179,10 @@ class ControlPlane:
     def _start(self, stack: contextlib.ExitStack) -> None:
         admin = configs.User(name="admin", token=secrets.token_hex(16), groups=("system:masters",))
         scheduler = configs.User(name="system:kube-scheduler", token=secrets.token_hex(16))
-        users = (admin, scheduler, *self.options.users)
+        spare = (
+            replace(admin, token=token, groups=(*admin.groups, group)) for group, token in self._spare_admins.items()
+        )
+        users = (admin, scheduler, *spare, *self.options.users)
         self._launch(etcd(self.run, self.binaries))
         self.programs["etcd"].wait_ready()
         self._launch(
@@ -170,7 +195,7 @@ class ControlPlane:
             )
         )
         self.programs["kube-apiserver"].wait_ready()
-        self.admin = stack.enter_context(self.connect(admin.token))
+        self.admin: Api = stack.enter_context(self.connect(admin.token))
         self.admin_kubeconfig = self.kubeconfig("admin", admin.token)
         self.scheduler_kubeconfig = self.kubeconfig("kube-scheduler", scheduler.token)
         self._start_others()

@@ -6,7 +6,6 @@ allows is computed from its spec, not from the disruption controller's counts. N
 
 import contextlib
 import math
-import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -344,7 +343,6 @@ class EvictionAuditor:
     def __init__(self, plane: ControlPlane, namespace: str) -> None:
         self._plane = plane
         self._namespace = namespace
-        self.began = time.time()
         self._observers = {kind: Observer(plane.admin, path.format(namespace)) for kind, path in _COLLECTIONS.items()}
         self._stack = contextlib.ExitStack()
 
@@ -366,9 +364,7 @@ class EvictionAuditor:
     def judge(self, rules: AuditRules) -> AuditResult:
         """Audit everything recorded so far."""
         seen = {kind: observer.changes for kind, observer in self._observers.items()}
-        calls = [
-            call for call in self._plane.audit.requests() if call.namespace == self._namespace and call.at >= self.began
-        ]
+        calls = [call for call in self._plane.audit.requests() if call.namespace == self._namespace]
         return audit_evictions(in_order(seen), calls, rules)
 
     def settle(self, rules: AuditRules, *, timeout: float = 30.0) -> AuditResult:

@@ -1,9 +1,10 @@
 """Records what happens in a cluster, from the audit log and from watches, and replays it in order."""
 
+import base64
 import json
 import threading
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
@@ -16,6 +17,9 @@ from controlplane.objects import Object
 Key = tuple[str, str, str]
 # The kinds that have `spec.replicas`.
 REPLICATED = ("Deployment", "StatefulSet", "ReplicaSet")
+# Static tokens have no credential ID, so a group with this prefix stands for one.
+TENANT_GROUP = "tenant:"
+_CREDENTIAL_ID = "authentication.kubernetes.io/credential-id"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -23,7 +27,7 @@ class AuditedRequest:
     """An audited API request and its status `code`; `subresource` is empty for the object itself.
 
     `asked` and `at` are the times of request and response (Unix seconds, server clock). `uid` is an eviction's UID
-    precondition, or empty.
+    precondition, or empty. `credential` tells the tokens of one user apart.
     """
 
     user: str
@@ -38,6 +42,7 @@ class AuditedRequest:
     asked: float = 0.0
     uid: str = ""
     dry_run: bool = False
+    credential: str = ""
 
     @property
     def granted(self) -> bool:
@@ -46,10 +51,14 @@ class AuditedRequest:
 
 
 class AuditLog:
-    """The requests in an audit log, oldest first."""
+    """The requests in an audit log, oldest first: all, or those made with `credentials`, which may grow."""
 
-    def __init__(self, file: Path) -> None:
+    def __init__(self, file: Path, credentials: Container[str] | None = None) -> None:
         self._file = file
+        self._credentials = credentials
+        self._parsed: list[AuditedRequest] = []
+        self._parsed_bytes = 0
+        self._lock = threading.Lock()
 
     def evictions(self, *, namespace: str | None = None) -> list[AuditedRequest]:
         """Return every call of the Eviction API, in one namespace or in all, refused ones included."""
@@ -65,10 +74,26 @@ class AuditLog:
 
     def requests(self) -> Iterator[AuditedRequest]:
         """Yield the requests logged so far, skipping an incomplete last line."""
-        if self._file.exists():
-            for line in self._file.read_text().splitlines(keepends=True):
-                if line.endswith("\n"):
-                    yield parse_audit_line(line)
+        for request in self._read():
+            if self._credentials is None or request.credential in self._credentials:
+                yield request
+
+    def _read(self) -> list[AuditedRequest]:
+        """Parse each line only once: waits poll the log, and it grows with every test."""
+        with self._lock:
+            if self._file.exists():
+                with self._file.open("rb") as file:
+                    file.seek(self._parsed_bytes)
+                    whole, newline, _ = file.read().rpartition(b"\n")
+                self._parsed += [parse_audit_line(line.decode()) for line in whole.splitlines()]
+                self._parsed_bytes += len(whole + newline)
+            return list(self._parsed)
+
+
+def credential_of(token: str) -> str:
+    """Return the credential ID under which the audit log has the calls made with a ServiceAccount's token."""
+    claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+    return f"JTI={claims['jti']}"
 
 
 def parse_audit_line(line: str) -> AuditedRequest:
@@ -89,7 +114,13 @@ def parse_audit_line(line: str) -> AuditedRequest:
         asked=_moment(event, "requestReceivedTimestamp"),
         uid=(options.get("preconditions") or {}).get("uid", ""),
         dry_run=bool(options.get("dryRun")) or "dryRun=" in event.get("requestURI", ""),
+        credential=_credential(event["user"]),
     )
+
+
+def _credential(user: dict[str, Any]) -> str:
+    tenants = (group for group in user.get("groups", ()) if group.startswith(TENANT_GROUP))
+    return str(next(iter(user.get("extra", {}).get(_CREDENTIAL_ID) or tenants), ""))
 
 
 def _moment(event: dict[str, Any], name: str) -> float:
