@@ -71,6 +71,14 @@ def test_quick_start_asks_for_objects_and_events_that_exist() -> None:
     assert set(re.findall(r"reason=(\w+)", start)) <= set(decisions._EVENT_REASONS.values())
 
 
+def test_quick_start_enforces_only_in_the_namespace_that_it_labels():
+    start = section("Operator's quick start").replace("\\\n", "")
+    (labelled,) = re.findall(r"kubectl label namespace (\w+)", start)
+    (enforcing,) = [line for line in start.splitlines() if "mode=enforce" in line]
+
+    assert f"--set 'policy.scope.namespaces.include={{{labelled}}}'" in enforcing
+
+
 # By link text: a pattern for the linked page, whose groups are the headline's figures in order.
 HEADLINES = {
     "Deployments that may move": r"(?=(?s:.*?)\| all \| \d+ \| .*? \| (\d+) )(?s:.*?)\| all \| (\d+) ",

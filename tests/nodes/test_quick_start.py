@@ -74,4 +74,6 @@ def test_quick_start_relieves_a_hot_node(start_cluster, tmp_path, record_propert
     assert (move["node"], move["destination"], move["pod"]["namespace"]) == (HOT, OTHER, "shop")
     wait(lambda: usage(hot) < 1, "the node to be relieved", timeout=60)
     assert "acting" in checkout.run("bayplan status")
+    may_evict = f"kubectl auth can-i create pods --subresource=eviction --as=system:serviceaccount:{NAMESPACE}:"
+    assert [checkout.attempt(f"{may_evict}bayplan-descheduler -n {name}")[0] for name in ("shop", "default")] == [0, 1]
     record_property("move", f"{move['reason']}; then {usage(hot):.0%} in use")
