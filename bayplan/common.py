@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import IntEnum, StrEnum
+from importlib import resources
 from pathlib import Path
 from types import FrameType
 from typing import Any, Final, TextIO, TypeVar
@@ -25,12 +26,12 @@ from bayplan.tables import FilteredConsole
 from bayplan.terminal import LogHandler, echo, escape_document
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.fields import seconds
+from policies.model.presets import preset_names
 from policies.values.formatting import printable
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
 DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
 Command = TypeVar("Command", bound=Callable[..., Any])
-_FILE: Final = click.Path(dir_okay=False, path_type=Path)
 _OBJECT_NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")
 _CONTEXT: Final = "bayplan.context"
 _UNLIMITED_WIDTH: Final = 10_000  # columns; enough that no row is wrapped or truncated
@@ -92,6 +93,35 @@ def duration(_ctx: click.Context, _param: click.Parameter, text: str | None) -> 
     if wanted <= 0:
         raise click.BadParameter(f"expected a duration greater than 0s, got {text!r}")
     return wanted
+
+
+def is_preset(name: str | os.PathLike[str]) -> bool:
+    """Return whether an option names a preset. A file of the same name goes first."""
+    return os.fspath(name) in preset_names() and not Path(name).is_file()
+
+
+def policy_file(name: Path) -> Path:
+    """Return the file that a `--policy` names: a preset's, or else the path itself."""
+    return Path(str(resources.files("policies") / "presets" / f"{name}.yaml")) if is_preset(name) else name
+
+
+class _PolicyName(click.Path):
+    """A path to a policy file, or the name of a preset."""
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:  # noqa: ANN401  # click's signature
+        """Validate the path or name, and return it as a path."""
+        if is_preset(value):
+            return Path(value)
+        if self.exists and re.fullmatch(r"[-\w]+", os.fspath(value)) and not os.path.lexists(value):
+            self.fail(
+                f"{os.fspath(value)!r} does not exist; expected a file or one of {', '.join(preset_names())}",
+                param,
+                ctx,
+            )
+        return super().convert(value, param, ctx)
+
+
+POLICY_NAME: Final = _PolicyName(exists=True, dir_okay=False, path_type=Path)
 
 
 def default_kubeconfig_path() -> Path:
@@ -196,12 +226,13 @@ _SERVICE_OPTIONS: Final = (
     _kubeconfig_option("the pod's ServiceAccount"),
     click.option(
         "--policy",
-        type=_FILE,
+        type=_PolicyName(dir_okay=False, path_type=Path),
+        callback=lambda _ctx, _param, name: policy_file(name),
         envvar="BAYPLAN_POLICY",
         default=DEFAULT_POLICY,
         show_envvar=True,
         show_default=True,
-        help="Policy file. Valid changes take effect without a restart.",
+        help="Policy file or preset. Valid changes take effect without a restart.",
     ),
     click.option(
         "--log-level",
@@ -286,10 +317,10 @@ output_option = click.option(
 
 policy_option = click.option(
     "--policy",
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    type=POLICY_NAME,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="Policy file. Default: the built-in defaults.",
+    help="Policy file or preset. Default: the installed policy if a cluster is asked, or else the built-in defaults.",
 )
 
 

@@ -3,7 +3,8 @@
 import secrets
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 import click
@@ -13,23 +14,24 @@ from bayplan.common import (
     MANDATORY_KINDS,
     ClusterUnreachable,
     default_kubeconfig_path,
-    exit_on_bad_policy,
     in_pod,
     kube_context,
     kubeconfig_option,
     namespace_option,
     policy_option,
 )
+from bayplan.live_signals import NoExtenderError, connect_prometheus, read_measurements
+from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or
 from bayplan.terminal import echo, progress
 from descheduler.live_snapshot import take_live_snapshot
 from policies.feasibility.node_filters import ignored_resources
-from policies.model.loading import LoadedPolicy, content_hash
+from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from sources.kube.api import ApiError, NotFound, StatusError, Unauthorized
 from sources.kube.client import KubeClient, connect
 from sources.kube.decode_fields import MalformedObject
-from sources.policy_file import read_policy
 from sources.runtime import SystemClock
+from sources.signals.narrowing import NarrowingReader
 from sources.signals.opening import open_signals
 from sources.signals.reader import InventoryProvider, OpenReader
 from sources.snapshots.masking import mask
@@ -46,11 +48,17 @@ class ClusterAccess:
 
 def policy_or_default(path: Path | None) -> LoadedPolicy:
     """Load the policy at `path`, or the default policy if it is None."""
+    return given_policy(path).loaded
+
+
+def live_policy(whence: ClusterAccess, path: Path | None) -> ChosenPolicy:
+    """Load the policy at `path`, or else the installed one, which is announced, or else the default policy."""
+    chosen = given_policy(path)
     if path is None:
-        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
-        return LoadedPolicy(policy=policy, hash=content_hash(policy))
-    with exit_on_bad_policy():
-        return read_policy(path)
+        with cluster_connection(whence.kubeconfig) as api:
+            chosen = installed_or(chosen, api, whence.namespace)
+    chosen.announce()
+    return chosen
 
 
 @contextmanager
@@ -79,16 +87,18 @@ def _credentials_source(kubeconfig: Path | None) -> str:
     return "the pod's ServiceAccount" if kubeconfig is None else f"kubeconfig {kubeconfig}"
 
 
-def live_snapshot(whence: ClusterAccess, policy: Policy) -> Snapshot:
-    """Take a snapshot of the cluster, reporting unreadable parts on standard error."""
+def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = False) -> Snapshot:
+    """Take a snapshot of the cluster, reporting unreadable parts on standard error.
+
+    If the policy's signals cannot be read from here, the load is what the running services measured.
+    """
     with cluster_connection(whence.kubeconfig) as api:
-
-        def open_reader(opened: Policy, inventory: InventoryProvider) -> OpenReader:
-            return open_signals(opened, inventory, api=api)
-
+        open_reader = partial(_open_reader, api, namespace=whence.namespace, installed=installed)
         snapshot, troubles = take_live_snapshot(
             api, policy, namespace=whence.namespace, open_signals=open_reader, clock=SystemClock()
         )
+        if policy.signals.source != "none" and policy.signals.resources and not _is_measured(snapshot):
+            snapshot = _as_the_services_measure(snapshot, api, policy, namespace=whence.namespace)
     for kind in MANDATORY_KINDS:
         if kind in snapshot.cluster.unreadable:
             raise ClusterUnreachable(f"the {kind} cannot be listed: {snapshot.cluster.unreadable[kind]}")
@@ -96,6 +106,38 @@ def live_snapshot(whence: ClusterAccess, policy: Policy) -> Snapshot:
         if not step.startswith("signal"):  # signal errors are already logged
             echo(f"warning: incomplete data ({step}): {text}", err=True)
     return snapshot
+
+
+def _open_reader(
+    api: KubeClient, policy: Policy, inventory: InventoryProvider, *, namespace: str, installed: bool
+) -> OpenReader:
+    signals = policy.signals
+    if signals.source != "prometheus" or not (signals.resources or policy.slos):
+        return open_signals(policy, inventory, api=api)
+    if installed:
+        source = connect_prometheus(api, signals.prometheus, namespace=namespace, installed=True)
+    else:
+        from bayplan.policy_live import open_prometheus  # noqa: PLC0415  # it imports this module
+
+        source, _ = open_prometheus(signals.prometheus, api, at=SystemClock().now(), namespace=namespace, direct=False)
+    return NarrowingReader(policy, source, inventory)
+
+
+def _is_measured(snapshot: Snapshot) -> bool:
+    return any(one.scores for one in snapshot.standings.values())
+
+
+def _as_the_services_measure(snapshot: Snapshot, api: KubeClient, policy: Policy, *, namespace: str) -> Snapshot:
+    try:
+        measured = read_measurements(api, namespace, snapshot.cluster, policy)
+    except NoExtenderError as error:
+        echo(f"warning: load is not measured: {policy.signals.source} gave none here, and {error}", err=True)
+        return snapshot
+    echo(f"using the load that Bayplan's services measured, as {policy.signals.source} gave none here", err=True)
+    use = {
+        name: {**used, **measured.expected_use(snapshot.cluster, policy, name)} for name, used in snapshot.use.items()
+    }
+    return replace(snapshot, standings=measured.standings, use=use)
 
 
 def check_destination(file: Path) -> None:
@@ -124,10 +166,11 @@ def save(file: Path, *, masked: bool, policy: Path | None, kubeconfig: Path | No
     changed. --mask cannot be reversed, and generates different names each time.
     """
     check_destination(file)
-    settings = policy_or_default(policy).policy
-    taken = live_snapshot(ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), settings)
+    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
+    chosen = live_policy(whence, policy)
+    taken = live_snapshot(whence, chosen.policy, installed=chosen.installed)
     if masked:
-        taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, settings.scheduler))
+        taken = mask(taken, salt=secrets.token_hex(), ignored=ignored_resources(taken.cluster, chosen.policy.scheduler))
     try:
         write_snapshot(taken, file)
     except OSError as problem:

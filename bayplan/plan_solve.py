@@ -1,12 +1,15 @@
 """`bayplan plan solve` and `bayplan plan replay`: run a solver without changing the cluster."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final, Literal
 
 import click
 
 from bayplan import consolidation
+from bayplan.assess.fewer_nodes import peak_standings
+from bayplan.assess.inputs import saved_metrics
 from bayplan.common import (
     BadSnapshot,
     NotInstalled,
@@ -18,7 +21,8 @@ from bayplan.common import (
     policy_option,
     stop_on_signals,
 )
-from bayplan.live import ClusterAccess, live_snapshot, policy_or_default
+from bayplan.live import ClusterAccess, live_policy, live_snapshot, policy_or_default
+from bayplan.policy_choice import ChosenPolicy, Origin, given_policy
 from bayplan.terminal import echo, echo_document, progress
 from descheduler.plans.consolidation.dry_run import consolidate_snapshot
 from descheduler.plans.dry_run import DryRunner
@@ -27,11 +31,13 @@ from descheduler.solver import protocol
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.opening import replay as replay_lines
 from descheduler.solver.solution import LARGEST
+from policies.model.loading import load_preset
 from policies.model.policy import Policy
 from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
 from sources.runtime import COLLECTOR, SystemClock
-from sources.snapshots.reading import SnapshotErrors, read_snapshot
+from sources.snapshots.kubectl import ObjectsByKind, is_kubectl_output
+from sources.snapshots.reading import SnapshotErrors, parse_snapshot, read_kubectl_files
 from sources.snapshots.snapshot import Snapshot
 
 solver_option: Final = click.option(
@@ -152,12 +158,15 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     elif max_nodes is not None:
         raise click.UsageError("--max-nodes needs --consolidate")
     changes = {"time_limit": time_limit, "order": order, "price": price, "solver": solver}
-    wanted = with_plan_overrides(policy_or_default(policy).policy, changes)
-    taken = (
-        _read(snapshot)
-        if snapshot
-        else live_snapshot(ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), wanted)
-    )
+    whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
+    chosen = live_policy(whence, policy) if live else given_policy(policy)
+    wanted = with_plan_overrides(_runnable_here(chosen), changes)
+    if snapshot is None:
+        taken = live_snapshot(whence, wanted, installed=chosen.installed)
+    elif consolidate:
+        taken, wanted = _read_with_metrics(snapshot, wanted, any_signals=chosen.origin is Origin.DEFAULT)
+    else:
+        taken, _ = _read(snapshot)
     if consolidate:
         with COLLECTOR.paused():  # each full collection would search the whole snapshot
             _consolidate(taken, wanted, namespace=namespace, seed=seed, max_nodes=max_nodes, output=output)
@@ -184,6 +193,17 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
             print_room(room, console())
 
 
+def _runnable_here(chosen: ChosenPolicy) -> Policy:
+    """Drop an installed policy's `plan.command`: a ConfigMap must not start a program on this machine."""
+    plan = chosen.policy.plan
+    if not chosen.installed or not plan.command:
+        return chosen.policy
+    echo("warning: plan.command is run only for a policy that is given with --policy", err=True)
+    return with_plan_overrides(
+        chosen.policy, {"command": (), "solver": "bayplan" if plan.solver == "command" else None}
+    )
+
+
 def _refuse_with_consolidate(options: Mapping[str, object]) -> None:
     for name, value in options.items():
         if value is not None:
@@ -205,14 +225,44 @@ def _consolidate(
         echo(*consolidation.answer_lines(answer, policy))
 
 
-def _read(path: Path) -> Snapshot:
+def _read(path: Path) -> tuple[Snapshot, ObjectsByKind]:
     try:
         with progress(f"reading {path}"):
-            snapshot = read_snapshot(path)
+            snapshot, objects = _read_file(path)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     echo(*(f"warning: {kind}: {why}" for kind, why in snapshot.lacks.items()), err=True)
-    return snapshot
+    return snapshot, objects
+
+
+def _read_file(path: Path) -> tuple[Snapshot, ObjectsByKind]:
+    if path.is_dir():
+        return read_kubectl_files([path])
+    try:
+        content = read_input(path)
+    except InputError as error:
+        raise BadSnapshot(printable(f"{path}: {error}")) from error
+    if is_kubectl_output(content):
+        return read_kubectl_files([path], read=lambda _: content)  # a pipe cannot be read twice
+    return parse_snapshot(content, file=str(path)), {}
+
+
+def _read_with_metrics(path: Path, policy: Policy, *, any_signals: bool) -> tuple[Snapshot, Policy]:
+    """Read a file, and take the load from metrics-server's objects if it has any.
+
+    With `any_signals`, the policy gets the signals that `bayplan assess` goes by, since the defaults measure nothing.
+    """
+    snapshot, objects = _read(path)
+    try:
+        saved = saved_metrics(snapshot.cluster, objects)
+    except (KeyError, TypeError, ValueError) as error:
+        echo(f"warning: the saved metrics are malformed: {type(error).__name__}: {error}", err=True)
+        return snapshot, policy
+    if saved is None:
+        return snapshot, policy
+    if any_signals:
+        policy = policy.model_copy(update={"signals": load_preset("recommended").policy.signals})
+    return replace(snapshot, standings=peak_standings(saved.of_nodes(0.0, lambda _: None), policy)), policy
 
 
 @click.command()

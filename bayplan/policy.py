@@ -2,21 +2,32 @@
 
 import json
 from pathlib import Path
-from typing import Any, Final, NoReturn
+from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 import click
 from pydantic import ValidationError
 from rich.table import Column, Table
 from rich.text import Text
 
-from bayplan.common import BadPolicy, Exit, console, duration, live_kubeconfig_option, output_option
+from bayplan.common import (
+    DEFAULT_NAMESPACE,
+    POLICY_NAME,
+    BadPolicy,
+    Exit,
+    console,
+    duration,
+    live_kubeconfig_option,
+    namespace_option,
+    output_option,
+    policy_file,
+)
 from bayplan.terminal import echo, echo_document
 from policies.eviction.rules.registry import rules_for
 from policies.model.differences import changed_settings
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
-from policies.model.loading import LoadedPolicy, dump, load_preset, policy_to_dict
+from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy_to_dict
 from policies.model.policy import Policy
 from policies.model.presets import preset_names, preset_text
 from policies.model.reference import default_text, json_schema
@@ -24,6 +35,9 @@ from policies.model.signals import Prometheus
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
 from policies.values.formatting import format_share
 from sources.policy_file import read_policy
+
+if TYPE_CHECKING:
+    from sources.signals.probing import Report
 
 _LONGEST_VALUE: Final = 60  # characters of a value in the table of differences
 
@@ -34,7 +48,7 @@ def policy() -> None:
 
 
 @policy.command()
-@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path), required=False)
+@click.argument("file", type=POLICY_NAME, required=False)
 @click.option("--preset", "preset_name", help="Check a built-in preset instead of a file.")
 @click.option("--effective", is_flag=True, help="Print the whole policy, with preset and defaults, as YAML.")
 @click.option(
@@ -45,6 +59,7 @@ def policy() -> None:
 )
 @click.option("--prometheus-url", metavar="URL", help="With --live, query this URL instead of signals.prometheus.url.")
 @live_kubeconfig_option
+@namespace_option
 @output_option
 def check(  # noqa: PLR0913  # one for each option
     file: Path | None,
@@ -55,20 +70,24 @@ def check(  # noqa: PLR0913  # one for each option
     live: bool = False,
     prometheus_url: str | None = None,
     kubeconfig: Path | None = None,
+    namespace: str = DEFAULT_NAMESPACE,
 ) -> None:
     """Validate a policy, and show its main settings and how it differs from its preset.
+
+    FILE may be a preset's name. With --live and no FILE, the installed policy is checked.
 
     Prints each error and warning with its line and field path. Exits with status 0 if the policy is valid, even with
     warnings, and 3 if it is not. With --live, exits with 7 if no signal can be read, and 8 if some are unusable.
     """
-    if (file is None) == (preset_name is None):
-        raise click.UsageError("expected either FILE or --preset NAME")
+    installed = live and file is None and preset_name is None
+    if (file is None) == (preset_name is None) and not installed:
+        raise click.UsageError("expected either FILE or --preset NAME, or --live for the installed policy")
     if prometheus_url is not None and not live:
         raise click.UsageError("--prometheus-url needs --live")
     if effective and live:
         raise click.UsageError("expected either --effective or --live")
     try:
-        loaded = read_policy(file) if file is not None else _preset(str(preset_name))
+        loaded, name = _installed(kubeconfig, namespace) if installed else _given(file, preset_name)
     except PolicyErrors as errors:
         _refuse(errors, output)
     if loaded.broken:
@@ -78,25 +97,45 @@ def check(  # noqa: PLR0913  # one for each option
         if prometheus_url is None
         else with_prometheus(loaded.policy, url=checked_prometheus_url(prometheus_url))
     )
-    fields = {"valid": True, "errors": []} | _as_json(loaded)
+    fields = {"valid": True, "errors": [], "name": name} | _as_json(loaded)
     if output != "json" and effective:
         echo_document(dump(loaded.policy))
     elif output != "json":
-        _print_tables(loaded, str(file or preset_name))
+        _print_tables(loaded, name)
     if live:
-        _check_live(probed, kubeconfig, fields=fields if output == "json" else None, direct=prometheus_url is not None)
+        from bayplan.policy_live import probe_cluster  # noqa: PLC0415  # the clients are slow to import
+
+        direct = prometheus_url is not None
+        report = probe_cluster(probed, kubeconfig, direct=direct, namespace=namespace, installed=installed)
+        _finish_live(report, fields=fields if output == "json" else None)
     elif output == "json":
         _print_json(fields)
 
 
-def _check_live(probed: Policy, kubeconfig: Path | None, *, fields: dict[str, Any] | None, direct: bool) -> NoReturn:
-    """Probe the signals, print the report and exit with the report's status.
+def _given(file: Path | None, preset_name: str | None) -> tuple[LoadedPolicy, str]:
+    return read_policy(policy_file(file)) if file is not None else _preset(str(preset_name)), str(file or preset_name)
+
+
+def _installed(kubeconfig: Path | None, namespace: str) -> tuple[LoadedPolicy, str]:
+    from bayplan.live import cluster_connection  # noqa: PLC0415  # the Kubernetes client is slow to import
+    from bayplan.policy_choice import NoInstalledPolicy, read_installed_text  # noqa: PLC0415
+
+    try:
+        with cluster_connection(kubeconfig) as api:
+            text, where = read_installed_text(api, namespace)
+    except NoInstalledPolicy as error:
+        message = f"expected FILE, --preset NAME or a policy that is installed in {namespace}: {error.cause}"
+        raise click.UsageError(message) from error
+    return load(text, file=where), where
+
+
+def _finish_live(report: "Report", *, fields: dict[str, Any] | None) -> NoReturn:
+    """Print the report on the signals, and exit with its status.
 
     If `fields` is given, the report is merged into it and printed as JSON.
     """
     from bayplan import policy_live  # noqa: PLC0415  # the clients of Kubernetes and Prometheus are slow to import
 
-    report = policy_live.probe_cluster(probed, kubeconfig, direct=direct)
     if fields is None:
         policy_live.print_report(report)
     else:

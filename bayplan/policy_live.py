@@ -1,7 +1,7 @@
 """`bayplan policy check --live`: probes a policy's signals in a cluster and prints a report. Read-only."""
 
 import logging
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
 from time import monotonic
@@ -9,13 +9,19 @@ from typing import Any
 
 from rich.table import Column, Table
 
-from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, ClusterUnreachable, Exit, console, in_pod
+from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, BadPolicy, ClusterUnreachable, Exit, console, in_pod
+from bayplan.explain.load import measured_scores
 from bayplan.live import cluster_connection
+from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, ask_extender
+from bayplan.policy import with_prometheus
+from bayplan.policy_choice import NoInstalledPolicy, installed_policy
+from bayplan.terminal import echo
 from policies.model.fields import duration_text
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster
 from sources.kube.api import ApiError, KubeApi
+from sources.kube.client import KubeClient
 from sources.kube.listing import LEAN_PODS, NODES, list_cluster
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.proxied import ProxiedPrometheus
@@ -25,14 +31,58 @@ from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import first_and_count
 
 
-def probe_cluster(policy: Policy, kubeconfig: Path | None, *, direct: bool = False) -> Report:
-    """List nodes and pods, and run every query. Bayplan does not need to be installed."""
+def probe_cluster(
+    policy: Policy,
+    kubeconfig: Path | None,
+    *,
+    direct: bool = False,
+    namespace: str = DEFAULT_NAMESPACE,
+    installed: bool = False,
+) -> Report:
+    """List nodes and pods, and run every query. Bayplan does not need to be installed.
+
+    If the source cannot be read from here but the extender reads the same signals, its results are reported.
+    """
     with cluster_connection(kubeconfig) as api:
         listed = list_cluster(api, kinds=(NODES, LEAN_PODS))
         for kind in MANDATORY_KINDS:
             if kind in listed.unreadable:
                 raise ClusterUnreachable(f"the {kind} cannot be listed: {listed.unreadable[kind]}")
-        return probe_signals(policy, api, listed, direct=direct)
+        local = with_prometheus(policy, **NO_CREDENTIALS) if installed else policy
+        report = probe_signals(local, api, listed, namespace=namespace, direct=direct)
+        if report.lost and not direct:
+            with suppress(NoExtenderError):
+                report, why = _probe_extender(policy, api, listed, namespace), report.lost
+                echo(f"using the extender's results, for nodes only: {why}", err=True)
+        return report
+
+
+def _probe_extender(policy: Policy, api: KubeClient, listed: Cluster, namespace: str) -> Report:
+    """Report which nodes the extender has fresh scores of, provided that it runs with this policy's signals.
+
+    Raises:
+        NoExtenderError: it does not answer, or has other signals.
+    """
+    page = ask_extender(api, namespace)
+    try:
+        installed = installed_policy(api, namespace)
+    except (NoInstalledPolicy, BadPolicy) as error:
+        raise NoExtenderError(error.message) from error
+    if page["policyHash"] != installed.loaded.hash or installed.policy.signals != policy.signals:
+        raise NoExtenderError("the extender reads other signals")
+    left_out = {row["node"]: row["leftOut"] for row in page["nodes"] if row.get("leftOut")}
+    ready = {name for name, node in listed.nodes.items() if node.ready} - left_out.keys()
+    probes = []
+    for name in policy.signals.resources:
+        fresh = {row["node"] for row in page["nodes"] if name in measured_scores(row)}
+        probe = Probe(name=f"{name}.node", query=f"extender {page['extender']}", series=len(fresh), matched=len(fresh))
+        probe = replace(probe, expected=len(ready), fresh=len(fresh & ready))
+        if lacking := sorted(ready - fresh):
+            gap = f"no fresh sample for {len(lacking)} of {len(ready)} nodes ({first_and_count(lacking)})"
+            enough = probe.fresh >= policy.signals.min_coverage * len(ready)
+            probe = replace(probe, warnings=(gap,)) if enough else replace(probe, trouble=gap)
+        probes.append(probe)
+    return Report(policy=policy, probes=tuple(probes), left_out=left_out)
 
 
 def open_prometheus(

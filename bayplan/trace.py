@@ -14,7 +14,8 @@ from pydantic.alias_generators import to_camel
 from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
-from bayplan.common import BadSnapshot, NotInstalled, console, duration, exit_on_bad_policy
+from bayplan.common import POLICY_NAME, BadSnapshot, NotInstalled, console, duration, policy_file
+from bayplan.policy_choice import given_policy
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.policy import DEFAULT_SCHEDULER, Policy
 from simulator.traces.files import (
@@ -30,7 +31,7 @@ from simulator.traces.generator import REPLICAS, SEEDS, Shape
 from simulator.traces.monitor import TraceMetrics
 from simulator.traces.playback import TRACE_PACE, TracePlayback
 from sources.output_files import write_whole
-from sources.policy_file import read_policy, read_yaml_text
+from sources.policy_file import read_yaml_text
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _OUTPUT: Final = click.Path(dir_okay=False, writable=True, allow_dash=True, path_type=Path)
@@ -96,7 +97,7 @@ def generate(*, file: Path, nodes: int, priorities: int, gap: float, lasts: floa
 
 @trace.command(context_settings={"show_default": True})
 @click.argument("file", type=_FILE)
-@click.option("--policy", type=_FILE, help="Also run the trace with Bayplan, using this policy.")
+@click.option("--policy", type=POLICY_NAME, help="Also run the trace with Bayplan, using this policy file or preset.")
 @click.option("--preemption/--no-preemption", default=True, help="Enable kube-scheduler's DefaultPreemption plugin.")
 @click.option("--output", "-o", type=click.Choice(["table", "json"]), default="table", help="Output format.")
 def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> None:
@@ -113,7 +114,9 @@ def run(*, file: Path, policy: Path | None, preemption: bool, output: str) -> No
     runs = {"default": partial(TracePlayback, content, preemption=preemption)}
     if policy is not None:
         pace = replace(TRACE_PACE, seconds=_checked(policy).plan.time_limit)
-        runs["bayplan"] = partial(TracePlayback, content, read_yaml_text(policy), preemption=preemption, pace=pace)
+        runs["bayplan"] = partial(
+            TracePlayback, content, read_yaml_text(policy_file(policy)), preemption=preemption, pace=pace
+        )
     results = {name: asdict(_play(name, open_playback)) for name, open_playback in runs.items()}
     if output == "json":
         named = {name: {to_camel(key): value for key, value in one.items()} for name, one in results.items()}
@@ -134,8 +137,7 @@ def _play(name: str, open_playback: Callable[[], TracePlayback]) -> TraceMetrics
 
 def _checked(path: Path) -> Policy:
     """Read a policy, and warn if it cannot make plans for a trace."""
-    with exit_on_bad_policy():
-        policy = read_policy(path).policy
+    policy = given_policy(path).policy
     if policy.plan.active and importlib.util.find_spec("ortools") is None:
         raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
     needs = {

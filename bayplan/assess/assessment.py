@@ -1,6 +1,6 @@
 """Puts an assessment together, and writes it as JSON."""
 
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from typing import Any, Final
 
@@ -12,11 +12,16 @@ from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.inputs import AssessInputs, Basis
 from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
 from bayplan.assess.pods import Mobility, PodTrouble, find_misplaced, find_mobility, find_stuck, find_waiting
+from bayplan.common import DEFAULT_NAMESPACE
 from bayplan.policy import with_prometheus
+from bayplan.policy_choice import ChosenPolicy, Origin
 from bayplan.terminal import Task, progress
 from descheduler.plans.consolidation.dry_run import consolidation_as_dict
+from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
+from policies.model.policy import Policy
+from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count
 from policies.values.index import ClusterIndex
@@ -28,6 +33,11 @@ from sources.signals.past_use import NodeUse
 
 PRESET: Final = "recommended"
 _EXPLAINED: Final = 20  # overloads whose causes are looked up
+
+
+def default_choice() -> ChosenPolicy:
+    """Return the policy by which a cluster without an installation is judged."""
+    return ChosenPolicy(load_preset(PRESET), Origin.PRESET, PRESET)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -52,6 +62,9 @@ class Assessment:
     mobility: Mobility
     unknown: list[str]
     consolidation: Consolidation | None = None
+    judged_by: ChosenPolicy = field(default_factory=default_choice)
+    estimated_for: ChosenPolicy | None = None
+    hot_now: list[Overload] | None = None
 
     @property
     def knows_nodes(self) -> bool:
@@ -59,18 +72,22 @@ class Assessment:
         return bool(np.isfinite(self.use.shares[CPU]).any())
 
 
-def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
-    """Assess a cluster over the last `past` seconds. What cannot be read on the way is noted, and left out."""
-    cluster, policy = inputs.cluster, load_preset(PRESET).policy
-    if inputs.prometheus_url is not None:  # its namespace is protected
-        policy = with_prometheus(policy, url=inputs.prometheus_url)
+def assess_cluster(
+    inputs: AssessInputs, *, past: float, chosen: ChosenPolicy | None = None, namespace: str = DEFAULT_NAMESPACE
+) -> Assessment:
+    """Assess a cluster over the last `past` seconds. What cannot be read on the way is noted, and left out.
+
+    The installed policy is applied to the cluster as it is, and any other as if all namespaces were enrolled.
+    """
+    chosen = chosen or default_choice()
+    cluster, policy, enrolled = inputs.cluster, _policy_of(chosen, inputs), not chosen.installed
     with progress("reading the nodes' use") as task:
         use = inputs.source.of_nodes(past, partial(_advance, task))
     unknown, measured = [*inputs.unknown, *use.problems], np.isfinite(use.shares[CPU])
     if inputs.basis != "requests" and measured.any() and (blind := int((~measured.any(axis=0)).sum())):
         unknown.append(f"the use of {format_count(blind, 'node')} is not measured")
     with progress("checking the pods"):
-        mobility, movable = find_mobility(cluster, policy)
+        mobility, movable = find_mobility(cluster, policy, namespace=namespace, enrolled=enrolled)
         occupancy = Occupancy(ClusterIndex(cluster, ()))
         # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
         real_nodes = any(node.allocatable[CPU] for node in cluster.nodes.values())
@@ -78,7 +95,8 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
             ([*find_misplaced(cluster)], [*find_waiting(cluster, occupancy)]) if real_nodes else ([], [])
         )
     present = PresentCluster(cluster=cluster, occupancy=occupancy, workloads=Workloads(cluster), movable=movable)
-    overloads, gain = find_overloads(use), None
+    overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
+    gain, estimated_for = None, chosen if _is_modelled(policy) else default_choice()
     try:
         with progress("reading the pods' use") as task:
             for at, one in enumerate(overloads[:_EXPLAINED]):
@@ -86,11 +104,15 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
                 _advance(task, (at + 1) / min(len(overloads), _EXPLAINED))
         if inputs.basis != "requests" and any(one.resource == CPU for one in overloads):
             with progress("estimating the gain"):
-                gain = estimate_gain(present, use, inputs.source, policy)
+                modelled = _policy_of(estimated_for, inputs)
+                if estimated_for is not chosen:
+                    present = replace(present, movable=find_mobility(cluster, modelled, namespace=namespace)[1])
+                gain = estimate_gain(present, use, inputs.source, modelled)
     except QueryError as error:
         unknown.append(f"the pods' use cannot be read: {error}")
     with progress("looking for nodes that could go"):
-        fewer = find_fewer_nodes(cluster, policy, None if inputs.basis == "requests" else use) if real_nodes else None
+        load = None if inputs.basis == "requests" else use
+        fewer = find_fewer_nodes(cluster, policy, load, namespace=namespace, enrolled=enrolled) if real_nodes else None
     if fewer is not None and fewer.failure:
         unknown.append(f"the search for nodes that could go failed: {fewer.failure}")
         fewer = None
@@ -110,7 +132,23 @@ def assess_cluster(inputs: AssessInputs, *, past: float) -> Assessment:
         mobility=mobility,
         unknown=unknown,
         consolidation=fewer,
+        judged_by=chosen,
+        estimated_for=estimated_for if gain else None,
+        hot_now=inputs.hot_now,
     )
+
+
+def _policy_of(chosen: ChosenPolicy, inputs: AssessInputs) -> Policy:
+    """Give a preset the Prometheus that was found, whose namespace is then protected."""
+    if chosen.origin is Origin.PRESET and inputs.prometheus_url is not None:
+        return with_prometheus(chosen.policy, url=inputs.prometheus_url)
+    return chosen.policy
+
+
+def _is_modelled(policy: Policy) -> bool:
+    """Return whether a policy moves pods for CPU by the rule that the fast model plays."""
+    rules = rules_for(policy)
+    return CPU in policy.signals.resources and any(isinstance(one.settings, ExpectedOverloadRule) for one in rules)
 
 
 def _advance(task: Task, share: float) -> None:
@@ -130,6 +168,10 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict
             "seconds": assessment.seconds,
             "stepSeconds": assessment.use.step,
         },
+        "judgedBy": assessment.judged_by.as_json(),
+        "hotNow": None
+        if assessment.hot_now is None
+        else [{"node": one.node, "resource": one.resource, "score": one.peak} for one in assessment.hot_now],
         "overloaded": [*map(_members, assessment.overloads)],
         "misplaced": [*map(_members, assessment.misplaced)],
         "stuck": [*map(_members, assessment.stuck)],

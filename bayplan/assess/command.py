@@ -3,6 +3,7 @@
 import json
 import logging
 import os
+import shlex
 from collections.abc import Sequence
 from contextlib import ExitStack
 from pathlib import Path
@@ -12,22 +13,27 @@ import click
 from click.core import ParameterSource
 
 from bayplan.assess.advice import Invocation, next_commands, write_policy_text
-from bayplan.assess.assessment import Assessment, as_json, assess_cluster
-from bayplan.assess.inputs import read_live, read_saved
+from bayplan.assess.assessment import PRESET, Assessment, as_json, assess_cluster, default_choice
+from bayplan.assess.inputs import AssessInputs, read_live, read_saved
+from bayplan.assess.installation import with_installation
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.common import (
+    DEFAULT_NAMESPACE,
+    POLICY_NAME,
     Exit,
     duration,
     html_option,
     in_writable_folder,
     kube_context,
     kubeconfig_unless_files_option,
+    namespace_option,
     output_option,
     refuse_overwriting,
 )
-from bayplan.live import cluster_connection
+from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.policy import checked_prometheus_url
+from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.fields import duration_text
 from policies.model.signals import Prometheus
@@ -59,8 +65,15 @@ class _NoPrometheus(click.ClickException):
     callback=in_writable_folder,
     help="Write a policy for this cluster to a new file.",
 )
+@click.option(
+    "--policy",
+    "policy_name",
+    type=POLICY_NAME,
+    help=f"Policy file or preset. Default: the installed policy, or else {PRESET}.",
+)
 @html_option
 @kubeconfig_unless_files_option
+@namespace_option
 @output_option
 def assess(  # noqa: PLR0913  # one argument an option, as click has it
     files: Sequence[Path],
@@ -72,11 +85,15 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     html: Path | None,
     kubeconfig: Path | None,
     output: str,
+    policy_name: Path | None = None,
+    namespace: str = DEFAULT_NAMESPACE,
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
     Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, an estimate of the gain, and the nodes
     that could go. Use comes from Prometheus, else from metrics-server; without either, requests are shown.
+
+    Where Bayplan is installed, its policy, enrolment and measurements are used.
 
     With FILES, reads the output of `kubectl get -o json`, `-o yaml` or `cluster-info dump`, or a snapshot, instead of a
     cluster. `-` is standard input.
@@ -89,16 +106,26 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         raise click.UsageError("--cloud-auth needs --prometheus-url")
     if write_policy is not None and write_policy.is_file():
         raise click.UsageError(f"{write_policy} exists and may hold your changes; remove it or choose another file")
-    refuse_overwriting(html, inputs=(*files, kubeconfig))
+    refuse_overwriting(html, inputs=(*files, kubeconfig, policy_name))
     prometheus = None
     if prometheus_url is not None:
         prometheus = Prometheus(url=checked_prometheus_url(prometheus_url)).model_copy(
             update={"cloud_auth": cloud_auth}
         )
     logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
-    assessment = _assess(files, kubeconfig, prometheus, past=past)
+    given = None if policy_name is None else given_policy(policy_name)
+    with ExitStack() as stack:
+        inputs, chosen = _read(
+            files, ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), stack, prometheus=prometheus, given=given
+        )
+        assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace)
     policy = write_policy_text(assessment, prometheus)
-    commands = next_commands(assessment, write_policy, _invocation(files, kubeconfig, prometheus, past=past))
+    invocation = _invocation(files, kubeconfig, prometheus, past=past)
+    commands = (
+        _looking_commands(assessment, invocation, namespace)
+        if chosen.installed
+        else next_commands(assessment, write_policy, invocation)
+    )
     try:  # files first, so that a closed pipe does not lose them
         if write_policy is not None:
             write_whole(policy.encode(), write_policy)
@@ -111,21 +138,34 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
             echo(*screen_lines(assessment, commands))
 
 
-def _assess(
-    files: Sequence[Path], kubeconfig: Path | None, prometheus: Prometheus | None, *, past: float
-) -> Assessment:
-    with ExitStack() as stack:
-        try:
-            if files:
-                with progress("reading the files"):
-                    inputs = read_saved(
-                        [_STANDARD_INPUT if str(one) == "-" else one for one in files], stack, prometheus=prometheus
-                    )
-            else:
-                inputs = read_live(stack.enter_context(cluster_connection(kubeconfig)), stack, prometheus=prometheus)
-        except QueryError as error:
-            raise _NoPrometheus(f"--prometheus-url cannot be used: {error}") from error
-        return assess_cluster(inputs, past=past)
+def _read(
+    files: Sequence[Path],
+    whence: ClusterAccess,
+    stack: ExitStack,
+    *,
+    prometheus: Prometheus | None,
+    given: ChosenPolicy | None,
+) -> tuple[AssessInputs, ChosenPolicy]:
+    """Read the files or the cluster, and choose the policy to judge it by."""
+    try:
+        if files:
+            with progress("reading the files"):
+                paths = [_STANDARD_INPUT if str(one) == "-" else one for one in files]
+                return read_saved(paths, stack, prometheus=prometheus), given or default_choice()
+        api, namespace = stack.enter_context(cluster_connection(whence.kubeconfig)), whence.namespace
+        chosen = given or installed_or(default_choice(), api, namespace)
+        signals = chosen.policy.signals if chosen.installed else None
+        inputs = read_live(api, stack, prometheus=prometheus, installed=signals, namespace=namespace)
+    except QueryError as error:
+        raise _NoPrometheus(f"--prometheus-url cannot be used: {error}") from error
+    return with_installation(inputs, api, chosen, namespace=namespace) if chosen.installed else inputs, chosen
+
+
+def _looking_commands(assessment: Assessment, given: Invocation, namespace: str) -> list[str]:
+    """Return the next commands for a cluster that has Bayplan, where installing it anew would replace its policy."""
+    options = given.cluster_options() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
+    nodes = [shlex.quote(one.node) for one in assessment.hot_now or assessment.overloads][:1]
+    return [f"bayplan status{options}", *(f"bayplan explain node {node}{options}" for node in nodes)]
 
 
 def _invocation(

@@ -19,21 +19,23 @@ from sources.snapshots.snapshot import Snapshot
 _TIME_LIMIT: Final = 2.0  # seconds; `plan solve --consolidate` searches for longer
 
 
-def find_fewer_nodes(cluster: Cluster, policy: Policy, use: NodeUse | None) -> Consolidation:
-    """Return the nodes that could go if all namespaces were enrolled. Without `use`, only requests count."""
-    snapshot = Snapshot(cluster=cluster, standings={} if use is None else _peak_standings(use, policy))
+def find_fewer_nodes(
+    cluster: Cluster, policy: Policy, use: NodeUse | None, *, namespace: str = DEFAULT_NAMESPACE, enrolled: bool = True
+) -> Consolidation:
+    """Return the nodes that could go; with `enrolled`, as if all namespaces were. Without `use`, requests count."""
+    snapshot = Snapshot(cluster=cluster, standings={} if use is None else peak_standings(use, policy))
     hurried = policy.model_copy(update={"plan": policy.plan.model_copy(update={"time_limit": _TIME_LIMIT})})
-    return consolidate_snapshot(
-        snapshot, hurried, own_namespace=DEFAULT_NAMESPACE, stop=threading.Event(), enrolled=True
-    )
+    return consolidate_snapshot(snapshot, hurried, own_namespace=namespace, stop=threading.Event(), enrolled=enrolled)
 
 
-def _peak_standings(use: NodeUse, policy: Policy) -> dict[str, NodeStanding]:
+def peak_standings(use: NodeUse, policy: Policy) -> dict[str, NodeStanding]:
     """Score each measured node by its highest use that lasted for two samples, or by its only sample."""
     peaks = {}
     for resource, shares in use.shares.items():
         lasting = np.fmin(shares[:-1], shares[1:]) if len(shares) > 1 else shares
-        peaks[resource] = (np.fmax.reduce(lasting, axis=0) / policy.signals.resources[resource].full).tolist()
+        signal = policy.signals.resources.get(resource)
+        full = signal.full if signal is not None and signal.additive else 1.0  # else its score is no share of use
+        peaks[resource] = (np.fmax.reduce(lasting, axis=0) / full).tolist()
     standings = {}
     for at, node in enumerate(use.nodes):
         scores = {resource: peak[at] for resource, peak in peaks.items() if not math.isnan(peak[at])}

@@ -6,9 +6,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, Literal
 
+from bayplan.assess.overload import Overload
 from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, BadSnapshot, ClusterUnreachable, in_pod
+from bayplan.live_signals import connect_prometheus
 from bayplan.policy_live import open_prometheus
-from policies.model.signals import Prometheus
+from policies.model.signals import Prometheus, Signals
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU
 from sources.input_files import InputError, read_input
@@ -24,7 +26,7 @@ from sources.snapshots.kubectl import ObjectsByKind, is_kubectl_output
 from sources.snapshots.reading import SnapshotErrors, parse_snapshot, read_kubectl_files
 from sources.snapshots.snapshot import Snapshot
 
-Basis = Literal["prometheus", "metrics-server", "snapshot", "requests"]
+Basis = Literal["prometheus", "metrics-server", "snapshot", "extender", "requests"]
 _QUERY_TIMEOUT: Final = 60.0
 _MOST_TRIED: Final = 6  # Services that look like a Prometheus
 _MALFORMED: Final = (KeyError, TypeError, ValueError)
@@ -32,17 +34,30 @@ _MALFORMED: Final = (KeyError, TypeError, ValueError)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AssessInputs:
-    """A cluster and its use. `unknown` says what could not be read, and what follows from that."""
+    """A cluster and its use. `unknown` says what could not be read, and what follows from that.
+
+    `hot_now` has the nodes that an installation finds hot, and is None without one that measures.
+    """
 
     cluster: Cluster
     source: UseSource
     basis: Basis
     prometheus_url: str | None = None
     unknown: list[str] = field(default_factory=list)
+    hot_now: list[Overload] | None = None
 
 
-def read_live(api: KubeApi, stack: ExitStack, *, prometheus: Prometheus | None) -> AssessInputs:
-    """List the cluster, and use the given Prometheus, or else one that is found, metrics-server or the requests.
+def read_live(
+    api: KubeApi,
+    stack: ExitStack,
+    *,
+    prometheus: Prometheus | None,
+    installed: Signals | None = None,
+    namespace: str = DEFAULT_NAMESPACE,
+) -> AssessInputs:
+    """List the cluster, and choose the source of use.
+
+    It is the given Prometheus, or else that of the `installed` policy, one that is found, metrics-server or requests.
 
     Raises:
         QueryError: the given Prometheus cannot be used.
@@ -58,10 +73,22 @@ def read_live(api: KubeApi, stack: ExitStack, *, prometheus: Prometheus | None) 
         stack.callback(source.close)
         return _with_prometheus(cluster, PrometheusUse(source, cluster), settings.url, unknown)
     passed_over = []
+    if installed is not None and installed.source == "prometheus":
+        settings = installed.prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})
+        try:
+            source = stack.enter_context(
+                closing(connect_prometheus(api, settings, namespace=namespace, installed=True))
+            )
+            return _with_prometheus(cluster, PrometheusUse(source, cluster), settings.url, unknown)
+        except (QueryError, ApiError) as error:
+            passed_over.append(f"the installed policy's Prometheus was passed over: {error}")
     try:
         urls = find_prometheus_urls(api)[:_MOST_TRIED]
     except ApiError as error:
-        urls, passed_over = [], [f"no Prometheus was looked for, because Services cannot be listed: {error}"]
+        urls, passed_over = (
+            [],
+            [*passed_over, f"no Prometheus was looked for, because Services cannot be listed: {error}"],
+        )
     for url in urls:
         try:
             return _with_prometheus(cluster, PrometheusUse(_open_service(api, url, stack), cluster), url, unknown)
@@ -113,14 +140,22 @@ def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheu
     if snapshot.use.get(CPU):
         use = PresentUse.by_uid(cluster, snapshot.use)
         return AssessInputs(cluster=cluster, source=use, basis="snapshot", unknown=unknown)
-    nodes, pods = (objects.get(f"{kind}Metrics.metrics.k8s.io", []) for kind in ("Node", "Pod"))
     try:
-        if nodes or pods:
-            use = PresentUse.from_metrics(cluster, nodes=nodes, pods=pods)
-            return AssessInputs(cluster=cluster, source=use, basis="metrics-server", unknown=unknown)
+        if (saved := saved_metrics(cluster, objects)) is not None:
+            return AssessInputs(cluster=cluster, source=saved, basis="metrics-server", unknown=unknown)
     except _MALFORMED as error:
         unknown.append(f"the saved metrics are malformed: {type(error).__name__}: {error}")
     return AssessInputs(cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown)
+
+
+def saved_metrics(cluster: Cluster, objects: ObjectsByKind) -> PresentUse | None:
+    """Return the use in metrics-server's objects, or None if none were saved.
+
+    Raises:
+        KeyError, TypeError, ValueError: an object is malformed.
+    """
+    nodes, pods = (objects.get(f"{kind}Metrics.metrics.k8s.io", []) for kind in ("Node", "Pod"))
+    return PresentUse.from_metrics(cluster, nodes=nodes, pods=pods) if nodes or pods else None
 
 
 def _read_files(paths: Sequence[Path]) -> tuple[Snapshot, ObjectsByKind]:

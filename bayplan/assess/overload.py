@@ -88,7 +88,10 @@ def find_causes(overload: Overload, use: NodeUse, source: UseSource, workloads: 
     resource = overload.resource
     used: dict[str, dict[float, float]] = defaultdict(lambda: defaultdict(float))  # by workload and moment
     requested: dict[str, dict[float, float]] = defaultdict(lambda: defaultdict(float))
-    for moment in _moments(use.times[use.shares[resource][:, use.nodes.index(overload.node)] > HOT]):
+    if resource not in use.shares:  # an installation also finds nodes hot by other resources
+        return ()
+    times = use.times[use.shares[resource][:, use.nodes.index(overload.node)] > HOT] if use.step else use.times
+    for moment in _moments(times):
         for one in source.of_pods(resource, np.array([moment]), node=overload.node):
             if one.values[0] > 0:
                 name, example = workloads.name_of(one.pod), workloads.example_of(one.pod)

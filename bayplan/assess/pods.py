@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
+from bayplan.common import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext
 from policies.eviction.lasting import lasting_refusals
 from policies.eviction.rails import pod as pod_rails
@@ -20,6 +21,7 @@ from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.violations.listing import list_violations
 from policies.model.loading import load
 from policies.model.policy import Policy
+from policies.scope import PodScope
 from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
@@ -76,13 +78,14 @@ class PodTrouble:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Hold:
-    """The pods that one rail protects for one reason, with an example. `remedy` is None if no setting lifts it."""
+    """The pods that one rail protects for one reason, and their names. `remedy` is None if no setting lifts it."""
 
     rail: str
     reason: str
     pods: int
     example: str
     remedy: str | None
+    names: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -151,9 +154,13 @@ def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]
                 yield PodTrouble(pod=str(pod), kind="waiting", reason=reason)
 
 
-def find_mobility(cluster: Cluster, policy: Policy) -> tuple[Mobility, frozenset[str]]:
-    """Count the pods that a policy would let move for load if their namespaces were enrolled, and return their UIDs."""
-    context = EvictionContext(cluster=cluster, policy=policy, observing=True, hypothetical=True)
+def find_mobility(
+    cluster: Cluster, policy: Policy, *, namespace: str = DEFAULT_NAMESPACE, enrolled: bool = True
+) -> tuple[Mobility, frozenset[str]]:
+    """Count the pods that a policy lets move, and return their UIDs. With `enrolled`, all namespaces count as such."""
+    context = EvictionContext(
+        cluster=cluster, policy=policy, observing=True, hypothetical=enrolled, own_namespace=namespace
+    )
     held: dict[tuple[str, str, str | None], list[str]] = defaultdict(list)
     movable = set()
     for pod in live_pods(cluster.pods.values()):
@@ -164,7 +171,7 @@ def find_mobility(cluster: Cluster, policy: Policy) -> tuple[Mobility, frozenset
             elif rail not in _NEVER_MOVED:
                 held[rail, *_describe_hold(rail, pod, context)].append(str(pod))
     holds = [
-        Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy)
+        Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods)))
         for (rail, reason, remedy), pods in held.items()
     ]
     holds.sort(key=lambda one: (one.remedy is None, -one.pods, one.reason))  # first what the user can change
@@ -176,4 +183,9 @@ def _describe_hold(rail: str, pod: Pod, context: EvictionContext) -> tuple[str, 
     """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
     if rail == READY_FLOOR and "withoutProbe" in (why_no_surge(typical_candidate(pod, context), context) or ""):
         return _NO_PROBE
+    if rail == pod_rails.SCOPE and not context.hypothetical:
+        scope = context.policy.scope
+        if PodScope.of(scope, context.own_namespace, context.cluster).only_scheduler_differs(pod):
+            how = "enrol their namespace" if scope.enrolment else f"set schedulerName: {scope.scheduler_names[0]}"
+            return "another scheduler", how
     return _HOLDS.get(rail, (f"the rail {rail}", None))

@@ -10,7 +10,8 @@ from typing import Final
 import numpy as np
 
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.wording import NEXT_STEPS, Detail, Section, describe_source, in_hours, moment, sections
+from bayplan.assess.outline import outline, steps_title
+from bayplan.assess.wording import Detail, Section, describe_source, in_hours, moment
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_duration, format_share, printable
 from policies.values.resources import CPU
@@ -61,9 +62,10 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -
     """Return the whole document."""
     first, *others = (
         _section(one, more=_gain_bars(assessment) if one.headline.startswith("Estimate") else "")
-        for one in sections(assessment)
+        for one in outline(assessment)
     )
     steps = "\n".join(map(_text, commands))
+    advised = "" if assessment.judged_by.installed else f"<p>The policy:</p><pre>{escape(policy)}</pre>"
     return (
         '<!doctype html><html lang="en"><meta charset="utf-8"><title>Bayplan assessment</title>'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
@@ -71,7 +73,7 @@ def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -
         f"<style>{_STYLE}</style><main><h1>Bayplan assessment</h1>"
         f"<p>{datetime.fromtimestamp(assessment.at, UTC):%Y-%m-%d %H:%M} UTC. {_text(describe_source(assessment))}.</p>"
         f"{_tiles(assessment)}{first}{''.join(_maps(assessment))}{''.join(others)}"
-        f"<section><h2>{NEXT_STEPS}</h2><pre>{steps}</pre><p>The policy:</p><pre>{escape(policy)}</pre>"
+        f"<section><h2>{steps_title(assessment)}</h2><pre>{steps}</pre>{advised}"
         "</section></main></html>\n"
     )
 

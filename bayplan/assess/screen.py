@@ -5,7 +5,8 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from bayplan.assess.assessment import Assessment
-from bayplan.assess.wording import NEXT_STEPS, Detail, Section, describe_source, sections
+from bayplan.assess.outline import outline, steps_title
+from bayplan.assess.wording import Detail, Section, describe_source
 
 _COLUMNS: Final = 120
 _ROWS: Final = 32
@@ -13,8 +14,11 @@ _ROWS: Final = 32
 
 def screen_lines(assessment: Assessment, commands: Sequence[str]) -> Iterator[str]:
     """Yield every headline, as many details as fit in 120 columns and 32 rows, and the next commands."""
-    found = sections(assessment)
-    head, tail = (describe_source(assessment), ""), ("", f"{NEXT_STEPS}:", *(f"  {one}" for one in commands))
+    found = outline(assessment)
+    head, tail = (
+        (describe_source(assessment), ""),
+        ("", f"{steps_title(assessment)}:", *(f"  {one}" for one in commands)),
+    )
     more = "Lists are cut short; --html FILE and -o json have more"
     counts = _share_rows(found, _ROWS - _rows((*head, *(one.headline for one in found), more, *tail)))
     yield from head

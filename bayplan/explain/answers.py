@@ -11,6 +11,7 @@ from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.load import measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
+from bayplan.explain.reported import ServiceFindings
 from descheduler.top_users import in_shares, top_users
 from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
@@ -50,8 +51,11 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         from bayplan.explain.consolidation import explain_pin  # noqa: PLC0415  # imports the solver, which is slow
 
         answer["consolidation"] = explain_pin(case.context, pod)
+    findings = ServiceFindings(inputs, case, placement)
     return answer | {
-        "eviction": _eviction(case, pod) | {"whatIf": [asdict(one) for one in nearest_changes(case, pod.uid)]},
+        "load": findings.load_of(pod.node) or _latest_scores(case, pod.node),
+        "eviction": findings.complete(_eviction(case, pod), pod)
+        | {"whatIf": [asdict(one) for one in nearest_changes(case, pod.uid)]},
         "replacement": replacement_differences(pod, case.context.cluster, scheduler),
         "series": [*_slack_series(case, pod), *_node_series(case, pod.node, pod=pod, traces=inputs.traces)],
         "lastRun": _last_run(
@@ -93,7 +97,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         "topUsers": users,
         "standing": standing,
         "leftOut": case.context.view.left_out.get(name),
-        "pods": _evictions(case, pods),
+        "pods": _evictions(case, pods, ServiceFindings(inputs, case, scores)),
         "series": list(_node_series(case, name, pod=None, traces={})),
         "lastRun": _last_run(inputs, "node", name),
         "records": _records(one for one in inputs.records if name in {one.node, one.verification.node}),
@@ -139,7 +143,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
     return _policy(inputs) | {
         "placement": placement,
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
-        "pods": _evictions(case, bound) if case else [],
+        "pods": _evictions(case, bound, ServiceFindings(inputs, case, placement)) if case else [],
         "series": [one for pod in bound for one in _slack_series(case, pod)] if case else [],
         "lastRun": _last_run(inputs, "workload", str(refs[0]), around=case.measured if case else ()),
         "records": _records(one for one in inputs.records if one.workload == refs[0]),
@@ -171,9 +175,9 @@ def explain_plan(inputs: Inputs, name: str) -> Json:
 
 def _policy(inputs: Inputs) -> Json:
     state = {key: inputs.report[key] for key in ("state", "cause", "updatedAt") if key in inputs.report}
-    return {"policyHash": inputs.loaded.hash, "mode": inputs.loaded.policy.eviction.mode} | (
-        {"descheduler": state} if state else {}
-    )
+    chosen = inputs.chosen
+    policy = {"policyHash": chosen.loaded.hash, "judgedBy": chosen.as_json(), "mode": chosen.policy.eviction.mode}
+    return policy | ({"descheduler": state} if state else {})
 
 
 def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
@@ -193,9 +197,9 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
     return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}
 
 
-def _evictions(case: EvictionCase, pods: Sequence[Pod]) -> list[Json]:
+def _evictions(case: EvictionCase, pods: Sequence[Pod], findings: ServiceFindings) -> list[Json]:
     """Evaluate several pods for eviction. Pods that an eviction rule selects come first, ordered by rank."""
-    found = (_eviction(case, pod) for pod in pods)
+    found = (findings.complete(_eviction(case, pod), pod) for pod in pods)
     return sorted(found, key=lambda one: (min((rule["rank"] for rule in one["rules"]), default=math.inf), one["pod"]))
 
 
@@ -290,7 +294,7 @@ def _last_run(inputs: Inputs, field: str, name: str, *, around: Collection[str] 
         return one.get(field) == name or ("pod" not in one and one.get("workload", one.get("node")) in around)
 
     run = {key: value for key, value in (inputs.report.get("lastRun") or {}).items() if key != "topUsers"}
-    return run | {"decisions": list(filter(concerns, run.get("decisions", ())))} if run else None
+    return run | {"decisions": list(filter(concerns, run.get("decisions") or ()))} if run else None
 
 
 def _plan_step(inputs: Inputs, pod: Pod, placement: Json | None) -> Json | None:

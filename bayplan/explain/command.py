@@ -11,7 +11,14 @@ from typing import Final
 import click
 import orjson
 
-from bayplan.common import DEFAULT_NAMESPACE, BadSnapshot, namespace_option, offline_kubeconfig_option, output_option
+from bayplan.common import (
+    DEFAULT_NAMESPACE,
+    BadSnapshot,
+    namespace_option,
+    offline_kubeconfig_option,
+    output_option,
+    policy_option,
+)
 from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, LiveInputs, SavedInputs
 from bayplan.explain.printing import render
@@ -30,7 +37,6 @@ _KUBECTL: Final = {"po": "pod", "no": "node", "evictionrecord": "eviction", "pla
     ("deployment", "deploy", "statefulset", "sts", "replicaset", "rs", "daemonset", "ds", "job"), "workload"
 )
 _NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]*[a-z0-9])?")
-_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _PARALLEL_REQUESTS: Final = 16
 
 
@@ -54,13 +60,7 @@ class _SubjectChoice(click.Choice[str]):
     is_eager=True,
     help="Work offline from a file saved by `bayplan snapshot save`, or from kubectl's output.",
 )
-@click.option(
-    "--policy",
-    type=_FILE,
-    envvar="BAYPLAN_POLICY",
-    show_envvar=True,
-    help="Policy file. Default: the ConfigMap bayplan-policy, or the built-in defaults with --snapshot.",
-)
+@policy_option
 @click.option("--kind", help="Kind of the workload, if several workloads share the name.")
 @click.option(
     "--all", "everything", is_flag=True, help="Show all nodes, pods and eviction records, not just the first."

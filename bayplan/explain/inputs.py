@@ -9,13 +9,14 @@ from concurrent.futures import Executor
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any, Final, TypeAlias
+from typing import Any, TypeAlias
 
 import click
 
-from bayplan.common import MANDATORY_KINDS, ClusterUnreachable, NotInstalled, exit_on_bad_policy, in_pod
+from bayplan.common import MANDATORY_KINDS, ClusterUnreachable, NotInstalled
 from bayplan.explain.load import LoadReader, LoadUnreadableError
-from bayplan.live import policy_or_default
+from bayplan.live_signals import NoExtenderError, ask_extender, connect_prometheus
+from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
 from descheduler import reporting
 from descheduler.events import COMPONENT
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
@@ -32,9 +33,8 @@ from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
-from policies.model.loading import LoadedPolicy, load
+from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, with_rate_windows
-from policies.model.signals import Prometheus
 from policies.node_scope import nodes_with_series
 from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
@@ -53,12 +53,9 @@ from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.enrolment import EnrolmentReader
-from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.leases import read_controls
 from sources.kube.related import CONTROLLERS, ObjectQuery, RelatedObjects, named
 from sources.kube.workloads import ScaleReader, controller_refs
-from sources.prometheus.client import PrometheusSource
-from sources.prometheus.proxied import ProxiedPrometheus
 from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus_reader import PrometheusReader, QuerySource
@@ -66,8 +63,6 @@ from sources.signals.reader import Inventory
 from sources.snapshots.snapshot import Snapshot
 
 Json: TypeAlias = dict[str, Any]
-_POLICY_MAP: Final = "bayplan-policy"
-_REPLICAS_TRIED: Final = 2
 
 
 def _context(
@@ -90,19 +85,20 @@ class LiveInputs:
         self._objects = RelatedObjects(api, pool)
 
     @cached_property
-    def loaded(self) -> LoadedPolicy:
+    def chosen(self) -> ChosenPolicy:
         """The policy passed on the command line, or else the one in the cluster's ConfigMap."""
         if self._policy_file is not None:
-            return policy_or_default(self._policy_file)
-        where = f"ConfigMap {self.namespace}/{_POLICY_MAP}"
-        found = self._get("policy", f"/api/v1/namespaces/{self.namespace}/configmaps/{_POLICY_MAP}")
-        text = found.get("data", {}).get("policy.yaml")
-        if text is None:
-            cause = self.missing.get("policy", "it has no policy.yaml")
-            hint = "specify Bayplan's namespace (not the pod's) with --namespace, or its policy with --policy"
-            raise click.UsageError(f"the policy cannot be read from {where}: {cause}; {hint}")
-        with exit_on_bad_policy():
-            return load(text, file=where)
+            return given_policy(self._policy_file)
+        try:
+            return installed_policy(self._api, self.namespace)
+        except NoInstalledPolicy as error:
+            self.missing["policy"] = error.cause
+            raise
+
+    @property
+    def loaded(self) -> LoadedPolicy:
+        """The chosen policy with its hash."""
+        return self.chosen.loaded
 
     @cached_property
     def records(self) -> tuple[EvictionRecord, ...]:
@@ -175,25 +171,15 @@ class LiveInputs:
         path, query = ("/nodes", None) if pod is None else ("/explain", {"pod": str(pod)})
         if pod is not None and (scheduler := next_scheduler(pod, self._enrolled([pod]))) != pod.scheduler_name:
             query = {"pod": str(pod), "scheduler": scheduler}
-        cause = f"no extender pod is Ready in {self.namespace}"
         try:
-            replicas = [one for one in find_replicas(self._api, self.namespace) if one.ready]
-        except ApiError as error:
-            replicas, cause = [], str(error)
-        for replica in replicas[:_REPLICAS_TRIED]:
-            try:
-                page = get_page(self._api, replica, path, query=query).json()
-            except ApiError as error:
-                cause = str(error)
-                continue
-            if "nodes" in page:
-                if page["policyHash"] != self.loaded.hash:
-                    self.missing["policy"] = f"the extender uses policy {page['policyHash']}, not {self.loaded.hash}"
-                return page | {"extender": str(replica)}
-            cause = f"extender {replica}: {page.get('error', 'the response is not an explanation')}"
-        if self.loaded.policy.needs_extender:
-            self.missing["node verdicts"] = cause
-        return None
+            page = ask_extender(self._api, self.namespace, path, query)
+        except NoExtenderError as error:
+            if self.loaded.policy.needs_extender:
+                self.missing["node verdicts"] = str(error)
+            return None
+        if page["policyHash"] != self.loaded.hash:
+            self.missing["policy"] = f"the extender uses policy {page['policyHash']}, not {self.loaded.hash}"
+        return page
 
     def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
         """Read the data that the eviction rules and rails need to evaluate the given pods and nodes."""
@@ -307,13 +293,7 @@ class LiveInputs:
         """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""
         settings = self.loaded.policy.signals.prometheus
         settings = settings.model_copy(update={"timeout": max(settings.timeout, min_timeout)})
-        proxied = None if in_pod() else ProxiedPrometheus.find(self._api, settings, own_namespace=self.namespace)
-        if proxied is not None:
-            return proxied
-        if self._policy_file is None:
-            # A policy from the cluster must not make this machine send its own files as credentials.
-            settings = Prometheus.model_construct(url=settings.url, timeout=settings.timeout, headers=settings.headers)
-        return PrometheusSource(settings)
+        return connect_prometheus(self._api, settings, namespace=self.namespace, installed=self.chosen.installed)
 
     def events(self, pod: Pod) -> list[Json]:
         """Return the descheduler's newest event about a pod for each event reason."""
@@ -355,7 +335,8 @@ class SavedInputs:
     """The same inputs as `LiveInputs`, read from a snapshot. A snapshot has every pod but no history."""
 
     def __init__(self, snapshot: Snapshot, *, namespace: str, policy: Path | None) -> None:
-        self.namespace, self.records, self.loaded = namespace, snapshot.records, policy_or_default(policy)
+        self.namespace, self.records, self.chosen = namespace, snapshot.records, given_policy(policy)
+        self.loaded = self.chosen.loaded
         self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
         self.traces: Mapping[str, Traces | None] = {}
         self.report: Json = {}

@@ -29,7 +29,8 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     yield _headline(answer)
     if "mode" in answer:
         observing = ": evictions are only recorded" if answer["mode"] == "observe" else ""
-        yield f"policy {answer['policyHash']}, mode {answer['mode']}{observing}"
+        origin = " ".join(answer["judgedBy"][key] for key in ("origin", "name")).strip()
+        yield f"policy {answer['policyHash']} ({origin}), mode {answer['mode']}{observing}"
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if answer["kind"] == "node":
         yield from _section("Summary", columns([*_node_summary(answer)]))
@@ -163,7 +164,7 @@ def _some(names: Sequence[str]) -> str:
 
 def _rules(eviction: _Json) -> list[str]:
     lines = [
-        f"{one['rule']} wants it {_ACTIONS[one.get('action')]} (candidate {one['rank']}): {one['reason']}"
+        f"{one['rule']} wants it {_ACTIONS[one.get('action')]} ({_rank(one)}): {one['reason']}"
         for one in eviction["rules"]
     ]
     lines += [
@@ -173,8 +174,15 @@ def _rules(eviction: _Json) -> list[str]:
     return lines or ["not known without signal history" if eviction["proposed"] is None else "no rule wants it moved"]
 
 
+def _rank(rule: _Json) -> str:
+    return "in the descheduler's last cycle" if rule.get("reported") else f"candidate {rule['rank']}"
+
+
 def _other_rules(eviction: _Json) -> list[str]:
-    return [f"{one['rule']} does not apply: {one['why']}" for one in eviction.get("notProposed", ())]
+    lines = [f"{one['rule']} does not apply: {one['why']}" for one in eviction.get("notProposed", ())]
+    if unknown := eviction.get("notEvaluated"):
+        lines.insert(0, f"not evaluated here ({', '.join(one['rule'] for one in unknown)}): {unknown[0]['why']}")
+    return lines
 
 
 def _rails(eviction: _Json) -> list[str]:
@@ -289,10 +297,11 @@ def _decision(one: _Json) -> str:
 
 
 def _descheduler(answer: _Json, most: int | None) -> Iterator[str]:
-    if state := answer.get("descheduler"):
-        yield f"state, {state['updatedAt']}: {state['state']} ({state['cause']})"
+    if "state" in (state := answer.get("descheduler", {})):
+        cause = f" ({state['cause']})" if state.get("cause") else ""
+        yield f"state, {state.get('updatedAt', 'undated')}: {state['state']}{cause}"
     if run := answer.get("lastRun"):
-        yield f"last cycle, {run['at']}: {run['summary']}"
+        yield f"last cycle, {run.get('at', 'undated')}: {run.get('summary', 'no summary')}"
         yield from (f"  {_decision(one)}" for one in run["decisions"][:most])
         if most is not None and len(run["decisions"]) > most:
             yield f"  and {len(run['decisions']) - most} more (--all)"

@@ -70,6 +70,7 @@ class StatusReader:
             "at": rfc3339(now),
             **state,
             "services": services,
+            "judgedBy": policy and self._inputs.chosen.as_json(),
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
@@ -79,6 +80,10 @@ class StatusReader:
             "refusals": None if report is None else _refusals(report),
             "missing": self._missing,
         }
+
+    def read_load(self) -> Json | None:
+        """Return only the status' `load`, without top users, or None if it cannot be read."""
+        return self._part("hot nodes", lambda: self._hot_nodes(self._policy()))
 
     def _part(self, name: str, read: Callable[[], _Part]) -> _Part | None:
         try:
@@ -130,6 +135,13 @@ class StatusReader:
         }
 
     def _load(self, policy: Policy, report: Json) -> Json:
+        load = self._hot_nodes(policy)
+        first = load["hot"][:_NODES_WITH_USERS]
+        self._part("top users", lambda: self._add_users(first, policy))
+        self._add_reported_users(first, policy, report)
+        return load
+
+    def _hot_nodes(self, policy: Policy) -> Json:
         """Return the nodes that are too loaded for new pods, the hottest first, and the busiest of the others."""
         limit = 1 - policy.buoyancy.filter_below
         scores = self._node_scores(policy) if policy.signals.resources else {}
@@ -140,9 +152,6 @@ class StatusReader:
         ]
         rows.sort(key=lambda row: -row["scores"][row["resource"]])
         hot = [row for row in rows if above(row["scores"][row["resource"]], limit)]
-        first = hot[:_NODES_WITH_USERS]
-        self._part("top users", lambda: self._add_users(first, policy))
-        self._add_reported_users(first, policy, report)
         return {
             "source": policy.signals.source if policy.signals.resources else None,
             "hotAbove": limit,

@@ -7,11 +7,12 @@ from collections.abc import Callable, Sequence
 from contextlib import closing
 from pathlib import Path
 from threading import Event
-from typing import Final, TypeVar
+from typing import TypeVar
 
 import click
 
 from bayplan.common import (
+    POLICY_NAME,
     BadSnapshot,
     Exit,
     LogFormat,
@@ -26,38 +27,22 @@ from bayplan.common import (
     stop_on_signals,
 )
 from bayplan.interrupts import interruptible
+from bayplan.policy_choice import given_policy
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
-from policies.model.presets import preset_names
 from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.replay.trial import ReplayTrial, recording_notes
 from simulator.scenarios.model import read_scenario, shipped_scenarios
 from simulator.scenarios.trial import AUTOSCALER_NOTE, SCENARIO_NOTES, ScenarioTrial
 from simulator.story.scenario import PRESET
 from simulator.trials.outcome import OutcomeCollector, Trial
-from sources.policy_file import read_policy, read_yaml_text
+from sources.policy_file import read_yaml_text
 from sources.recordings.reading import read_recording
 from sources.snapshots.reading import SnapshotErrors
 
-
-class _PolicyPath(click.Path):
-    """A path to a policy file, or the name of a preset."""
-
-    def convert(
-        self, value: str | os.PathLike[str], param: click.Parameter | None, ctx: click.Context | None
-    ) -> str | bytes | os.PathLike[str]:
-        return Path(value) if _is_preset(value) else super().convert(value, param, ctx)
-
-
-def _is_preset(name: str | os.PathLike[str]) -> bool:
-    """Return whether an option names a preset. A file of the same name goes first."""
-    return os.fspath(name) in preset_names() and not Path(name).is_file()
-
-
-_POLICY: Final = _PolicyPath(exists=True, dir_okay=False, path_type=Path)
-_compare_option = click.option("--compare", type=_POLICY, help="A second policy to compare with the first.")
+_compare_option = click.option("--compare", type=POLICY_NAME, help="A second policy to compare with the first.")
 _enforce_option = click.option("--enforce", is_flag=True, help="Enforce what the policy only observes, for this run.")
 _seed_option = click.option(
     "--seed",
@@ -73,7 +58,7 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 @click.argument("scenario", required=False)
 @click.option(
     "--policy",
-    type=_POLICY,
+    type=POLICY_NAME,
     help=f"Policy file or preset. Default: {PRESET}, enforcing, with plans and, given an autoscaler, consolidation.",
 )
 @_compare_option
@@ -130,7 +115,12 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 @click.command()
 @click.argument("file", type=click.Path(exists=True, path_type=Path))
 @click.option(
-    "--policy", type=_POLICY, required=True, envvar="BAYPLAN_POLICY", show_envvar=True, help="Policy file or preset."
+    "--policy",
+    type=POLICY_NAME,
+    required=True,
+    envvar="BAYPLAN_POLICY",
+    show_envvar=True,
+    help="Policy file or preset.",
 )
 @_compare_option
 @_enforce_option
@@ -197,8 +187,7 @@ def _scenario_path(name: str) -> Path:
 
 
 def _named_policy(path: Path, *, enforce: bool) -> tuple[str, Policy]:
-    with exit_on_bad_policy():
-        policy = (load_preset(str(path)) if _is_preset(path) else read_policy(path)).policy
+    policy = given_policy(path).policy
     return str(path), _enforcing(policy) if enforce else policy
 
 

@@ -13,6 +13,7 @@ import click
 
 from bayplan.common import (
     MANDATORY_KINDS,
+    POLICY_NAME,
     ClusterUnreachable,
     Exit,
     duration,
@@ -61,10 +62,10 @@ _QUERY_TIMEOUT: Final = 30.0  # ranges over all pods take longer than the servic
     "--policy",
     "policies",
     multiple=True,
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    type=POLICY_NAME,
     envvar="BAYPLAN_POLICY",
     show_envvar=True,
-    help="Policy whose queries to record. May be repeated. Default: the policy installed in the cluster.",
+    help="Policy file or preset whose queries to record. May be repeated. Default: the installed policy.",
 )
 @kubeconfig_option
 @namespace_option
@@ -118,6 +119,7 @@ def _warn(message: str) -> None:
 
 def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path | None) -> SignalSampler:
     inputs = LiveInputs(api, stack.enter_context(ThreadPoolExecutor(1)), namespace=namespace, policy=policy)
+    inputs.chosen.announce()
     if inputs.loaded.policy.signals.source == "kubelet":
         raise click.UsageError(
             "the kubelets cannot be recorded, since only Bayplan's pods read them: pass a --policy for Prometheus, "

@@ -1,6 +1,7 @@
 """The commands under the preset `standalone`: they work, and miss neither an extender nor Prometheus."""
 
 import json
+import re
 import threading
 from contextlib import nullcontext
 from pathlib import Path
@@ -41,7 +42,7 @@ def bayplan(tmp_path, monkeypatch):
 
     def run(line):
         result = CliRunner().invoke(main, line.split(), catch_exceptions=False)
-        assert (result.exit_code, result.stderr) == (0, "")
+        assert (result.exit_code, re.sub("using the installed policy.*\n", "", result.stderr)) == (0, "")
         return result.stdout
 
     return run

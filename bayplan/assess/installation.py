@@ -1,0 +1,56 @@
+"""What an assessment takes from an installation: its policy and enrolment, and the nodes that it finds hot."""
+
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from typing import Final
+
+from bayplan.assess.inputs import AssessInputs
+from bayplan.assess.overload import Overload
+from bayplan.live_signals import NoExtenderError, read_measurements
+from bayplan.policy_choice import ChosenPolicy
+from bayplan.status.reading import StatusReader
+from policies.model.policy import Policy
+from policies.values.resources import CPU
+from sources.kube.client import KubeClient
+from sources.kube.enrolment import EnrolmentReader
+from sources.kube.workloads import ScaleReader
+from sources.runtime import SystemClock
+from sources.signals.past_use import RESOURCES, PresentUse
+
+_PARALLEL_REQUESTS: Final = 8
+
+
+def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolicy, *, namespace: str) -> AssessInputs:
+    """Add what `bayplan status` and `bayplan explain` go by, so that all three agree."""
+    policy, clock = chosen.policy, SystemClock()
+    cluster = EnrolmentReader(api, namespace, clock).add_to(
+        ScaleReader(api, clock).add_to(inputs.cluster, policy), policy
+    )
+    inputs = replace(inputs, cluster=cluster)
+    if policy.signals.source == "none" or not policy.signals.resources:
+        return inputs
+    with ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool:
+        load = StatusReader(api, pool, namespace=namespace).read_load()
+    if load is None or not load["measured"]:
+        return replace(inputs, unknown=[*inputs.unknown, "which nodes Bayplan finds hot now; see `bayplan status`"])
+    hot = [
+        Overload(node=row["node"], resource=row["resource"], seconds=None, peak=row["scores"][row["resource"]])
+        for row in load["hot"]
+        if row["node"] in cluster.nodes
+    ]
+    inputs = replace(inputs, hot_now=hot)
+    return _with_measurements(inputs, api, policy, namespace) if inputs.basis == "requests" else inputs
+
+
+def _with_measurements(inputs: AssessInputs, api: KubeClient, policy: Policy, namespace: str) -> AssessInputs:
+    cluster = inputs.cluster
+    try:
+        measured = read_measurements(api, namespace, cluster, policy)
+    except NoExtenderError:
+        return inputs
+    additive = [name for name, one in policy.signals.resources.items() if name in RESOURCES and one.additive]
+    if CPU not in additive:
+        return inputs
+    nodes = {name: measured.node_use(cluster, policy, name) for name in additive}
+    pods = {name: {str(cluster.pods[uid]): use for uid, use in measured.use.get(name, {}).items()} for name in additive}
+    return replace(inputs, source=PresentUse(cluster, pods, nodes), basis="extender")

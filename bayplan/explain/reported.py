@@ -1,0 +1,71 @@
+"""Completes a pod's verdict with what the services found, where the rules for load cannot be run from here."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from bayplan.explain.inputs import Inputs, Json
+from bayplan.explain.load import describe_load, measured_scores
+from policies.eviction.obstacles import EvictionCase
+from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.values.pods import Pod
+from sources.kube.decode_fields import unix_seconds_or_none
+
+
+class ServiceFindings:
+    """The extender's node scores, and the descheduler's last decisions if they are recent and by the same policy."""
+
+    def __init__(self, inputs: Inputs, case: EvictionCase, placement: Json | None) -> None:
+        self._case = case
+        self._rows = None if placement is None else {row["node"]: row for row in placement["nodes"]}
+        run, stale_at = inputs.report.get("lastRun") or {}, unix_seconds_or_none(inputs.report.get("staleAt"))
+        current = run.get("policyHash") == inputs.loaded.hash and (stale_at is None or stale_at >= case.context.now)
+        self._decisions: list[Json] | None = (run.get("decisions") or []) if current else None
+
+    def load_of(self, node: str) -> dict[str, float]:
+        """Return a node's scores by resource, as the extender has them."""
+        return measured_scores((self._rows or {}).get(node, {}))
+
+    def complete(self, eviction: Json, pod: Pod) -> Json:
+        """Return the verdict with the descheduler's decisions for the rules that lacked a history here."""
+        rules, node = self._unevaluated_rules(pod), pod.node or ""
+        on_node = [one for one in self._decisions or () if one.get("rule") in rules and one.get("node") == node]
+        if not rules or (self._rows is not None and not self.load_of(node) and not on_node):
+            return eviction  # in the second case, the services do not measure its node either
+        wanted = {one["rule"]: _proposal(one, at) for at, one in enumerate(on_node, 1) if one.get("pod") == str(pod)}
+        declined = [_declined(one) for one in on_node if not wanted and "pod" not in one and "rail" in one]
+        heard = {*wanted, *(one["rule"] for one in declined)}
+        verdict = {"proposed": True, "verdict": "stays" if eviction["rails"] else "evictable"} if wanted else {}
+        return (eviction | verdict) | {
+            "rules": [*eviction["rules"], *wanted.values()],
+            "declined": [*eviction["declined"], *declined],
+            "notProposed": [one for one in eviction["notProposed"] if one["rule"] not in rules],
+            "notEvaluated": [{"rule": rule, "why": self._why(node)} for rule in rules if rule not in heard],
+        }
+
+    def _unevaluated_rules(self, pod: Pod) -> list[str]:
+        analysis, context = self._case.analysis, self._case.context
+        if analysis is not None and analysis.contention.headroom_of(pod.node or "") is not None:
+            return []
+        return [
+            rule.name
+            for rule in rules_for(context.policy)
+            if rule.needs_signals
+            and RuleInput(context.cluster, context.policy, None, context, rule.settings).covers(pod)
+        ]
+
+    def _why(self, node: str) -> str:
+        load = self.load_of(node)
+        seen = f"its node is at {describe_load(load)}" if load else "its node's load cannot be read from here"
+        return (
+            seen if self._decisions is None else f"{seen}; the descheduler's last cycle reports no proposal for the pod"
+        )
+
+
+def _proposal(decision: Mapping[str, Any], rank: int) -> Json:
+    reason = decision.get("reason") or decision.get("trouble", "")
+    return {"rule": decision["rule"], "reason": reason, "rank": rank, "reported": True}
+
+
+def _declined(decision: Mapping[str, Any]) -> Json:
+    why = f"{decision['rail']}: {decision.get('message', '')}"
+    return {"rule": decision["rule"], "trouble": decision.get("trouble", "trouble"), "why": why, "reported": True}

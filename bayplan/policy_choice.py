@@ -1,0 +1,123 @@
+"""Chooses the policy that a command goes by: the one given with `--policy`, else the installed one, else a default."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from pathlib import Path
+from typing import Final
+
+import click
+
+from bayplan.common import BadPolicy, exit_on_bad_policy, is_preset, policy_file
+from bayplan.terminal import echo
+from policies.model.loading import LoadedPolicy, content_hash, load
+from policies.model.policy import Policy
+from sources.kube.api import Forbidden, KubeApi, NotFound
+from sources.policy_file import read_policy
+
+_POLICY_MAP: Final = "bayplan-policy"
+
+
+class Origin(StrEnum):
+    """Where a policy comes from."""
+
+    FILE = "file"
+    PRESET = "preset"
+    INSTALLED = "installed"
+    DEFAULT = "default"
+
+
+@dataclass(frozen=True, slots=True)
+class ChosenPolicy:
+    """A policy with its origin, and the name of its file, preset or ConfigMap."""
+
+    loaded: LoadedPolicy
+    origin: Origin
+    name: str = ""
+
+    @property
+    def policy(self) -> Policy:
+        """The policy itself."""
+        return self.loaded.policy
+
+    @property
+    def installed(self) -> bool:
+        """Whether it comes from the cluster, so that the files and programs it names are not this machine's."""
+        return self.origin is Origin.INSTALLED
+
+    def __str__(self) -> str:
+        return {
+            Origin.FILE: f"the policy {self.name}",
+            Origin.PRESET: f"the preset {self.name}",
+            Origin.INSTALLED: "the installed policy",
+            Origin.DEFAULT: "the built-in defaults",
+        }[self.origin]
+
+    def as_json(self) -> dict[str, str]:
+        """Return the origin, name and hash."""
+        return {"origin": self.origin.value, "name": self.name, "hash": self.loaded.hash}
+
+    def announce(self) -> None:
+        """Say on standard error if this is the installed policy, which the command line does not show."""
+        if self.installed:
+            echo(f"using {self} ({self.name}, hash {self.loaded.hash}); --policy chooses another", err=True)
+
+
+class NoInstalledPolicy(click.UsageError):
+    """The installed policy cannot be read. It is `absent` if Bayplan is not installed in that namespace."""
+
+    def __init__(self, where: str, cause: str, *, absent: bool) -> None:
+        hint = "specify Bayplan's namespace (not the pod's) with --namespace, or its policy with --policy"
+        super().__init__(f"the policy cannot be read from {where}: {cause}; {hint}")
+        self.cause, self.absent = cause, absent
+
+
+def given_policy(path: Path | None) -> ChosenPolicy:
+    """Load the file or preset that `--policy` names, or the built-in defaults if it names none."""
+    if path is None:
+        policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy")
+        return ChosenPolicy(LoadedPolicy(policy=policy, hash=content_hash(policy)), Origin.DEFAULT)
+    with exit_on_bad_policy():
+        return ChosenPolicy(
+            read_policy(policy_file(path)), Origin.PRESET if is_preset(path) else Origin.FILE, str(path)
+        )
+
+
+def read_installed_text(api: KubeApi, namespace: str) -> tuple[str, str]:
+    """Return the installed policy as it was written, and the name of its ConfigMap.
+
+    Raises:
+        NoInstalledPolicy: there is none, or the user may not read it.
+    """
+    where = f"ConfigMap {namespace}/{_POLICY_MAP}"
+    try:
+        found = api.request("GET", f"/api/v1/namespaces/{namespace}/configmaps/{_POLICY_MAP}").body
+    except (NotFound, Forbidden) as error:
+        raise NoInstalledPolicy(where, str(error), absent=isinstance(error, NotFound)) from error
+    text = (found.get("data") or {}).get("policy.yaml")
+    if text is None:
+        raise NoInstalledPolicy(where, "it has no policy.yaml", absent=False)
+    return text, where
+
+
+def installed_policy(api: KubeApi, namespace: str) -> ChosenPolicy:
+    """Load the policy that Bayplan's services mount.
+
+    Raises:
+        NoInstalledPolicy, BadPolicy: it cannot be read, or is invalid.
+    """
+    text, where = read_installed_text(api, namespace)
+    with exit_on_bad_policy():
+        return ChosenPolicy(load(text, file=where), Origin.INSTALLED, where)
+
+
+def installed_or(default: ChosenPolicy, api: KubeApi, namespace: str) -> ChosenPolicy:
+    """Return the installed policy, or else `default`, with a warning if one may be installed but cannot be used."""
+    try:
+        return installed_policy(api, namespace)
+    except NoInstalledPolicy as error:
+        if not error.absent:
+            echo(f"warning: using {default}, because an installed policy cannot be read: {error.cause}", err=True)
+    except BadPolicy as error:
+        first = error.message.partition("\n")[0]
+        echo(f"warning: using {default}, because the installed policy is invalid: {first}", err=True)
+    return default
