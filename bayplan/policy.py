@@ -21,6 +21,7 @@ from bayplan.common import (
     output_option,
     policy_file,
 )
+from bayplan.powers import describe_powers, powers_of
 from bayplan.terminal import echo, echo_document
 from policies.eviction.rules.registry import rules_for
 from policies.model.differences import changed_settings
@@ -72,7 +73,7 @@ def check(  # noqa: PLR0913  # one for each option
     kubeconfig: Path | None = None,
     namespace: str = DEFAULT_NAMESPACE,
 ) -> None:
-    """Validate a policy, and show its main settings and how it differs from its preset.
+    """Validate a policy, and show its main settings, what it lets act, and how it differs from its preset.
 
     FILE may be a preset's name. With --live and no FILE, the installed policy is checked.
 
@@ -222,7 +223,8 @@ def _problem(problem: PolicyProblem) -> dict[str, Any]:
 
 def _as_json(loaded: LoadedPolicy) -> dict[str, Any]:
     warnings = [_problem(warning) for warning in loaded.warnings]
-    fields = {"hash": loaded.hash, "warnings": warnings, "policy": policy_to_dict(loaded.policy)}
+    fields: dict[str, Any] = {"hash": loaded.hash, "warnings": warnings, "policy": policy_to_dict(loaded.policy)}
+    fields["mayAct"] = powers_of(loaded.policy)
     if loaded.preset is None:
         return fields
     differences = [{"path": path, "preset": old, "value": new} for path, (old, new) in _differences(loaded).items()]
@@ -241,6 +243,7 @@ def _print_tables(loaded: LoadedPolicy, name: str) -> None:
     wide = console()
     wide.print(f"{name} is valid, hash {loaded.hash}", markup=False)
     wide.print(_overview(loaded.policy))
+    echo(*describe_powers(powers_of(loaded.policy)))
     if loaded.preset is not None:
         wide.print(_differences_table(loaded))
     if loaded.warnings:

@@ -1,13 +1,14 @@
-"""Renders a status as at most 25 lines: the state first, then what a person on call asks next."""
+"""Renders a status: in at most 25 lines the state and what a person on call asks next, then what may act."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 
 from bayplan.explain.load import describe_load, describe_user
 from bayplan.explain.printing import columns
+from bayplan.powers import describe_powers
 from policies.values.formatting import format_count, format_duration, format_share
 from policies.values.status import STALE, State
-from sources.kube.decode_fields import unix_seconds
+from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
 
 _Json: TypeAlias = Mapping[str, Any]
 MOST_LINES: Final = 25
@@ -16,7 +17,13 @@ _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.h
 
 
 def render(status: _Json) -> list[str]:
-    """Return the lines of a status. Lists are shortened until it fits, and blank lines go last."""
+    """Return the lines of a status."""
+    powers = status.get("mayAct")
+    return [*_fitted(status), *(("", *describe_powers(powers)) if powers else ())]
+
+
+def _fitted(status: _Json) -> list[str]:
+    """Shorten the lists until they fit. Blank lines go last."""
     for most in range(_MOST_ROWS, 0, -1):
         for users in range(most, 0, -1):
             if len(lines := _lines(status, most, users)) <= MOST_LINES:
@@ -67,10 +74,15 @@ def _head(status: _Json, now: float) -> Iterator[str]:
         yield f"Runs as: {'; '.join(map(_service, status['services'])) or nothing}"
     if run:
         # The example of a refusal has a section of its own.
-        summary = run["summary"].partition("; mainly")[0].replace("0 of 0 evictable", "no rule proposed a pod")
+        summary = (
+            (run["summary"] or "no summary")
+            .partition("; mainly")[0]
+            .replace("0 of 0 evictable", "no rule proposed a pod")
+        )
         failed = [*(run["troubles"] or {}).items()]
         errors = f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}" if failed else ""
-        yield f"Last cycle: {_age(run['at'], now)} ago, {summary}{'' if state == STALE else errors}"
+        when = f"{_age(run['at'], now)} ago" if unix_seconds_or_none(run["at"]) else "undated"
+        yield f"Last cycle: {when}, {summary}{'' if state == STALE else errors}"
 
 
 def _service(one: _Json) -> str:

@@ -11,9 +11,11 @@ from typing import Final, TypeVar
 
 import click
 
-from bayplan.doctor.installation import InstallationReader, InstalledContainer
+from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.explain.inputs import Json, LiveInputs
 from bayplan.explain.load import LoadUnreadableError, measured_scores, reported_users
+from bayplan.powers import powers_of
+from bayplan.status.granted import enrolled_namespaces, granted_rights
 from bayplan.status.moves import describe_moves, describe_plan
 from descheduler import reporting
 from descheduler.ledger import LedgerKeeper, LedgerUnreadable
@@ -28,13 +30,15 @@ from policies.values.controls import Pause
 from policies.values.evictions import EvictionRecord
 from policies.values.status import STALE, State
 from sources.kube import leases, listing
-from sources.kube.api import ApiError, StatusError, Unauthorized
+from sources.kube.api import ApiError, Forbidden, StatusError, Unauthorized
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import MalformedObject, rfc3339, unix_seconds_or_none
 from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
 
+# The state of a descheduler that is not running and will not be started, whatever it last reported.
+NOT_RUNNING: Final = "not-running"
 _Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
@@ -44,7 +48,7 @@ class StatusReader:
     """Reads an installation's status with the user's credentials. It never lists all pods."""
 
     def __init__(self, api: KubeClient, pool: Executor, *, namespace: str) -> None:
-        self._namespace = namespace
+        self._namespace, self._pool = namespace, pool
         self._installation = InstallationReader(api, namespace, get_page=partial(get_page, api))
         self._inputs = LiveInputs(api, pool, namespace=namespace, policy=None)
         self._objects = RelatedObjects(api, pool)
@@ -60,10 +64,10 @@ class StatusReader:
         installation.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each part
         services = self._part("services", lambda: _services(installation.containers))
         report = self._part("state", self._report)
-        state, now = self._state(report), installation.clock.now()
+        state, now = self._state(report, services), installation.clock.now()
         policy = self._part("policy", self._policy)
-        if services == [] and policy is None and state["state"] in {None, STALE}:  # `helm uninstall` keeps the report
-            return None
+        if services == [] and policy is None and state["state"] in {None, NOT_RUNNING}:
+            return None  # `helm uninstall` keeps the report
         records = self._part("moves", self._records)
         return {
             "namespace": self._namespace,
@@ -71,6 +75,7 @@ class StatusReader:
             **state,
             "services": services,
             "judgedBy": policy and self._inputs.chosen.as_json(),
+            "mayAct": policy and self._powers(policy, paused=state["pause"] is not None),
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
@@ -114,7 +119,27 @@ class StatusReader:
         plans = PlanStore(self._installation.api, namespace=self._namespace, clock=self._installation.clock).all()
         return next((describe_plan(plan) for plan in plans if not plan.phase.ended), None)
 
-    def _state(self, report: Json | None) -> Json:
+    def _powers(self, policy: Policy, *, paused: bool) -> Json:
+        return powers_of(policy) | {
+            "paused": paused or policy.eviction.paused,
+            "rightsGranted": granted_rights(self._installation, policy, self._pool),
+            "enrolled": enrolled_namespaces(self._installation) if policy.scope.enrolment else [],
+        }
+
+    def _has_leader(self) -> bool:
+        """Return whether a descheduler renews the leader Lease, which it may do from outside the cluster."""
+        try:
+            spec = (self._installation.find(leases.leases_path(self._namespace, listing.LEADER)) or {}).get(
+                "spec"
+            ) or {}
+        except Forbidden:
+            return False
+        renewed = unix_seconds_or_none(spec.get("renewTime")) if spec.get("holderIdentity") else None
+        return renewed is not None and self._installation.clock.now() - renewed <= (
+            spec.get("leaseDurationSeconds") or 0
+        )
+
+    def _state(self, report: Json | None, services: Sequence[Json] | None) -> Json:
         """Return the state that applies now, which the report of a CronJob or of a dead descheduler may not show."""
         known = report or {}
         state, cause = known.get("state"), known.get("cause")
@@ -122,7 +147,10 @@ class StatusReader:
             cause = "the descheduler has not finished a cycle yet"
         stale_at = unix_seconds_or_none(known.get("staleAt"))
         pause = self._part("pause", self._pause)
-        if stale_at is not None and stale_at < self._installation.clock.now():
+        idle = None if services is None else _why_not_running(services)
+        if idle is not None and not self._part("leader", self._has_leader):
+            state, cause = NOT_RUNNING, idle + (f"; it was last {state}" if state else "")
+        elif stale_at is not None and stale_at < self._installation.clock.now():
             state, cause = STALE, f"the descheduler has stopped reporting; it was last {state}"
         elif pause is not None and state is not None:
             state, cause = State.PAUSED, str(pause)
@@ -215,6 +243,19 @@ def _services(containers: Sequence[InstalledContainer]) -> list[Json]:
         row = found.setdefault(str(one), {"workload": str(one), "runs": [], **_readiness(one)})
         row["runs"].append(one.service)
     return [*found.values()]
+
+
+def _why_not_running(services: Sequence[Json]) -> str | None:
+    """Return why no workload runs the descheduler, or None if one does or will on its schedule."""
+    causes = []
+    for one in (one for one in services if DESCHEDULER in one["runs"]):
+        if one.get("suspended"):
+            causes.append(f"{one['workload']} is suspended")
+        elif "schedule" in one or (one["ready"] and one["wanted"]):
+            return None
+        else:
+            causes.append(f"{one['workload']} {'has no Ready pod' if one['wanted'] else 'is scaled to zero'}")
+    return ", and ".join(causes) or "no Deployment or CronJob runs the descheduler"
 
 
 def _readiness(container: InstalledContainer) -> Json:

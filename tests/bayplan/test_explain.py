@@ -181,11 +181,12 @@ class Api:
 
     def request(self, method, path, **options):
         """Answer a read."""
-        assert method == "GET"
+        assert method == "GET" or path.endswith("/subjectaccessreviews")  # a review stores nothing
         self.asked.append((path, options.get("query") or {}))
         found = next((one for word, one in self.answers.items() if word in path), None)
         if isinstance(found, Exception):
             raise found
+        found = found(options["body"]) if callable(found) else found
         return self.server.request(method, path, **options) if found is None else ApiResponse(200, found)
 
 

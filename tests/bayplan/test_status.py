@@ -16,16 +16,18 @@ from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from policies.values.surges import Surge, SurgePhase
+from simulator.kube.objects import merged
 from simulator.prometheus import SimulatedPrometheus
 from simulator.replay.trial import ReplayTrial
 from sources.kube.api import Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.decode_fields import rfc3339
 from sources.kube.leases import encode_pause
+from sources.kube.listing import LEADER
 from tests.bayplan.test_explain import OWN, Api
 from tests.builders import NOW
 from tests.policies.eviction.rules.worlds import make_record
-from tests.raw import raw_workload
+from tests.raw import raw_lease, raw_namespace, raw_workload
 from tests.recordings import cluster, policy, policy_text, record
 
 POD = {"spec": {"containers": [{"name": "descheduler"}]}}
@@ -67,7 +69,7 @@ def status(*options, code=0):
     assert result.exit_code == code, result.output
     if options:
         return json.loads(result.output)
-    assert len(result.output.splitlines()) <= MOST_LINES
+    assert len(result.output.partition("\nWhat may act")[0].splitlines()) <= MOST_LINES
     return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
 
 
@@ -85,7 +87,7 @@ def judged(verdict, removed):
 def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_descheduler(api, tmp_path, monkeypatch):
     changes = {"eviction": {"minReadyReplicas": 3}}
     trial = ReplayTrial(record(tmp_path / "r.jsonl", cluster(), past=15), policy(**changes))
-    api.server, api.answers = trial.cluster.server, {"/version": {}, "cronjobs": listed()}
+    api.server, api.answers = trial.cluster.server, {"/version": {}, "cronjobs": listed(CRON_JOB)}
     api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
     monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(trial.policy, trial.cluster.scraper))
     monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
@@ -157,6 +159,63 @@ def test_a_descheduler_that_does_not_work_is_not_said_to_act(api, report, first)
     assert "deployment/d (1/2 Ready)" in text
 
 
+@pytest.mark.parametrize(
+    ("kind", "changes", "cause"),
+    [
+        ("cronjobs", {"spec": {"suspend": True}}, "cronjob/d is suspended"),
+        ("deployments", {"spec": {"replicas": 0}}, "deployment/d is scaled to zero"),
+        ("deployments", {"status": {"readyReplicas": 0}}, "deployment/d has no Ready pod"),
+        ("daemonsets", None, "no Deployment or CronJob runs the descheduler"),
+    ],
+)
+def test_a_fresh_report_counts_only_while_something_runs_the_descheduler(api, kind, changes, cause):
+    workloads = [merged(CRON_JOB if kind == "cronjobs" else DEPLOYMENT, changes)] if changes else []
+    api.answers |= {"cronjobs": listed(), kind: listed(*workloads)}
+
+    for holder, age, first in (
+        ("a", 60, f"State: not-running ({cause}; it was last acting)"),
+        ("", 1, "State: not-running"),
+        ("elsewhere", 1, "State: acting"),
+    ):
+        api.answers[f"leases/{LEADER}"] = raw_lease(
+            LEADER, holder=holder, renewTime=rfc3339(NOW - age), leaseDurationSeconds=15
+        )
+        assert status().startswith(first)
+
+
+@pytest.mark.parametrize(
+    "run", [{"at": rfc3339(NOW - 20)}, {"summary": "done"}, {"mode": "enforce", "decisions": None}]
+)
+def test_an_incomplete_last_run_is_shown_as_far_as_it_goes(api, run):
+    api.answers["deschedulerreports"] = {"status": REPORT | {"lastRun": run}}
+
+    assert f"Last cycle: {'20 s ago' if 'at' in run else 'undated'}, {run.get('summary', 'no summary')}" in status()
+
+
+def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
+    text = "preset: recommended\nsignals: {source: kubelet}\neviction: {mode: enforce}\n"
+    text += "scope: {namespaces: {include: [shop]}}"
+    grants = {("create", "pods", "shop"), ("patch", "nodes", "")}
+
+    def review(body):
+        asked = body["spec"]["resourceAttributes"]
+        return {"status": {"allowed": (asked["verb"], asked["resource"], asked["namespace"]) in grants}}
+
+    enrolment = {"metadata": {}, "spec": {"enabled": True, "include": ["shop"]}, "status": {"working": True}}
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review, "enrolments": enrolment}
+    api.server.put(*(raw_namespace(name, {"bayplan.dev/enroll": "true"}) for name in ("shop", "unlisted")))
+
+    assert "What may act, only in shop\nmoves for load enforce" in status()
+    assert "enrolled now: shop\n" in status()
+    assert status().endswith(
+        "rights granted evict pods in shop; patch nodes cluster-wide\nrights lacking patch pods, delete pods in shop"
+    )
+
+    api.answers["accessreviews"] = denied("create", "subjectaccessreviews")
+    assert status().endswith("rights needed evict pods, patch pods, delete pods in shop")
+    assert status("-ojson")["mayAct"]["rightsGranted"] is None
+
+
 def test_a_pause_shows_before_the_next_cycle_reports_it(api):
     api.server.put(encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
 
@@ -183,7 +242,7 @@ def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
     assert "hot nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text
 
 
-@pytest.mark.parametrize("left_behind", [{}, REPORT | {"staleAt": rfc3339(NOW - 1)}])
+@pytest.mark.parametrize("left_behind", [{}, REPORT, REPORT | {"staleAt": rfc3339(NOW - 1)}])
 def test_without_an_installation_assess_is_suggested(api, left_behind):
     api.answers |= {"cronjobs": listed(), "configmaps": NotFound(404), "deschedulerreports": {"status": left_behind}}
 

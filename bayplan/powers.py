@@ -1,0 +1,157 @@
+"""Says what a policy lets act, where, and with which rights. It reads nothing but the policy.
+
+The chart's NOTES.txt prints the same lines.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from policies.eviction.rules import soft_slo
+from policies.eviction.rules.registry import Rule, rules_for
+from policies.eviction.swaps import swapping_rules
+from policies.model.policy import Policy
+from policies.values.enrolment import SECOND_SCHEDULER
+from policies.values.evictions import Action
+
+_OFF: Final = "off"
+_ANY_POD: Final = "every pod in scope, whatever its scheduler"
+
+
+@dataclass(frozen=True, slots=True)
+class Right:
+    """A permission to change pods or nodes: in words, and as RBAC names it."""
+
+    words: str
+    verb: str
+    resource: str
+
+    @property
+    def namespaced(self) -> bool:
+        """Whether it can be granted in single namespaces."""
+        return self.resource != "nodes"
+
+    def as_json(self, namespaces: Sequence[str]) -> dict[str, Any]:
+        """Return the permission in some namespaces, or cluster-wide if there are none."""
+        where = [*namespaces] if self.namespaced else []
+        return {"right": self.words, "verb": self.verb, "resource": self.resource, "namespaces": where}
+
+
+EVICT: Final = Right("evict pods", "create", "pods/eviction")
+DETACH: Final = Right("patch pods", "patch", "pods")
+UNSTRAND: Final = Right("delete pods", "delete", "pods")
+NOMINATE: Final = Right("patch pods/status", "patch", "pods/status")
+CLOSE: Final = Right("patch nodes", "patch", "nodes")
+RIGHTS: Final = (EVICT, DETACH, UNSTRAND, NOMINATE, CLOSE)
+
+
+def powers_of(policy: Policy) -> dict[str, Any]:
+    """Return the policy's namespaces, each way of acting with its mode, and the rights that these need, as JSON."""
+    namespaces = policy.scope.namespaces
+    return {
+        "namespaces": {"include": [*namespaces.include], "exclude": [*namespaces.exclude]},
+        "paused": policy.eviction.paused,
+        "powers": [*_powers(policy)],
+        "rightsNeeded": [right.as_json(namespaces.include) for right in _needed(policy)],
+    }
+
+
+def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
+    mode, plan, scope = policy.eviction.mode, policy.plan, policy.scope
+    placed = f"pods of {', '.join(scope.scheduler_names)}" + " and of enrolled namespaces" * scope.enrolment
+    rules = [rule for rule in rules_for(policy) if _has_signals(rule, policy)]
+    for_load = {rule.name for rule in rules if rule.needs_signals}
+    clean_ups = {rule.name for rule in rules if rule.action is not Action.MOVE}
+    swaps = sorted(swapping_rules(policy) & for_load)
+    asked = {
+        "trigger": plan.trigger != _OFF,
+        "relief": plan.relief,
+        "violations": plan.violations,
+        "keepRoom": plan.keep_room,
+    }
+    switches = " and ".join(f"rules.{name}.swaps: false" for name in swaps)
+
+    yield _power("moves for load", mode, for_load, placed)
+    yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, _ANY_POD)
+    yield _power("clean-ups", mode, clean_ups, _ANY_POD)
+    yield _power(
+        "surges",
+        mode,
+        ["eviction.surge"] * policy.eviction.surge.enabled,
+        "two copies of a Deployment's pod run while it moves",
+    )
+    yield _power("swaps", mode, swaps, f"by eviction.mode, not plan.mode; stop them with {switches}")
+    yield _power(
+        "plans", _mode(enforced=policy.carries_out_plans), [f"plan.{key}" for key, on in asked.items() if on], placed
+    )
+    yield _power(
+        "consolidation",
+        _mode(enforced=policy.consolidates),
+        ["plan.consolidation"] * plan.consolidation.enabled,
+        f"closes nodes, and moves {placed}",
+    )
+    yield _power(
+        "enrolment",
+        "always",
+        ["scope.enrolment"] * scope.enrolment,
+        f"new pods of labelled namespaces get {SECOND_SCHEDULER}",
+    )
+
+
+def _has_signals(rule: Rule, policy: Policy) -> bool:
+    """Return whether the policy measures what a rule goes by. The built-in rules are enabled even if it does not."""
+    return not rule.needs_signals or bool(policy.slos if rule.name == soft_slo.NAME else policy.signals.resources)
+
+
+def _mode(*, enforced: bool) -> str:
+    return "enforce" if enforced else "observe"
+
+
+def _power(name: str, mode: str, by: Iterable[str], detail: str) -> dict[str, Any]:
+    """Describe a way of acting. `by` has the rules or settings that ask for it; without any, it is off."""
+    asking = sorted(by)
+    return {"name": name, "mode": mode if asking else _OFF, "by": asking, "detail": detail if asking else ""}
+
+
+def _needed(policy: Policy) -> list[Right]:
+    needs = {
+        EVICT: policy.eviction.mode == "enforce",
+        DETACH: policy.eviction.surge.enabled,  # also while observing, to give pods back
+        UNSTRAND: policy.scope.enrolment,
+        NOMINATE: policy.plan.nominate,
+        CLOSE: policy.consolidates,
+    }
+    return [right for right, needed in needs.items() if needed]
+
+
+def describe_powers(powers: Mapping[str, Any]) -> list[str]:
+    """Return the lines for `powers_of`, to which `rightsGranted` and `enrolled` may have been added from a cluster."""
+    include, exclude = (", ".join(powers["namespaces"][key]) for key in ("include", "exclude"))
+    where = f"only in {include}" if include else "in every namespace" + f" but {exclude}" * bool(exclude)
+    lines = [f"What may act, {where}" + " (evictions are paused)" * powers["paused"]]
+    for one in powers["powers"]:
+        if one["mode"] != _OFF:
+            now = powers.get("enrolled") if one["name"] == "enrolment" else None
+            enrolled = "" if now is None else f"; enrolled now: {', '.join(now) or 'none'}"
+            lines.append(f"  {one['name']:<14}  {one['mode']:<7}  {', '.join(one['by'])}: {one['detail']}{enrolled}")
+    if off := [one["name"] for one in powers["powers"] if one["mode"] == _OFF]:
+        lines.append(f"  {_OFF:<14}  {', '.join(off)}")
+    if (granted := powers.get("rightsGranted")) is None:
+        return [*lines, f"  {'rights needed':<14}  {_describe_rights(powers['rightsNeeded'])}"]
+    lines.append(f"  {'rights granted':<14}  {_describe_rights(granted)}")
+    lacking = [one for one in powers["rightsNeeded"] if not any(_covers(each, one) for each in granted)]
+    return lines + [f"  {'rights lacking':<14}  {_describe_rights(lacking)}"] * bool(lacking)
+
+
+def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:
+    return granted["right"] == needed["right"] and granted["namespaces"] in ([], needed["namespaces"])
+
+
+def _describe_rights(rights: Iterable[Mapping[str, Any]]) -> str:
+    by_place: dict[str, list[str]] = {}
+    for one in rights:
+        place = f"in {', '.join(one['namespaces'])}" if one["namespaces"] else "cluster-wide"
+        by_place.setdefault(place, []).append(one["right"])
+    return (
+        "; ".join(f"{', '.join(words)} {place}" for place, words in by_place.items()) or "none to change pods or nodes"
+    )

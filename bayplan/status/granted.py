@@ -1,0 +1,47 @@
+"""Finds out which of a policy's powers are real: the rights that the descheduler has, and the enrolled namespaces."""
+
+from concurrent.futures import Executor
+from typing import Any
+
+from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.powers import RIGHTS, Right
+from policies.model.policy import Policy
+from policies.values.enrolment import ENROLL
+from sources.kube.api import ApiError
+from sources.kube.enrolment import read_enrolment
+from sources.kube.listing import list_raw
+
+
+def granted_rights(installation: InstallationReader, policy: Policy, pool: Executor) -> list[dict[str, Any]] | None:
+    """Return the descheduler's rights to change pods and nodes: cluster-wide, or in the namespaces that are listed.
+
+    Return None if the user may not create SubjectAccessReviews, or no workload names the ServiceAccount.
+    """
+
+    def review(right: Right) -> dict[str, Any] | None:
+        def allowed(namespace: str) -> bool:
+            needed = NeededRight(right.verb, right.resource, namespace)
+            return any(is_allowed(installation, account, needed) for account in accounts)
+
+        if allowed(""):
+            return right.as_json(())
+        places = [*filter(allowed, policy.scope.namespaces.include)] if right.namespaced else []
+        return right.as_json(places) if places else None
+
+    try:
+        accounts = {one.account for one in installation.containers if one.service == DESCHEDULER}
+        return [*filter(None, pool.map(review, RIGHTS))] if accounts else None
+    except ApiError:
+        return None
+
+
+def enrolled_namespaces(installation: InstallationReader) -> list[str] | None:
+    """Return the namespaces whose new pods get the second scheduler now, or None if that cannot be read."""
+    try:
+        enrolment = read_enrolment(installation.api, installation.namespace).value
+        labelled = list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items
+    except ApiError:
+        return None
+    names = (one["metadata"]["name"] for one in labelled)
+    return sorted(filter(enrolment.covers, names)) if enrolment.admits and enrolment.working else []

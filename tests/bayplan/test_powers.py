@@ -1,0 +1,71 @@
+"""What a policy lets act, as `bayplan policy check` says it."""
+
+import json
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.powers import powers_of
+from policies.model.loading import load
+from policies.plans.purposes.registry import enabled_purposes
+
+ENFORCING = "preset: recommended\neviction: {mode: enforce}\n"
+
+
+def check(tmp_path, text, *options):
+    (tmp_path / "policy.yaml").write_text(text)
+    return CliRunner().invoke(main, ["policy", "check", str(tmp_path / "policy.yaml"), *options]).stdout
+
+
+def modes(text):
+    return {one["name"]: one["mode"] for one in powers_of(load(text, file="p").policy)["powers"]}
+
+
+def test_without_a_list_repairs_are_said_to_reach_every_namespace(tmp_path):
+    text = " ".join(check(tmp_path, ENFORCING).split())
+
+    assert "What may act, in every namespace but kube-system, bayplan-system, monitoring" in text
+    assert (
+        "moves for load enforce buoyancy, expectedOverload, memory: pods of bayplan-scheduler and of enrolled" in text
+    )
+    assert "topologySpread: every pod in scope, whatever its scheduler" in text
+    assert "swaps enforce expectedOverload: by eviction.mode, not plan.mode; stop them with rules.expectedOv" in text
+    assert (
+        "bayplan-scheduler off plans, consolidation rights needed evict pods, patch pods, delete pods cluster-wide"
+        in text
+    )
+
+
+def test_a_list_of_namespaces_narrows_the_rights_over_pods_but_not_over_nodes(tmp_path):
+    text = ENFORCING + "scope: {namespaces: {include: [shop]}}\nplan: {consolidation: {mode: enforce}}"
+
+    assert "What may act, only in shop" in check(tmp_path, text)
+    assert "delete pods in shop; patch nodes cluster-wide" in check(tmp_path, text)
+    assert json.loads(check(tmp_path, text, "-ojson"))["mayAct"]["namespaces"]["include"] == ["shop"]
+
+
+def test_the_advice_switches_swaps_off():
+    assert modes(ENFORCING + "rules: {expectedOverload: {swaps: false}}")["swaps"] == "off"
+
+
+def test_the_descheduler_alone_only_repairs_and_cleans_up():
+    acting = {name: mode for name, mode in modes("preset: standalone").items() if mode != "off"}
+
+    assert acting == {"repairs": "observe", "clean-ups": "observe"}
+
+
+@pytest.mark.parametrize("mode", ["observe", "enforce"])
+@pytest.mark.parametrize(
+    "plan",
+    ["trigger: stable-queue", "relief: true, mode: enforce", "violations: true", "consolidation: {mode: enforce}"],
+)
+def test_plans_are_said_to_be_enforced_exactly_if_the_planner_carries_them_out(mode, plan):
+    text = f"preset: recommended\neviction: {{mode: {mode}}}\nplan: {{{plan}}}"
+    policy = load(text, file="p").policy
+
+    said = [one for name, one in modes(text).items() if name in {"swaps", "plans", "consolidation"} and one != "off"]
+
+    assert sorted(one == "enforce" for one in said) == sorted(
+        one.is_enforced(policy) for one in enabled_purposes(policy)
+    )

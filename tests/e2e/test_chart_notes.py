@@ -1,0 +1,78 @@
+"""Helm's notes say what `bayplan policy check` says of the rendered policy, and name the rights that are rendered."""
+
+import shutil
+
+import pytest
+
+from bayplan.powers import RIGHTS, describe_powers, powers_of
+from policies.eviction.rules.registry import BUILDERS
+from policies.model.loading import load
+from policies.model.presets import preset_names
+from tests.e2e.charts import CHART, by_identity, helm
+
+NEEDED_SETTINGS = {
+    "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
+    "podLifetime": {"olderThan": "30d"},
+    "tooManyRestarts": {"threshold": 9},
+}
+TYPES = [kind.model_fields["type"].default for kind in BUILDERS]
+EVERY_RULE = {f"my-{kind.lower()}": {"type": kind} | NEEDED_SETTINGS.get(kind, {}) for kind in TYPES}
+SLO = {"name": "p99", "selector": {}, "indicator": "p99", "atMost": "1s"}
+SHOP = {"eviction": {"mode": "enforce"}, "scope": {"namespaces": {"include": ["shop", "search"]}}}
+PLANS = {"trigger": "stable-queue", "relief": True, "nominate": True, "consolidation": {"mode": "enforce"}}
+VALUES = {name: {"preset": name} for name in preset_names()} | {
+    "quick start": {"kubelets": "unverified"},
+    "enforcing": {"kubelets": "unverified", "policy": SHOP},
+    "alone": {"layout": "descheduler", "policy": {"eviction": {"mode": "enforce", "paused": True}}},
+    "alone with recommended": {"layout": "descheduler", "preset": "recommended"},
+    "own scheduler": {"layout": "service", "preset": "recommended", "extender": {"clusterIP": "10.96.0.99"}},
+    "every rule": {"preset": "recommended", "policy": {"rules": EVERY_RULE, "slos": [SLO]}},
+    "plans": {"preset": "recommended", "consolidation": {"enabled": True}, "policy": SHOP | {"plan": PLANS}},
+    "switched off": {
+        "preset": "recommended",
+        "surge": {"enabled": False},
+        "policy": {"rules": {"expectedOverload": {"swaps": False}, "buoyancy": {"enabled": False}, "memory": None}},
+    },
+    "whole policy": {"policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nplan: {violations: true}\n"},
+}
+
+
+@pytest.fixture(scope="module")
+def chart(tmp_path_factory):
+    """Return a copy of the chart that puts its notes into a ConfigMap, since `helm template` prints none."""
+    copy = shutil.copytree(CHART, tmp_path_factory.mktemp("notes") / "chart")
+    (copy / "templates/NOTES.txt").rename(copy / "notes.txt")
+    (copy / "templates/notes.yaml").write_text(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: notes}\n"
+        'data: {text: {{ tpl (.Files.Get "notes.txt") . | toJson }} }'
+    )
+    return copy
+
+
+def granted(objects):
+    """Return the descheduler's rights to change pods and nodes, as the rendered bindings give them."""
+    roles = {(one["kind"], one["metadata"].get("namespace"), one["metadata"]["name"]): one for one in objects}
+    places = {right: [] for right in RIGHTS}
+    for binding in objects:
+        if any(one["name"] == "bayplan-descheduler" for one in binding.get("subjects", ())):
+            namespace, role = binding["metadata"].get("namespace"), binding["roleRef"]
+            for rule in roles[role["kind"], namespace, role["name"]]["rules"]:
+                for right in RIGHTS:
+                    if right.verb in rule["verbs"] and right.resource in rule["resources"]:
+                        places[right].append(namespace)
+    return [right.as_json([*filter(None, where)]) for right, where in places.items() if where]
+
+
+@pytest.mark.parametrize("values", VALUES.values(), ids=VALUES)
+def test_notes_say_what_may_act_and_with_which_rights(chart, values):
+    objects = by_identity(helm("template", "bayplan", chart, "--kube-version=v1.37.2", values=values)).values()
+    data = {one["metadata"]["name"]: one["data"] for one in objects if one["kind"] == "ConfigMap"}
+    powers = powers_of(load(data["bayplan-policy"]["policy.yaml"], file="policy.yaml").policy)
+
+    lines = [
+        one for one in describe_powers(powers | {"rightsGranted": granted(objects)}) if "rights lacking" not in one
+    ]
+
+    notes = data["notes"]["text"].splitlines()
+    (first,) = (at for at, line in enumerate(notes) if line.startswith("What may act"))
+    assert notes[first : first + len(lines)] == lines
