@@ -4,6 +4,7 @@ This needs `get` on `nodes/stats`. The way through the API server would need `no
 commands in every container.
 """
 
+import re
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -17,14 +18,17 @@ from policies.values.resources import parse_quantity
 from sources.connections import accept_like_go
 from sources.deadlines import enforce_deadlines
 from sources.kube import credentials
-from sources.kube.api import ApiError, Forbidden, KubeApi, Unauthorized
+from sources.kube.api import ApiError, ApiResponse, Forbidden, KubeApi, Unauthorized, Unreachable
 from sources.kube.client import KubeClient, PreparedApiRequest, exchange
 from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.kube.listing import list_raw
 from sources.kubelet.summary import Summary, decode_summary
 
 SUMMARY_PATH: Final = "/stats/summary"
-_ADDRESS_TYPES: Final = ("InternalIP", "InternalDNS", "Hostname", "ExternalIP", "ExternalDNS")
+# Addresses come first, because the cluster's DNS often does not know the names of nodes.
+_NAME_TYPES: Final = ("InternalDNS", "Hostname", "ExternalDNS")
+_ADDRESS_TYPES: Final = ("InternalIP", "ExternalIP", *_NAME_TYPES)
+_OTHER_NAME: Final = re.compile("mismatch|doesn't match")  # how OpenSSL and urllib3 reject a certificate's names
 _UNTRUSTED: Final = (
     "if the kubelets' certificates are self-signed, have the cluster sign them (serverTLSBootstrap), "
     "or set signals.kubelet.insecureSkipVerify"
@@ -37,11 +41,15 @@ class KubeletError(Exception):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Endpoint:
-    """Where a node's kubelet listens, and how many cores the whole machine has."""
+    """Where a node's kubelet listens, and how many cores the whole machine has.
+
+    `host_name` is the node's name in DNS, if it has one. A certificate may name it instead of the address in `url`.
+    """
 
     node: str
     url: str
     cores: float
+    host_name: str = ""
 
 
 def list_endpoints(api: KubeApi) -> dict[str, Endpoint]:
@@ -63,12 +71,16 @@ def list_endpoints(api: KubeApi) -> dict[str, Endpoint]:
 def _endpoint(raw: Mapping[str, Any]) -> Endpoint:
     status = raw["status"]
     known = (one for one in status["addresses"] if one["type"] in _ADDRESS_TYPES)
-    host = min(known, key=lambda one: _ADDRESS_TYPES.index(one["type"]))["address"]
+    ranked = sorted(known, key=lambda one: _ADDRESS_TYPES.index(one["type"]))
+    host = ranked[0]["address"] if ranked else ""
+    if not host:
+        raise ValueError("the node has no address")
     port = int(status["daemonEndpoints"]["kubeletEndpoint"]["Port"])
     return Endpoint(
         node=raw["metadata"]["name"],
         url=f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}",
         cores=float(parse_quantity(status["capacity"]["cpu"])),
+        host_name=next((one["address"] for one in ranked if one["type"] in _NAME_TYPES), ""),
     )
 
 
@@ -81,12 +93,14 @@ class KubeletClient:
     def __init__(self, settings: Kubelet, *, authorization: Callable[[], str | None], cluster_ca: str | None) -> None:
         self._timeout = settings.timeout
         self._authorization = authorization
-        pools = urllib3.PoolManager(
+        self._manager = partial(
+            urllib3.PoolManager,
             num_pools=MAX_NODES,
             cert_reqs="CERT_NONE" if settings.insecure_skip_verify else "CERT_REQUIRED",
             ca_certs=None if settings.insecure_skip_verify else settings.ca_file or cluster_ca,
         )
-        self._pools = enforce_deadlines(accept_like_go(pools))
+        self._pools = self._open_pools()
+        self._by_name: dict[str, urllib3.PoolManager] = {}  # for kubelets whose certificates have only a host name
         if settings.insecure_skip_verify:  # the policy's own warning says so once; urllib3 would for every node
             urllib3.disable_warnings(urllib3.exceptions.InsecureRequestWarning)
 
@@ -99,7 +113,7 @@ class KubeletClient:
         try:
             headers = {"Accept": "application/json", "Authorization": self._authorization() or ""}
             call = PreparedApiRequest(method="GET", url=endpoint.url + SUMMARY_PATH, headers=headers)
-            response = exchange(self._pools, call, urllib3.Timeout(total=self._timeout))
+            response = self._exchange(call, endpoint.host_name)
             summary = decode_summary(response.body)
         except Forbidden as problem:
             raise KubeletError("403 Forbidden: the ServiceAccount needs `get` on `nodes/stats`") from problem
@@ -114,7 +128,27 @@ class KubeletClient:
 
     def close(self) -> None:
         """Close all connections."""
-        self._pools.clear()
+        for pools in (self._pools, *self._by_name.values()):
+            pools.clear()
+
+    def _exchange(self, call: PreparedApiRequest, name: str) -> ApiResponse:
+        """Send a request to a kubelet whose certificate names either the address or the node's host name."""
+        timeout, named = urllib3.Timeout(total=self._timeout), self._by_name.get(name)
+        try:
+            return exchange(named or self._pools, call, timeout)
+        except Unreachable as problem:
+            if not name or not _OTHER_NAME.search(str(problem)):
+                raise
+        if named is not None:  # the certificate has been replaced
+            self._by_name.pop(name, None)
+            return exchange(self._pools, call, timeout)
+        if len(self._by_name) >= MAX_NODES:  # some are of nodes that are gone
+            self._by_name = {}
+        named = self._by_name[name] = self._open_pools(server_hostname=name)
+        return exchange(named, call, timeout)
+
+    def _open_pools(self, server_hostname: str | None = None) -> urllib3.PoolManager:
+        return enforce_deadlines(accept_like_go(self._manager(server_hostname=server_hostname)))
 
 
 def connect_kubelets(settings: Kubelet, api: KubeApi) -> KubeletClient | None:

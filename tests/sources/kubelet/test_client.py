@@ -81,7 +81,39 @@ def test_address_and_port_come_from_the_nodes_status():
     api = ApiServer(ManualClock())
     api.put(raw_node("n1", patch={"status": status}), raw_node("without-port"))
 
-    assert list_endpoints(api) == {"n1": Endpoint(node="n1", url="https://[fd00::1]:11250", cores=8)}
+    assert list_endpoints(api) == {"n1": Endpoint(node="n1", url="https://[fd00::1]:11250", cores=8, host_name="n1")}
+
+
+@pytest.mark.parametrize(
+    ("addresses", "host"),
+    [
+        ({"Hostname": "n1", "ExternalIP": "192.0.2.1"}, "192.0.2.1"),
+        ({"InternalDNS": "n1.invalid", "ExternalIP": "192.0.2.1", "InternalIP": "192.0.2.2"}, "192.0.2.2"),
+        ({"ExternalDNS": "n1.invalid", "Hostname": "n1"}, "n1"),
+    ],
+)
+def test_addresses_come_before_names(addresses, host):
+    listed = [{"type": kind, "address": address} for kind, address in addresses.items()]
+    status = {"addresses": listed, "capacity": {"cpu": "8"}, "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}}}
+    api = ApiServer(ManualClock())
+    api.put(raw_node("n1", patch={"status": status}), raw_node("n2", patch={"status": status | {"addresses": []}}))
+
+    assert [one.url for one in list_endpoints(api).values()] == [f"https://{host}:10250"]
+
+
+def test_certificate_may_name_the_host_instead_of_the_address(server):
+    server.asked.clear()
+    server.script(SUMMARY_PATH, Reply(body=DOCUMENT))
+    url = server.url.replace("127.0.0.1", "127.1")  # the same server, in a spelling that its certificate lacks
+    client = KubeletClient(Kubelet(), authorization=lambda: "Bearer secret", cluster_ca=str(TLS / "ca.pem"))
+    with closing(client):
+        for name in ("", "other.invalid", "other.invalid"):
+            with pytest.raises(KubeletError, match="certificate"):
+                client.summary(Endpoint(node="n1", url=url, cores=4, host_name=name))
+        assert server.asked == []
+
+        named = Endpoint(node="n1", url=url, cores=4, host_name="localhost")
+        assert [client.summary(named)[0].at for _ in range(2)] == [START, START]
 
 
 def test_credentials_of_a_kubeconfig_are_not_used(tmp_path):
