@@ -8,11 +8,14 @@ vendor's command line tool. The libraries are large, so each is loaded on first 
 # mypy: disallow-untyped-calls=False
 
 import logging
+import os
 import re
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import Future, wait
 from functools import partial
+from importlib import import_module
 from typing import Final, TypeAlias
 
 import requests
@@ -23,42 +26,78 @@ from sources.prometheus.responses import SourceUnreachable
 
 _Signer: TypeAlias = Callable[[requests.PreparedRequest], None]
 
+THREAD: Final = "cloud-auth"
+_LIBRARIES: Final = {
+    "aws": ("botocore.auth", "botocore.session"),
+    "google": ("google.auth.transport.requests",),
+    "azure": ("azure.identity",),
+}
 _AWS_REGION: Final = re.compile(r"aps-workspaces(?:-fips)?\.([a-z0-9-]+)\.")
 _GOOGLE_SCOPE: Final = "https://www.googleapis.com/auth/monitoring.read"
-_AZURE_SCOPE: Final = "https://prometheus.monitor.azure.com/.default"
+_AZURE_DOMAIN: Final = re.compile(r"\.prometheus\.monitor\.azure\.(com|us|cn)(?:[:/]|$)", re.IGNORECASE)
+# Where to log in to the US Government's and China's clouds, by the top-level domain of their workspaces.
+_AZURE_LOGINS: Final = {"us": "login.microsoftonline.us", "cn": "login.chinacloudapi.cn"}
 _RENEW_BEFORE: Final = 120.0  # seconds before a token expires
 _SHOWN: Final = 800  # characters of a library's error; Azure's lists every place that it has tried
 
 
 class CloudAuth(AuthBase):
-    """Adds a cloud's credentials to each request, and renews them before they expire."""
+    """Adds a cloud's credentials to each request, and renews them before they expire.
+
+    A request waits for them no longer than the policy's timeout. The libraries try several places and repeat attempts,
+    which their own timeouts do not bound, so they run in a thread that the request can leave behind.
+    """
 
     def __init__(self, settings: Prometheus) -> None:
         self._settings = settings
+        self._cloud = str(settings.cloud_auth)
         self._lock = threading.Lock()  # parallel queries share one renewal
         self._sign: _Signer | None = None
 
     def __call__(self, request: requests.PreparedRequest) -> requests.PreparedRequest:
         """Sign a request whose URL and body are final."""
-        cloud = str(self._settings.cloud_auth)
         try:
-            with self._lock:
-                self._sign = self._sign or _SIGNERS[cloud](self._settings)
-                self._sign(request)
+            for module in _LIBRARIES[self._cloud]:  # loading takes a second or more, which is not the cloud's fault
+                import_module(module)
+            self._sign_in_time(request)
         except ModuleNotFoundError as problem:
             raise SourceUnreachable(f"cloudAuth needs {problem.name}: pip install 'bayplan[cloud]'") from problem
         except Exception as problem:  # the three libraries have no base class in common
             cause = " ".join(str(problem).split())[:_SHOWN]
-            raise SourceUnreachable(f"cannot get credentials for cloudAuth {cloud}: {cause}") from problem
+            raise SourceUnreachable(f"cannot get credentials for cloudAuth {self._cloud}: {cause}") from problem
         return request
+
+    def _sign_in_time(self, request: requests.PreparedRequest) -> None:
+        timeout, signed = self._settings.timeout, Future[None]()
+        deadline = time.monotonic() + timeout
+        if self._lock.acquire(timeout=timeout):
+            threading.Thread(target=self._sign_and_unlock, args=(request, signed), name=THREAD, daemon=True).start()
+            wait([signed], timeout=deadline - time.monotonic())
+        if not signed.done():
+            raise TimeoutError(f"no answer within {timeout:g} s")
+        signed.result()
+
+    def _sign_and_unlock(self, request: requests.PreparedRequest, signed: Future[None]) -> None:
+        try:
+            self._sign = self._sign or _SIGNERS[self._cloud](self._settings)
+            self._sign(request)
+        except Exception as problem:  # noqa: BLE001  # the request's thread raises it
+            signed.set_exception(problem)
+        else:
+            signed.set_result(None)
+        finally:
+            self._lock.release()
 
 
 def _aws_signer(settings: Prometheus) -> _Signer:
     from botocore.auth import SigV4Auth
     from botocore.awsrequest import AWSRequest
+    from botocore.config import Config
     from botocore.session import Session
 
-    session = Session()
+    session, timeout = Session(), settings.timeout
+    once = Config(connect_timeout=timeout, read_timeout=timeout, retries={"total_max_attempts": 1})
+    session.set_default_client_config(once)  # for STS; the next query is the next attempt
     named = _AWS_REGION.search(settings.url)
     region = named[1] if named else session.get_config_variable("region")
     if region is None:
@@ -91,18 +130,31 @@ def _google_signer(settings: Prometheus) -> _Signer:
     return sign
 
 
+def azure_cloud(url: str, authority: str | None) -> tuple[str, str | None]:
+    """Return the scope of tokens for a workspace, and where to log in; None is the public cloud.
+
+    `authority` is the login that the environment names. It tells the cloud if the URL does not, as behind a proxy.
+    """
+    named = _AZURE_DOMAIN.search(url)
+    by_login = (domain for domain, login in _AZURE_LOGINS.items() if login in (authority or ""))
+    domain = named[1].lower() if named else next(by_login, "com")
+    return f"https://prometheus.monitor.azure.{domain}/.default", authority or _AZURE_LOGINS.get(domain)
+
+
 def _azure_signer(settings: Prometheus) -> _Signer:
     from azure.identity import DefaultAzureCredential
 
     logging.getLogger("azure").setLevel(logging.ERROR)  # it logs every request, and the exception repeats its warnings
-    credential = DefaultAzureCredential(connection_timeout=settings.timeout, read_timeout=settings.timeout)
-    token = credential.get_token(_AZURE_SCOPE)
+    scope, authority = azure_cloud(settings.url, os.environ.get("AZURE_AUTHORITY_HOST"))
+    timeout = settings.timeout
+    credential = DefaultAzureCredential(authority=authority, connection_timeout=timeout, read_timeout=timeout)
+    token = credential.get_token(scope)
 
     def sign(request: requests.PreparedRequest) -> None:
         nonlocal token
         # The library keeps no token of the Azure CLI, which takes a second to start.
         if token.expires_on - time.time() < _RENEW_BEFORE:
-            token = credential.get_token(_AZURE_SCOPE)
+            token = credential.get_token(scope)
         request.headers["Authorization"] = f"Bearer {token.token}"
 
     return sign

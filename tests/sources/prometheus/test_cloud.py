@@ -10,21 +10,26 @@ import os
 import re
 import socket
 import sys
+import threading
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from urllib.parse import parse_qs, quote
 
 import pytest
+import requests
 import yaml
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 from requests.structures import CaseInsensitiveDict
 
 from policies.model.signals import Prometheus
+from sources.prometheus import cloud as cloud_module
+from sources.prometheus.cloud import THREAD, CloudAuth, azure_cloud
 from sources.prometheus.responses import QueryRefused, SourceUnreachable
 from tests.sources.http_fake import TLS, HttpFake, Reply, serve
 from tests.sources.prometheus.answers import AT, INSTANT, one, success
+from tests.sources.waiting import eventually
 
 RECIPES = Path(__file__).parents[3] / "deploy/recipes"
 QUERY = 'sum by (node) (up{job=~"a b|c+d"}) * 2'
@@ -39,6 +44,7 @@ def _no_real_cloud(monkeypatch, tmp_path):
         "HOME": tmp_path,
         "PATH": tmp_path,
         "AWS_EC2_METADATA_DISABLED": "true",
+        "AZURE_TOKEN_CREDENTIALS": "WorkloadIdentityCredential",  # the rest of the chain asks a metadata address
         "no_proxy": "*",
     }.items():
         monkeypatch.setenv(name, str(value))
@@ -50,6 +56,10 @@ def _no_real_cloud(monkeypatch, tmp_path):
         return resolve(host, *more, **options)
 
     monkeypatch.setattr(socket, "getaddrinfo", only_loopback)
+    yield
+    for thread in threading.enumerate():  # none may outlive these precautions
+        if thread.name == THREAD:
+            thread.join()
 
 
 class _Demanding(HttpFake):
@@ -73,7 +83,7 @@ def check_recipe(cloud, admits, opening):
     with serve(_Demanding(admits)) as server:
         with pytest.raises(QueryRefused, match="denied"):
             opening(url=server.url).instant(QUERY, AT)
-        source = opening(**settings | {"url": server.url})
+        source = opening(**settings | {"url": server.url, "timeout": 60.0})
         assert [len(source.instant(query, AT)) for query in (QUERY, QUERY, QUERY + " " * 1000)] == [1, 1, 1]
     assert (server.asked[-1].method, server.asked[-1].path) == ("POST", INSTANT)
     return server.asked[-1].headers["Authorization"]
@@ -107,6 +117,14 @@ def has_valid_signature(asked):
     return key.hex() == signature and headers["x-amz-security-token"] == "session"
 
 
+def use_aws_role(sts, monkeypatch, tmp_path):
+    (tmp_path / "token").write_text("of-the-pod")
+    monkeypatch.setenv("AWS_WEB_IDENTITY_TOKEN_FILE", str(tmp_path / "token"))
+    monkeypatch.setenv("AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/bayplan")
+    monkeypatch.setenv("AWS_DEFAULT_REGION", "eu-west-1")
+    monkeypatch.setenv("AWS_ENDPOINT_URL_STS", sts.url)
+
+
 def assumed_role(number, *, minutes):
     ends = (datetime.now(UTC) + timedelta(minutes=minutes)).isoformat()
     return Reply(
@@ -119,11 +137,7 @@ def assumed_role(number, *, minutes):
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")  # the libraries keep their connections
 def test_amazon_signs_with_the_role_of_the_service_account(server, opening, monkeypatch, tmp_path):
     server.script("/", assumed_role(1, minutes=5), assumed_role(2, minutes=60))
-    (tmp_path / "token").write_text("of-the-pod")
-    monkeypatch.setenv("AWS_WEB_IDENTITY_TOKEN_FILE", str(tmp_path / "token"))
-    monkeypatch.setenv("AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/bayplan")
-    monkeypatch.setenv("AWS_DEFAULT_REGION", "eu-west-1")
-    monkeypatch.setenv("AWS_ENDPOINT_URL_STS", server.url)
+    use_aws_role(server, monkeypatch, tmp_path)
 
     assert "Credential=KEY2/" in check_recipe("aws", has_valid_signature, opening)
     assert [parse_qs(one.body)[b"WebIdentityToken"] for one in server.asked] == [[b"of-the-pod"]] * 2
@@ -155,7 +169,58 @@ def test_azure_exchanges_the_token_of_the_service_account(opening, monkeypatch, 
         monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(TLS / "ca.pem"))
 
         assert check_recipe("azure", newest_token(issuer), opening) == "Bearer token-3"
+        government = Prometheus(
+            url="https://w.usgovvirginia.prometheus.monitor.azure.us", cloudAuth="azure", timeout=60.0
+        )
+        CloudAuth(government)(requests.Request("GET", issuer.url).prepare())  # signed, and not sent
     assert parse_qs(issuer.asked[0].body)[b"scope"] == [b"https://prometheus.monitor.azure.com/.default"]
+    assert parse_qs(issuer.asked[-1].body)[b"scope"] == [b"https://prometheus.monitor.azure.us/.default"]
+
+
+@pytest.mark.parametrize(
+    ("url", "given", "domain", "login"),
+    [
+        ("https://w.westeurope.prometheus.monitor.azure.com", None, "com", None),
+        ("https://w.chinanorth3.prometheus.monitor.azure.cn/", None, "cn", "login.chinacloudapi.cn"),
+        ("https://proxy.invalid", "https://login.microsoftonline.us/", "us", "https://login.microsoftonline.us/"),
+        ("https://w.prometheus.monitor.azure.us.invalid", None, "com", None),
+    ],
+)
+def test_azure_cloud_follows_from_the_url_or_the_login(url, given, domain, login):
+    assert azure_cloud(url, given) == (f"https://prometheus.monitor.azure.{domain}/.default", login)
+
+
+@pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
+def test_a_silent_sts_is_asked_once_and_given_up_at_the_timeout(server, opening, monkeypatch, tmp_path):
+    server.script("/", Reply(wait=30))
+    use_aws_role(server, monkeypatch, tmp_path)
+
+    with pytest.raises(SourceUnreachable, match=r"cloudAuth aws: (no answer within 0.2 s|Read timeout)"):
+        opening(url=server.url, cloudAuth="aws", timeout=0.2).instant("up", AT)
+
+    eventually(lambda: THREAD not in {thread.name for thread in threading.enumerate()})
+    assert [one.path for one in server.asked] == ["/"]
+
+
+def test_a_library_that_hangs_holds_up_no_query_and_its_late_answer_is_kept(server, monkeypatch):
+    answered, started = threading.Event(), []
+
+    def hanging(settings):
+        started.append(settings)
+        answered.wait(30)
+        return lambda request: request.headers.update(Authorization="late")
+
+    monkeypatch.setitem(cloud_module._SIGNERS, "google", hanging)
+    auth = CloudAuth(Prometheus(url=server.url, cloudAuth="google", timeout=0.1))
+    request = requests.Request("GET", server.url).prepare
+    for _ in range(2):
+        with pytest.raises(SourceUnreachable, match=r"cloudAuth google: no answer within 0\.1 s"):
+            auth(request())
+    answered.set()
+
+    eventually(lambda: THREAD not in {thread.name for thread in threading.enumerate()})
+    assert len(started) == 1
+    assert auth._sign is not None
 
 
 def test_missing_credentials_and_a_missing_library_are_named(server, opening, monkeypatch):
