@@ -69,7 +69,7 @@ def encode_node(node: Node, *, now: float) -> Raw:
 
 
 def encode_pod(pod: Pod, *, now: float) -> Raw:
-    """Encode a pod, putting all its requests in one container.
+    """Encode a pod. A detached one is attached again, since a replay has no surge that would end it.
 
     A terminating pod's grace period starts at `now`.
     """
@@ -87,7 +87,7 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
 
 
 def encode_template(template: PodTemplate) -> Raw:
-    """Encode a pod template with its requests in one container."""
+    """Encode a pod template."""
     pod = Pod(
         namespace="",
         name="",
@@ -95,6 +95,7 @@ def encode_template(template: PodTemplate) -> Raw:
         node=template.node,
         scheduler_name=template.scheduler_name,
         requests=template.request_parts.total(),
+        request_parts=template.request_parts,
         constraints=template.constraints,
         soft_spread=template.soft_spread,
         claims=template.claims,
@@ -126,7 +127,6 @@ def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
 
 def _pod_spec(pod: Pod) -> Raw:
     container: Raw = {"name": "main", "image": f"example.invalid/{'pause' if pod.pauses else 'main'}"}
-    container["resources"] = {"requests": _quantities(pod.requests.without({PODS}))}
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
     for feature in pod.constraints.node_features:
         container |= _CONTAINER_FEATURES.get(feature, {})
@@ -136,7 +136,7 @@ def _pod_spec(pod: Pod) -> Raw:
         "schedulerName": pod.scheduler_name,
         "terminationGracePeriodSeconds": int(pod.grace_seconds),
         "priority": pod.priority,
-        "containers": [container],
+        **_containers(pod, container),
         "volumes": [*_pod_volumes(pod)],
         **_placement(pod.constraints),
     }
@@ -156,6 +156,29 @@ def _pod_spec(pod: Pod) -> Raw:
         "schedulingGroup": next(({"podGroupName": one.name} for one in pod.groups if one.kind == pods.POD_GROUP), None),
     }
     return spec | {name: value for name, value in optional.items() if value}
+
+
+def _containers(pod: Pod, first: Raw) -> Raw:
+    """Return a pod's containers and pod-level requests. `first` has the other fields of the first main container.
+
+    If the parts do not add up to the pod's requests, as during a resize, one container requests everything.
+    """
+    parts = pod.request_parts
+    if not parts.containers or parts.total() != pod.requests:
+        return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))}}]}
+    encoded = [
+        {"name": one.name, "image": first["image"], "resources": {"requests": _quantities(one.requests)}}
+        for one in parts.containers
+    ]
+    starting = max((at for at, one in enumerate(parts.containers[:-1], 1) if one.ends), default=0)
+    init = zip(encoded[:starting], parts.containers, strict=False)
+    spec = {
+        "containers": [first | encoded[starting], *encoded[starting + 1 :]],
+        "initContainers": [raw if one.ends else raw | {"restartPolicy": "Always"} for raw, one in init],
+        "resources": {"requests": _quantities(parts.pod_level)} if parts.pod_level.amounts else None,
+        "overhead": _quantities(parts.overhead),
+    }
+    return {name: value for name, value in spec.items() if value}
 
 
 def _pod_volumes(pod: Pod) -> Iterator[Raw]:

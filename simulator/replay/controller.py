@@ -22,6 +22,7 @@ from simulator.replay.objects import pdb_object, supporting_objects
 from simulator.services import OWN
 from sources.kube.decode_pods import decode_pod
 from sources.kube.enrolment import NAME, decode_enrolment
+from sources.recordings.format import differs
 from sources.recordings.reading import Recording
 
 _Manifests = dict[tuple[ServedKind, Key], Raw]
@@ -73,7 +74,7 @@ class ReplayController:
                 if uid not in before.pods:
                     scheduled = pod.node is None or not (uid in self._already_bound or pod.static or pod.ended)
                     self._put(uid, _pending(pod, writer.clock.now()) if scheduled else pod, writer)
-                elif pod != before.pods[uid]:
+                elif differs(before.pods[uid], pod):
                     self._update(pod, writer)
         # PDBs come last because each is recounted whenever one of its pods is written.
         self._pdbs = self._sync(map(pdb_object, state.pdbs), self._pdbs)
@@ -193,7 +194,7 @@ class ReplayController:
             live = replace(live, ready=pod.ready, ready_since=writer.clock.now())
         if pod.ended:
             live = replace(live, phase=pod.phase, ready=False, health=pod.health)
-        copied = ("labels", "annotations", "requests", "constraints", "gated", "terminating")
+        copied = ("labels", "annotations", "requests", "request_parts", "constraints", "gated", "terminating")
         self._put(pod.uid, replace(live, **{name: getattr(pod, name) for name in copied}), writer)
 
     def _remove(self, uid: str, writer: Writer) -> None:

@@ -171,7 +171,8 @@ def recording_notes(recording: Recording) -> Iterator[str]:
             "resources it requests are reserved."
         )
     snapshots = (recording.snapshot, *(change.changed for change in recording.changes))
-    if real := {record.name for one in snapshots for record in one.records if record.at >= recording.start}:
+    records = {record.name: record for one in snapshots for record in one.records}
+    if real := [one for one in records.values() if one.counts and one.at >= recording.start]:
         yield f"Bayplan evicted {len(real)} pod(s) during the recording. Every replay includes these evictions."
     if unreadable := sorted(set(chain.from_iterable(one.cluster.unreadable for one in snapshots))):
         yield f"These resources could not be read during all or part of the recording: {', '.join(unreadable)}."

@@ -5,7 +5,8 @@ A recording is JSON Lines: a header, a snapshot, then changes and samples. docs/
 
 import hashlib
 from collections.abc import Mapping
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, fields, is_dataclass, replace
+from functools import cache
 from typing import Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field
@@ -13,10 +14,12 @@ from pydantic import BaseModel, ConfigDict, Field
 from policies.model.fields import Namespace
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
+from policies.values.evictions import EvictionRecord, RecordState
 from sources.input_files import LARGEST_DATA
 from sources.signals.prometheus_reader import NameResolvers
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
+from sources.snapshots.masking import gate_only
 from sources.snapshots.reading import MAX_TIME
 from sources.snapshots.snapshot import Snapshot
 
@@ -135,11 +138,24 @@ def query_digests(policy: Policy) -> dict[str, str]:
 def change_between(before: Snapshot, after: Snapshot) -> ClusterChange | None:
     """Return the difference between two snapshots, or None if their objects are equal."""
     old, new = _collections(before), _collections(after)
-    if old == new:
-        return None
-    changed = {name: {key: one for key, one in new[name].items() if old[name].get(key) != one} for name in new}
+    changed = {name: {key: one for key, one in new[name].items() if differs(old[name].get(key), one)} for name in new}
     removed = {name: {key: one for key, one in old[name].items() if key not in new[name]} for name in new}
+    if not any(changed.values()) and not any(removed.values()):
+        return None
     return ClusterChange(changed=_snapshot(changed, after.cluster.now), removed=_snapshot(removed, after.cluster.now))
+
+
+def differs(old: object, new: object) -> bool:
+    """Return whether two values differ, even if only in a field that `==` skips, such as a Deployment's strategy."""
+    if old is new:
+        return False
+    kind: type = type(new)
+    return old != new or any(getattr(old, name) != getattr(new, name) for name in _skipped(kind))
+
+
+@cache
+def _skipped(kind: type) -> tuple[str, ...]:
+    return tuple(one.name for one in fields(kind) if not one.compare) if is_dataclass(kind) else ()
 
 
 def apply_change(before: Snapshot, change: ClusterChange) -> Snapshot:
@@ -173,12 +189,12 @@ def _snapshot(collections: Mapping[str, Any], now: float) -> Snapshot:
 def for_recording(snapshot: Snapshot, *, keep_ended: bool = False) -> Snapshot:
     """Strip a snapshot of data that a recording does not need.
 
-    This removes finished pods, unless `keep_ended` is set, and EvictionRecords that do not count against the limits. It
+    This removes finished pods, unless `keep_ended` is set, and the records of evictions that were only observed. It
     also removes free text, which may be sensitive.
     """
     cluster = snapshot.cluster
     pods = {
-        uid: replace(pod, unscheduled="") if pod.unscheduled else pod
+        uid: replace(pod, unscheduled=gate_only(pod.unscheduled)) if pod.unscheduled else pod
         for uid, pod in cluster.pods.items()
         if keep_ended or not pod.ended
     }
@@ -189,5 +205,10 @@ def for_recording(snapshot: Snapshot, *, keep_ended: bool = False) -> Snapshot:
         pdbs=tuple(replace(pdb, failure="SyncFailed") if pdb.failure else pdb for pdb in cluster.pdbs),
         unreadable=dict.fromkeys(cluster.unreadable, "unreadable"),
     )
-    records = (replace(one, reason="", answer="", writer="") for one in snapshot.records if one.counts)
+    records = (_without_text(one) for one in snapshot.records if one.state is not RecordState.OBSERVED)
     return Snapshot(cluster=cluster, records=tuple(records))
+
+
+def _without_text(record: EvictionRecord) -> EvictionRecord:
+    surge = None if record.surge is None else replace(record.surge, message="")
+    return replace(record, reason="", answer="", writer="", surge=surge)

@@ -4,8 +4,8 @@ Every name is replaced by a salted hash, so equal names stay equal: a selector s
 term its node. A different salt gives different hashes. Well-known Kubernetes names, numbers and trailing ordinals are
 kept.
 
-Free text and annotations that no rail reads are dropped, as are the `evidence`, `before` and `after` measurements of
-each eviction.
+Free text and annotations that no rail reads are dropped. An eviction keeps its numbers and the name of a built-in
+rule, because the rails read them.
 """
 
 import hashlib
@@ -16,14 +16,19 @@ from functools import cache
 from typing import Any, Final
 
 from policies.eviction.rails.pod import VETO_KEYS
+from policies.eviction.rules import buoyancy, soft_slo
+from policies.eviction.rules.departures import REQUEST_PREFIX
 from policies.model.loading import load_preset
+from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scratch import MountMatch
 from policies.node_scope import KIND_MARKS
+from policies.plans.purposes.registry import PURPOSES
 from policies.values.cluster import SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.handover import CLOSED_TAINT
 from policies.values.health import STANDARD_CONDITIONS
 from policies.values.pods import (
+    GATED,
     MOVE_FOR_LOAD,
     POD_GROUP_KINDS,
     SAFE_VOLUMES,
@@ -40,14 +45,15 @@ from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
 _VERBATIM: Final = frozenset(
     {"phase", "operator", "effect", "protocol", "state", "landing", "confidence", "contested", "access_modes"}
-    | {"node_features", "declared_features", "cause", "status", "role"}
+    | {"node_features", "declared_features", "cause", "status", "role", "verdict"}
 )
 _KINDS: Final = frozenset(
     {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController", "Node"}
     | POD_GROUP_KINDS
 )
-_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "rule", "failure", "message"})
-_DROPPED: Final = frozenset({"evidence", "before", "after"})
+_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message"})
+_RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
+_CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES}
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})
 _WORDS: Final = frozenset(
     {
@@ -135,6 +141,11 @@ def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:
     return replace(parts, containers=containers, overhead=parts.overhead.without(ignored))
 
 
+def gate_only(unscheduled: str) -> str:
+    """Return as much of `Pod.unscheduled` as decisions read: whether it speaks of scheduling gates."""
+    return f"{GATED}: " if unscheduled.startswith(GATED) else ""
+
+
 def name_masker(salt: str) -> Callable[[str], str]:
     """Return a function that masks one name, or `namespace/name`, as `mask` does with this salt."""
     return _Mask(salt).text
@@ -180,13 +191,18 @@ class _Mask:
                 return {key: self._annotation(key, text) for key, text in value.items() if key in _WORDS}
             case "amounts":
                 return {self.resource(key): amount for key, amount in value.items()}
-            case "scores" | "assumed":  # by the policy's names of resources
-                return dict(value)
+            case "scores" | "assumed" | "evidence" | "before" | "after":
+                return {self._figure(key): figure for key, figure in value.items()}
             case "absent" | "unreadable":
                 return {self.text(key) if key.endswith(SCALE) else key: "masked" for key in value}
             case "use" | "deviations":
                 return {key: {self.text(uid): use for uid, use in pods.items()} for key, pods in value.items()}
-        return {} if member in _DROPPED else self._members(value, member)
+        return self._members(value, member)
+
+    def _figure(self, key: str) -> str:
+        """Mask the name of a number. Except for requests, it is our own word or a resource of the policy."""
+        requested = key.removeprefix(REQUEST_PREFIX)
+        return key if requested == key else REQUEST_PREFIX + self.resource(requested)
 
     def _annotation(self, key: str, value: str) -> str:
         """Mask an annotation's value, keeping values that safety checks interpret.
@@ -205,8 +221,10 @@ class _Mask:
         }
 
     def _text_of(self, value: str, member: str) -> str:
-        if member in _VERBATIM or (member == "kind" and value in _KINDS):
+        if member in _VERBATIM or value in _CONSTANTS.get(member, ()):
             return value
+        if member == "unscheduled" and (gate := gate_only(value)):
+            return gate
         if member == "mounts":
             return "/".join(part if part in _scratch_segments() else self._token(part) for part in value.split("/"))
         if member == "dra_resources":

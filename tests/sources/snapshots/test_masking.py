@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
+from policies.eviction.rules.departures import REQUEST_PREFIX
 from policies.feasibility.occupancy import attached_volumes, attachments, node_attach_limit
 from policies.node_scope import unmeasurable_kind
 from policies.values.cluster import Cluster, NodeCondition, Taint, WorkloadRef
@@ -36,6 +37,7 @@ SECRETS = (
     "secretzone",
     "secretkind",
 )
+EVIDENCE = {"pod.cpu": 1.0, f"{REQUEST_PREFIX}example.org/secretgpu": 1.0}
 
 
 def secretive() -> Snapshot:
@@ -98,9 +100,7 @@ def secretive() -> Snapshot:
             groups={"PodGroup secretns/secretgroup": Group(kind="PodGroup", namespace="secretns", name="secretgroup")},
             unreadable={"nodes": "secretreason"},
         ),
-        records=(
-            make_record(pod="secretpod-0", node="secretnode-1", reason="secretreason", evidence={"pod.cpu": 1.0}),
-        ),
+        records=(make_record(pod="secretpod-0", node="secretnode-1", reason="secretreason", evidence=EVIDENCE),),
         use={"cpu": {pod.uid: 0.5}},
     )
 
