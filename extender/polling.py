@@ -250,6 +250,11 @@ class SignalSourceConfig:
     clock: Clock
     by_workload: bool = False  # whether slack is also wanted by workload, for the page
 
+    @property
+    def wants_slack(self) -> bool:
+        """Whether scores or the page use the slack of SLOs."""
+        return bool(self.policy.slos) and (self.policy.buoyancy.include_slack != "off" or self.by_workload)
+
 
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
     """Return a function that opens a policy's signal sources.
@@ -274,7 +279,7 @@ def _from_prometheus(opening: SignalSourceConfig) -> Sources:
     """
     apart = bool(opening.policy.signals.resources)
     reading = (SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory)
-    if not opening.policy.slos or (opening.policy.buoyancy.include_slack == "off" and not opening.by_workload):
+    if not opening.wants_slack:
         return Sources(signals=reading, close=reading.close)
     folder = SlackPoller(opening.policy, opening.pods, clock=opening.clock, by_workload=opening.by_workload)
     stop = threading.Event()

@@ -5,14 +5,17 @@ The first message is the policy text; read requests follow.
 
 import gc
 import logging
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from contextlib import closing, suppress
+from functools import partial
 from multiprocessing.connection import Connection
 
 from extender.polling import Addresses, SignalReadRequest
 from policies.model.loading import load
 from policies.values.cluster import Node
+from policies.values.signals import SignalHistory
 from sources.signals.opening import open_signals
-from sources.signals.reader import Inventory
+from sources.signals.reader import Inventory, InventoryProvider, OpenReader
 from sources.workers import parent_connection
 
 
@@ -26,32 +29,38 @@ class KnownNodes:
         """Replace the nodes by ones that have nothing but addresses."""
         self.nodes = {name: Node(name=name, addresses=found) for name, found in addresses.items()}
 
-    def update(self, request: SignalReadRequest) -> None:
-        """Apply what a request says about nodes."""
-        if request.addresses is not None:
-            self.take(request.addresses)
-        if request.nodes is not None:
-            self.nodes = request.nodes.applied_to(self.nodes)
-
     def __call__(self) -> Inventory:
         """Return the inventory of nodes to measure."""
         return Inventory(nodes=self.nodes)
 
 
+class ReadServer:
+    """Answers read requests with a reader of the nodes that they have told of."""
+
+    def __init__(self, open_reader: Callable[[InventoryProvider], OpenReader]) -> None:
+        self._known = KnownNodes()
+        self._reader = open_reader(self._known)
+
+    def respond(self, request: SignalReadRequest) -> SignalHistory:
+        """Apply what a request says about nodes, and read the signals."""
+        if request.addresses is not None:
+            self._known.take(request.addresses)
+        if request.nodes is not None:
+            self._known.nodes = request.nodes.applied_to(self._known.nodes)
+        return self._reader.latest(request.at)
+
+    def close(self) -> None:
+        """Close the reader."""
+        self._reader.close()
+
+
 def serve(line: Connection) -> None:
     """Answer read requests until the parent process exits."""
-    known = KnownNodes()
-    reader = open_signals(load(line.recv(), file="the parent's policy").policy, known)
-    try:
+    policy = load(line.recv(), file="the parent's policy").policy
+    with closing(ReadServer(partial(open_signals, policy))) as server, suppress(EOFError, OSError):
         while True:
-            question: SignalReadRequest = line.recv()
-            known.update(question)
-            line.send(reader.latest(question.at))
+            line.send(server.respond(line.recv()))
             gc.collect()
-    except (EOFError, OSError):
-        return
-    finally:
-        reader.close()
 
 
 def main() -> None:

@@ -16,6 +16,7 @@ from policies.values.signals import Floats
 
 CPU: Final = "cpu"
 CACHE: Final = "llc"
+IO: Final = "io"
 BANDWIDTH: Final = "memory-bandwidth"
 # Exponent for tail latency; mean latency grows as 1 / (1 - contention).
 _TAIL: Final = 1.5

@@ -16,7 +16,7 @@ from extender.state import CompiledPolicy
 from policies.values.cluster import SLOTS
 from simulator.cluster import SimulatedCluster
 from simulator.kube.server import NonBlockingApi
-from simulator.prometheus import InProcessSlacks, simulated_reader
+from simulator.prometheus import InProcessSlacks, extender_reader
 from simulator.services import OWN, policy_file
 from sources.kube.informers import ClusterWatch, WatchSettings
 from sources.output_files import write_whole
@@ -187,7 +187,7 @@ class _PassiveReplica:
             on_change=WatchDispatcher(memory=self.memory, clock=clock),
         )
         sources = Sources(
-            signals=simulated_reader(compiled.policy, cluster.scraper, lambda: Inventory(nodes=cache.nodes), clock),
+            signals=extender_reader(compiled.policy, cluster.scraper, lambda: Inventory(nodes=cache.nodes), clock),
             slacks=InProcessSlacks(compiled.policy, cluster.scraper, cache.pods, clock),
         )
         self._poller = Poller(self.memory, sources, clock=clock)

@@ -15,9 +15,12 @@ from typing import Any, Final, Protocol
 
 import numpy as np
 
+from extender.polling import SubprocessSignalReader
+from extender.signal_reader import ReadServer
 from policies.model.policy import Policy
 from policies.scoring.expected_use import HISTORY_SPAN, HISTORY_STEP
 from policies.values.pods import Pod
+from policies.values.resources import MEMORY
 from policies.values.signals import Floats
 from simulator.kube.server import ApiServer
 from simulator.kube.writes import PODS
@@ -25,6 +28,7 @@ from simulator.loads import (
     BANDWIDTH,
     CACHE,
     CPU,
+    IO,
     DemandModel,
     Machine,
     NodeDemand,
@@ -37,13 +41,14 @@ from simulator.memory import WORKING_SET, MemoryModel, is_working_set
 from simulator.samples import RunningPod as RunningPod  # noqa: PLC0414  # callers import it from here
 from simulator.samples import RunningPods, Samples, ScrapeTargets
 from simulator.samples import running as running  # noqa: PLC0414  # the same
+from simulator.workers import InProcessWorker, Respond, received_policy
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.runtime import Clock
 from sources.signals.prometheus_reader import PrometheusReader
 from sources.signals.queries import QueryFailure, RunQuery, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import InventoryProvider
-from sources.signals.slack import Key, Place, SlackPoller, placement_messages
+from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
 
 LATENCY: Final = "latency"
@@ -160,7 +165,7 @@ class Scraper:
             self.archive.append(SimulatedScrape(at=scrape.at, values=values, places={}))
 
     def measure(self, now: float) -> SimulatedScrape:
-        """Sample every node and pod at `now`."""
+        """Sample every node and pod at `now`. No task ever waits for IO or for memory."""
         targets, machine = self._targets_at(now), self.machine
         by_node = [one for here in targets.neighbours if here for one in self.loads.together(here, machine, now)]
         demands = [by_node[at] for at in targets.positions]
@@ -182,6 +187,8 @@ class Scraper:
         values = {metric: self._noisy(names, samples) for metric, (names, samples) in exact.items()}
         values |= targets.by_workload(CPU, values[f"{CPU}.pod"])
         values |= self.memory.samples(targets, self.server.peek("nodes"), now)
+        idle = {"node": Samples(nodes, np.zeros(len(nodes))), "pod": Samples(pods, np.zeros(len(pods)))}
+        values |= {f"{resource}.{kind}": samples for resource in (IO, MEMORY) for kind, samples in idle.items()}
         return SimulatedScrape(at=now, values=values, places=targets.places)
 
     def _targets_at(self, now: float) -> ScrapeTargets:
@@ -368,13 +375,35 @@ def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvi
     return PrometheusReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
 
 
+def extender_reader(
+    policy: Policy, scraper: Scraper, inventory: InventoryProvider, clock: Clock
+) -> SubprocessSignalReader:
+    """Return the extender's signal reader, with its child in this process and on the simulated Prometheus."""
+
+    def start(text: str) -> Respond:
+        return ReadServer(lambda known: simulated_reader(received_policy(text), scraper, known, clock)).respond
+
+    return SubprocessSignalReader(policy, inventory, start_worker=lambda _module: InProcessWorker(start))
+
+
 class InProcessSlacks:
     """Computes SLO slack with the extender's real code, but in this process instead of a child process."""
 
-    def __init__(self, policy: Policy, scraper: Scraper, pods: Callable[[], Iterable[Pod]], clock: Clock) -> None:
-        source = SimulatedPrometheus(policy, scraper)
+    def __init__(
+        self,
+        policy: Policy,
+        scraper: Scraper,
+        pods: Callable[[], Iterable[Pod]],
+        clock: Clock,
+        *,
+        by_workload: bool = True,
+    ) -> None:
+        def start(settings: Mapping[str, Any]) -> Respond:
+            sent = received_policy(settings["policy"])
+            return SlackAggregator(sent, SimulatedPrometheus(sent, scraper), by_workload=settings["byWorkload"]).respond
+
         self._poller = SlackPoller(
-            policy, pods, clock=clock, open_child=lambda: _InProcessWorker(policy, source), by_workload=True
+            policy, pods, clock=clock, by_workload=by_workload, start_worker=lambda _module: InProcessWorker(start)
         )
 
     def newest(self) -> Any:  # noqa: ANN401  # the poller's result type
@@ -385,18 +414,3 @@ class InProcessSlacks:
     def failures(self) -> Mapping[str, str]:
         """Return the current error messages."""
         return self._poller.failures()
-
-
-class _InProcessWorker:
-    def __init__(self, policy: Policy, source: SimulatedPrometheus) -> None:
-        self._aggregator = SlackAggregator(policy, source, by_workload=True)
-        self._sent: dict[Key, Place] = {}
-
-    def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the answer's own shape
-        for message in placement_messages(self._sent, places):
-            self._aggregator.take(message)
-        self._sent = dict(places)
-        return self._aggregator.fold(at)
-
-    def end(self) -> None:
-        """Do nothing: there is no child process to stop."""

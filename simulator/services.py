@@ -21,7 +21,7 @@ from simulator.clock import CooperativeThreads
 from simulator.kube.objects import KINDS, Raw
 from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer, NonBlockingApi
-from simulator.prometheus import InProcessSlacks, Scraper, simulated_reader
+from simulator.prometheus import InProcessSlacks, Scraper, extender_reader, simulated_reader
 from sources.policy_file import PolicyFile
 from sources.signals.reader import InventoryProvider, OpenReader
 
@@ -116,8 +116,10 @@ class SimulatedExtender:
 
     def _open(self, opening: SignalSourceConfig) -> Sources:
         policy, clock = opening.policy, opening.clock
-        signals = simulated_reader(policy, self._scraper, opening.inventory, clock)
-        slacks = InProcessSlacks(policy, self._scraper, opening.pods, clock) if policy.slos else None
+        signals = extender_reader(policy, self._scraper, opening.inventory, clock)
+        if not opening.wants_slack:
+            return Sources(signals=signals, close=signals.close)
+        slacks = InProcessSlacks(policy, self._scraper, opening.pods, clock, by_workload=opening.by_workload)
         return Sources(signals=signals, slacks=slacks, close=signals.close)
 
 

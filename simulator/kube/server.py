@@ -7,8 +7,10 @@ import threading
 from collections import deque
 from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Protocol
+
+import orjson
 
 from simulator.clock import ManualClock
 from simulator.kube.connection import Connection
@@ -29,6 +31,7 @@ from simulator.kube.store import Lister, Store, StoreChange
 from simulator.kube.watches import Stream, Watches, bookmark
 from simulator.kube.writes import PODS, DeleteOptions, Writer, evict
 from sources.kube.api import ApiResponse, Interrupted, Unreachable
+from sources.kube.trimming import trimmed_list
 
 _MERGE_PATCH = "application/merge-patch+json"
 
@@ -376,8 +379,10 @@ class NonBlockingApi:
         content_type: str = "application/json",
         timeout: float = 10.0,
     ) -> ApiResponse:
-        """Handle one request."""
-        return self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
+        """Handle one request. Lists are trimmed as by the services' real client."""
+        answer = self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
+        trimmed = trimmed_list(orjson.dumps(answer.body)) if "items" in answer.body else None
+        return answer if trimmed is None else replace(answer, body=trimmed)
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
         """Yield the events since `resourceVersion`, then a bookmark. No watch is opened if nothing has changed."""

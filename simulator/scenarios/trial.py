@@ -24,6 +24,7 @@ from simulator.kube.objects import Raw, merged
 from simulator.kube.store import controller_of
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
+from simulator.preset_changes import describe_changes
 from simulator.prometheus import contentions, running
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
@@ -33,10 +34,11 @@ from sources.recordings.format import with_queries
 
 SCENARIO_NOTES: Final = (
     "The cluster and its load are simulated; the extender, descheduler and solver are real.",
-    "No PromQL is evaluated: the load model gives cpu, memory, llc and memory-bandwidth; every SLO measures latency.",
+    "No PromQL is evaluated: the model gives cpu, memory, llc, memory-bandwidth and an idle io; SLOs measure latency.",
+    "scope.schedulerNames is set to the simulated scheduler. A warning names any other change to a policy.",
 )
 AUTOSCALER_NOTE: Final = "Cluster Autoscaler is a model with one node group, which removes a node after 10 minutes."
-_SIMULATED: Final = (loads.CPU, loads.CACHE, loads.BANDWIDTH)
+_SIMULATED: Final = (loads.CPU, loads.CACHE, loads.BANDWIDTH, loads.IO)
 _WARM_UP: Final = 600.0  # so that nodes and pods are old enough to be moved, and signals have a history
 _STEP: Final = 15.0
 
@@ -131,6 +133,8 @@ class ScenarioTrial:
         left_out += [f"SLO {slo.name}" for slo in self._given.slos if slo not in self.policy.slos]
         if left_out:
             yield f"not simulated, and left out of the policy: {', '.join(left_out)}"
+        if changes := describe_changes(_kept(self._given, self.policy), self.policy):
+            yield f"changed in the policy for the simulated cluster: {'; '.join(changes)}"
         if self.policy.plan.consolidation.enabled and self._autoscaler is None:
             yield "the scenario has no `autoscaler`, so emptied nodes are not removed"
         elif self._autoscaler is not None and not self.policy.plan.consolidation.enabled:
@@ -295,6 +299,16 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
         yield merged(deployment, {"spec": {"strategy": {"type": one.strategy}}})
         if one.max_unavailable is not None:
             yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
+
+
+def _kept(given: Policy, adapted: Policy) -> Policy:
+    """Return the given policy with those changes of the adapted one that another note or warning names."""
+    signals = with_queries(given).signals  # stand-ins for another source's readings, which decide nothing
+    resources = {name: one for name, one in signals.resources.items() if name in adapted.signals.resources}
+    slos = tuple(slo for slo in given.slos if slo in adapted.slos)
+    scope = given.scope.model_copy(update={"scheduler_names": adapted.scope.scheduler_names})
+    signals = signals.model_copy(update={"resources": resources})
+    return given.model_copy(update={"scope": scope, "signals": signals, "slos": slos})
 
 
 def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:

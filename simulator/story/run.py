@@ -4,11 +4,14 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final
 
+from policies.model.loading import load
 from policies.values.surges import SurgePhase
 from simulator.cluster import SimulatedCluster, node
 from simulator.kube.objects import Raw
 from simulator.loads import DemandModel
+from simulator.memory import MemoryModel
 from simulator.page import PageRecorder
+from simulator.preset_changes import describe_policy
 from simulator.prometheus import RunningPod, running
 from simulator.scenarios.gaps import GapMeter
 from simulator.story import observations, scenario
@@ -67,7 +70,10 @@ class ScenarioRun:
     def __post_init__(self) -> None:
         """Create the cluster with its nodes and workloads."""
         self.cluster = SimulatedCluster(
-            seed=self.seed, machine=scenario.MACHINE, loads=DemandModel(profiles=scenario.PROFILES)
+            seed=self.seed,
+            machine=scenario.MACHINE,
+            loads=DemandModel(profiles=scenario.PROFILES),
+            memory=MemoryModel(profiles=scenario.WORKING_SETS),
         )
         self._gaps = GapMeter(self.cluster.clock)
         self.cluster.server.join(self._gaps)
@@ -100,6 +106,7 @@ class ScenarioRun:
             self.cluster.run(STEP)
             if self.recorder is not None:
                 self.recorder.capture(told)
+            told = told if self.frames else (*self._installation(), *told)
             self.frames.append(
                 ScenarioFrame(
                     moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP),
@@ -118,6 +125,11 @@ class ScenarioRun:
     def granted_pods(self) -> list[str]:
         """Return the names of the pods that the API server was asked to evict."""
         return [call.target.name or "" for call in self.cluster.server.calls.of("create", "pods/eviction")]
+
+    def _installation(self) -> Iterator[str]:
+        if self.policy is not None:
+            policy = load(self.policy, file="the demo's policy").policy
+            yield f"Bayplan starts with {describe_policy(scenario.DEMO_PRESET, policy)}"
 
     def close(self) -> None:
         """Shut down the simulated cluster."""

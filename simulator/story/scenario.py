@@ -9,6 +9,7 @@ import yaml
 from simulator import cluster
 from simulator.kube.objects import Raw, merged
 from simulator.loads import Machine, Profile
+from simulator.memory import MemoryProfile
 from simulator.prometheus import RunningPod
 from simulator.story.surges import PodSurge, size_surge
 
@@ -97,6 +98,8 @@ INITIAL_WORKLOADS: Final = (
     IMPORTER,
 )
 PROFILES: Final[Mapping[str, Profile]] = {one.name: one.profile for one in (*INITIAL_WORKLOADS, TRAINER)}
+# Pods request 1 GiB for each core, and use half of it.
+WORKING_SETS: Final = {one.name: MemoryProfile(size=one.request * 2**29) for one in (*INITIAL_WORKLOADS, TRAINER)}
 
 
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
@@ -125,7 +128,6 @@ def policy(preset: str) -> str:
     objective = {"name": "frontend-p99", "selector": {"matchLabels": {"app": FRONTEND.name}}, "atMost": OBJECTIVE}
     changes = {
         "scope": {"schedulerNames": ["default-scheduler"]},
-        "signals": {"resources": {"memory": None, "io": None}},  # the demo is about CPU
         "eviction": {"mode": "enforce"},
         "plan": {"mode": "enforce", "trigger": "scheduling-failure"},
         "slos": [objective | asked],

@@ -9,6 +9,7 @@ import logging
 import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import partial
 from itertools import chain, islice
 from typing import Any, Final, Protocol
 
@@ -21,7 +22,7 @@ from policies.values.pods import Pod
 from sources.runtime import Clock, SystemClock
 from sources.signals.reader import QueryErrorLog
 from sources.signals.slack_worker import polled_slos
-from sources.workers import Worker
+from sources.workers import Worker, WorkerHandle
 
 _LOG = logging.getLogger("sources.signals.folding")
 _CHUNK: Final = 2000  # pod placements per message: holds the GIL for about a millisecond
@@ -50,7 +51,7 @@ class SlackPoller:
     With `by_workload` the result also has the slack of workloads, including objectives that are `per: workload`.
     """
 
-    def __init__(
+    def __init__(  # noqa: PLR0913  # all but two are optional keywords
         self,
         policy: Policy,
         pods: Callable[[], Iterable[Pod]],
@@ -59,6 +60,7 @@ class SlackPoller:
         decoding: float = _DECODING,
         open_child: "Callable[[], SlackWorker] | None" = None,
         by_workload: bool = False,
+        start_worker: Callable[[str], WorkerHandle] = Worker,
     ) -> None:
         self._by_workload = by_workload
         self._slos = polled_slos(policy, by_workload=by_workload)
@@ -68,7 +70,9 @@ class SlackPoller:
         self._clock = clock or SystemClock()
         self._reaches = [slo_matcher(slo, policy) for slo in self._slos]
         self._troubles = QueryErrorLog()
-        self._open_child = open_child or (lambda: _SlackProcess(policy, timeout=self._timeout, by_workload=by_workload))
+        self._open_child = open_child or partial(
+            _SlackProcess, policy, start_worker, timeout=self._timeout, by_workload=by_workload
+        )
         self._child: SlackWorker | None = None
         self._newest = NO_SLACKS
         self._answered_at = -float("inf")
@@ -144,11 +148,13 @@ class SlackPoller:
 class _SlackProcess:
     """A handle on the slack worker process. It remembers which node the worker believes each pod is on."""
 
-    def __init__(self, policy: Policy, *, timeout: float, by_workload: bool) -> None:
+    def __init__(
+        self, policy: Policy, start_worker: Callable[[str], WorkerHandle], *, timeout: float, by_workload: bool
+    ) -> None:
         self._timeout = timeout
         self._settings = [{"policy": dump(policy), "byWorkload": by_workload}]  # sent with the first request
         self._sent: dict[Key, Place] = {}
-        self._worker = Worker("sources.signals.slack_worker")
+        self._worker = start_worker("sources.signals.slack_worker")
 
     def ask(self, places: Mapping[Key, Place], *, at: float) -> Any:  # noqa: ANN401  # the child's answer
         """Send the changed placements and return the result.

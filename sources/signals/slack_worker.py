@@ -191,6 +191,13 @@ class SlackAggregator:
         self._queries: Mapping[str, str] = {}
         self._columns = [SlackColumns(soft_limit(slo, consecutive=1), step=policy.signals.step) for slo in self._slos]
 
+    def respond(self, message: Mapping[str, Any]) -> dict[str, Any] | None:
+        """Return the result that a message asks for, or apply the message and return None."""
+        if "fold" in message:
+            return self.fold(message["fold"])
+        self.take(message)
+        return None
+
     def take(self, message: Mapping[str, Any]) -> None:
         """Apply a message from the parent process that adds, moves or removes pods."""
         for slo, pod in message.get("gone", ()):
@@ -277,12 +284,9 @@ def _lower(totals: dict[str, float], least: Mapping[str, float]) -> None:
 def serve_requests(connection: Connection, aggregator: SlackAggregator) -> None:
     """Apply placement updates and reply to requests, until the closed connection raises `EOFError`."""
     while True:
-        message = connection.recv()
-        if "fold" in message:
-            connection.send(aggregator.fold(message["fold"]))
+        if (result := aggregator.respond(connection.recv())) is not None:
+            connection.send(result)
             gc.collect()
-        else:
-            aggregator.take(message)
 
 
 def main() -> None:

@@ -25,9 +25,11 @@ from demo.observations import DemoObservation
 from launching import cluster_objects
 from launching.cluster_objects import DEPLOY, OWN, RECORDS, REPORT
 from launching.services import Kind, Launch, ServiceProcess
+from policies.model.loading import load as load_policy
 from policies.model.presets import preset_text
 from policies.values.enrolment import ENROLL
 from simulator.kube.objects import merged
+from simulator.preset_changes import describe_policy
 from simulator.prometheus import RunningPod
 from simulator.story.observations import RecordedMove, decisions, move
 from simulator.story.scenario import DEMO_PRESET, NAMESPACE
@@ -77,6 +79,7 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
     say("installing: kubectl apply -k deploy/overlays/recommended")
     install(plane)
     say("starting the extender, bayplan-scheduler (a stock kube-scheduler) and the descheduler, which only observes")
+    say(f"their policy is {describe_policy(DEMO_PRESET, load_policy(policy(prometheus.url), file=POLICY.name).policy)}")
     extender = stack.enter_context(service(plane, "extender", policy(prometheus.url)))
     token = plane.service_account_token(OWN, SCHEDULER)
     plane.start_scheduler(SCHEDULER, scheduler_configuration(extender.url), token=token)

@@ -174,6 +174,17 @@ def test_resources_without_a_model_are_named():
     assert not outcome.troubles
 
 
+@pytest.mark.parametrize(
+    ("scenario", "warnings"),
+    [("hot-node", []), ("noisy-neighbour", ["changed in the policy for the simulated cluster: slos: [frontend]"])],
+)
+def test_recommended_runs_whole_and_what_is_added_is_named(scenario, warnings):
+    outcome = run(shipped(scenario, load_preset("recommended").policy, duration=15))
+
+    assert outcome.warnings == warnings
+    assert not outcome.troubles
+
+
 def test_all_errors_come_at_once_with_line_and_path(tmp_path):
     (file := tmp_path / "s.yaml").write_text(FAULTY, encoding="utf-16", newline="\r\n")
     with pytest.raises(PolicyErrors) as caught:
