@@ -9,7 +9,7 @@ from typing import Final
 
 import click
 
-from evaluation import pages, runner
+from evaluation import pages, preset_changes, runner
 from evaluation.autoscaled import runs as autoscaled
 from evaluation.contention import plots, runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
@@ -21,6 +21,7 @@ STUDIES: Final[Sequence[pages.Study]] = (
     autoscaled.STUDY,
     placement.STUDY,
     pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
+    preset_changes.STUDY,
 )
 
 
@@ -52,6 +53,7 @@ def main(  # noqa: PLR0913  # one for each option
         if action == "report":
             _report()
             return
+        _print_changes()
         _status(chosen)
         done = 0
         while action != "status" and (done < pieces or not pieces):
@@ -74,6 +76,11 @@ def _choose(names: Sequence[str], *, everything: bool) -> list[Experiment]:
     if unknown := [pattern for pattern in names if not any(fnmatchcase(name, pattern) for name in known)]:
         raise click.UsageError(f"no experiment matches {', '.join(unknown)}; available: {', '.join(known)}")
     return [*{name: known[name] for pattern in names for name in known if fnmatchcase(name, pattern)}.values()]
+
+
+def _print_changes() -> None:
+    for kind, preset, changes in preset_changes.changes():
+        click.echo(f"{kind} runs the preset {preset}, except for {'; '.join(changes)}")
 
 
 def _status(experiments: Sequence[Experiment]) -> None:

@@ -10,7 +10,7 @@ from evaluation import pages
 from evaluation.autoscaled.playing import play
 from evaluation.autoscaled.workloads import draw_workloads
 from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
-from evaluation.recorded.services import enforcing
+from evaluation.recorded.services import cpu_only, enforcing
 from evaluation.recorded.strategies import RECOMMENDED, preset
 from evaluation.recorded.tables import rounded
 from evaluation.recorded.traces import SLOTS_PER_DAY, load_trace
@@ -45,7 +45,7 @@ def policy_of(arm: Arm) -> Policy | None:
     """Return the preset `recommended` as it enforces in an arm, or None if the arm has no Bayplan."""
     if arm.consolidation is None:
         return None
-    policy = enforcing(preset(RECOMMENDED))
+    policy = enforcing(cpu_only(preset(RECOMMENDED)))
     consolidation = policy.plan.consolidation.model_copy(update={"mode": arm.consolidation})
     changes = {
         "signals": policy.signals.model_copy(update={"step": _STEP, "stale_after": 2 * _STEP}),

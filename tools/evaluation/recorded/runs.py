@@ -22,6 +22,7 @@ from evaluation.recorded.strategies import (
     preset,
 )
 from evaluation.recorded.traces import SLOTS_PER_DAY, TRACES, load_trace
+from policies.model.policy import Policy
 from simulator.estimate.history import ClusterHistory
 from simulator.estimate.outcome import estimate
 
@@ -59,9 +60,14 @@ def _measure_model(run: ExperimentRun) -> Figures:
     return {name: None if share is None else 100 * share for name, share in shares.items()}
 
 
+def policy_of(name: str, cluster: str) -> Policy:
+    """Return what the shipped services run in a kind of cluster: the whole preset in the main one."""
+    return preset(name) if cluster == MAIN else services.cpu_only(preset(name))
+
+
 def _measure_services(run: ExperimentRun) -> Figures:
-    name = str(run.settings["strategy"])
-    return services.play(_history(run), None if name == STOCK else preset(name), seed=run.seed)
+    name, cluster = str(run.settings["strategy"]), str(run.settings["cluster"])
+    return services.play(_history(run), None if name == STOCK else policy_of(name, cluster), seed=run.seed)
 
 
 def _runs(

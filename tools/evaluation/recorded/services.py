@@ -149,13 +149,18 @@ def _play_past(cluster: SimulatedCluster, loads: RecordedDemand, use: Floats, *,
 
 
 def enforcing(policy: Policy) -> Policy:
-    """Return the policy as it acts on the default scheduler's pods, with CPU as its only resource."""
+    """Return the policy as it acts on the default scheduler's pods."""
     changes = {
         "scope": policy.scope.model_copy(update={"scheduler_names": ("default-scheduler",), "enrolment": False}),
-        "signals": policy.signals.model_copy(update={"resources": {CPU: policy.signals.resources[CPU]}}),
         "eviction": policy.eviction.model_copy(update={"mode": "enforce"}),
     }
     return policy.model_copy(update=changes)
+
+
+def cpu_only(policy: Policy) -> Policy:
+    """Return the policy with CPU as its only resource, as the long runs have it."""
+    signals = policy.signals.model_copy(update={"resources": {CPU: policy.signals.resources[CPU]}})
+    return policy.model_copy(update={"signals": signals})
 
 
 def _namespace(history: ClusterHistory, workload: int) -> str:

@@ -1,0 +1,42 @@
+"""Lists what the experiments change in the presets. The list is derived from the policies that they run."""
+
+from collections.abc import Iterator, Mapping
+from itertools import product
+from typing import Final
+
+from evaluation import pages
+from evaluation.autoscaled.runs import ARMS, policy_of
+from evaluation.contention.variants import VARIANTS, soft_limit
+from evaluation.recorded import runs as recorded
+from evaluation.recorded.services import enforcing
+from evaluation.recorded.strategies import BASELINE, RECOMMENDED, preset
+from policies.model.loading import load
+from policies.model.policy import Policy
+from simulator.preset_changes import describe_changes
+
+# The other variants change one of these further, as their names say.
+_CONTENTION: Final = ("defaults", "both", "buoyancy", soft_limit(60))
+
+
+def changes() -> Iterator[tuple[str, str, list[str]]]:
+    """Yield each kind of run with the shipped services, its preset, and the settings that it changes."""
+    for runs, name, policy in _policies():
+        yield runs, name, describe_changes(preset(name), policy)
+
+
+def _policies() -> Iterator[tuple[str, str, Policy]]:
+    for cluster, name in product((recorded.MAIN, "16 nodes"), (RECOMMENDED, BASELINE)):
+        yield f"recorded load, {cluster}", name, enforcing(recorded.policy_of(name, cluster))
+    if (consolidating := policy_of(ARMS["consolidation"])) is not None:
+        yield "consolidation", RECOMMENDED, consolidating
+    for label in _CONTENTION:
+        variant = VARIANTS[label]
+        yield f"B and C: {label}", str(variant.preset), load(str(variant.policy()), file=label).policy
+
+
+def _blocks(_results: pages.ResultsByName) -> Mapping[str, str]:
+    rows = ((runs, f"`{name}`", ", ".join(f"`{one}`" for one in found)) for runs, name, found in changes())
+    return {"preset-changes": pages.table(["runs", "preset", "all that is changed"], rows)}
+
+
+STUDY: Final = pages.Study(experiments=(), blocks=_blocks)
