@@ -1,19 +1,28 @@
 """`bayplan give-back`: undo all surge moves and open all closed nodes. It needs neither the policy nor a Lease."""
 
+import re
 import sys
+from collections.abc import Iterable
 from pathlib import Path
+from typing import Final
 
 import click
 
 from bayplan.common import kubeconfig_option, namespace_option
+from bayplan.installations import read_activity
 from bayplan.live import cluster_connection
 from bayplan.terminal import echo
 from descheduler import closing, detaching
 from descheduler.ledger import LedgerKeeper
 from descheduler.undoing import Undoer
-from policies.values.handover import is_closed
+from policies.values.cluster import Node
+from policies.values.handover import closed_by, is_closed
+from policies.values.pods import Pod
+from policies.values.status import State
 from sources.kube.api import ApiError, Forbidden, KubeApi
 from sources.runtime import SystemClock
+
+_MARK: Final = re.compile(r"([a-z0-9][-a-z0-9]*)/")
 
 
 @click.command("give-back")
@@ -26,46 +35,72 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
 
     In a surge move, Bayplan detaches a pod from its ReplicaSet so that a replacement starts before the pod is evicted.
     This command undoes all such moves, and each ReplicaSet then deletes its surplus pods. It also removes the taint and
-    annotations that consolidation puts on nodes, which ends their rests.
+    annotations that consolidation puts on nodes, which ends their rests. It covers every installation in the cluster.
 
     Run `bayplan pause` first to keep the descheduler from starting new moves. You need permission to list, get and
     patch pods, and to list and patch nodes. Exits with status 1 if a pod is still detached or a node still closed.
     """
-    done = True
+    done, owners = True, set[str]()
     with cluster_connection(kubeconfig) as api:
         if only != "nodes":
-            done &= _give_pods_back(api, namespace, dry_run=dry_run)
-        if only != "pods":
-            done &= _open_nodes(api, dry_run=dry_run, required=only == "nodes")
+            pods = detaching.list_detached(api)
+            owners = _namespaces(pod.detached.move for pod in pods if pod.detached)
+            done &= _give_pods_back(api, pods, ledgers=sorted(owners) or [namespace], dry_run=dry_run)
+        if only != "pods" and (nodes := _list_nodes(api, required=only == "nodes")) is not None:
+            owners |= _namespaces(closed_by(node) for node in nodes)
+            done &= _open_nodes(api, nodes, dry_run=dry_run, required=only == "nodes")
+        for owner in () if dry_run else sorted(owners):
+            _warn_if_acting(api, owner)
     if not done:
         sys.exit(1)
 
 
-def _give_pods_back(api: KubeApi, namespace: str, *, dry_run: bool) -> bool:
-    """Give the pods back and print the result. Return False if one is still detached."""
+def _namespaces(marks: Iterable[str]) -> set[str]:
+    """Return the installations that marks of the form `namespace/name` name. Anyone may have written a mark."""
+    return {found[1] for mark in marks if (found := _MARK.match(mark))}
+
+
+def _warn_if_acting(api: KubeApi, namespace: str) -> None:
+    seen = read_activity(api, namespace)
+    if seen.leader and seen.state in {State.ACTING, State.RESTING}:
+        echo(f"warning: the descheduler is acting and may start again; run `bayplan pause -n {namespace}`", err=True)
+
+
+def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_run: bool) -> bool:
+    """Give the pods back, close their records in the namespaces `ledgers`, and print the result.
+
+    Return False if a pod is still detached.
+    """
     if dry_run:
-        echo(*[f"{pod} would be given back" for pod in detaching.list_detached(api)] or ["No pod is detached"])
+        echo(*[f"{pod} would be given back" for pod in pods] or ["No pod is detached"])
         return True
-    keeper = LedgerKeeper(api, namespace=namespace, writer="", clock=SystemClock())
-    undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
-    given_back, left = undoer.give_back_all("`bayplan give-back` was run")
+    given_back, left = list[Pod](), pods
+    for namespace in ledgers:
+        keeper = LedgerKeeper(api, namespace=namespace, writer="", clock=SystemClock())
+        undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
+        more, left = undoer.give_back_all("`bayplan give-back` was run")
+        given_back += more
     lines = [*(f"{pod} was given back" for pod in given_back), *(f"{pod} is still detached" for pod in left)]
     echo(*lines or ["No pod is detached"])
     return not left
 
 
-def _open_nodes(api: KubeApi, *, dry_run: bool, required: bool) -> bool:
-    """Open the nodes and print the result. Return False if one is still closed.
-
-    Unless this is `required`, an account that may only give pods back is no error, and nothing to do is not mentioned.
-    """
+def _list_nodes(api: KubeApi, *, required: bool) -> list[Node] | None:
+    """Return the marked nodes. Unless they are `required`, an account that may only give pods back gets None."""
     try:
-        marked = closing.list_marked(api)
+        return closing.list_marked(api)
     except Forbidden:
         if required:
             raise
         echo("Nodes were skipped: you may not list them")
-        return True
+        return None
+
+
+def _open_nodes(api: KubeApi, marked: list[Node], *, dry_run: bool, required: bool) -> bool:
+    """Open the nodes and print the result. Return False if one is still closed.
+
+    Unless this is `required`, nothing to do is not mentioned.
+    """
     if required and not any(map(is_closed, marked)):
         echo("No node is closed")
     done = True

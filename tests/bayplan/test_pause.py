@@ -2,16 +2,17 @@
 
 import json
 import math
+import time
 
 import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.common import Exit
-from simulator.kube.faults import Fail
-from simulator.kube.objects import Failure
+from simulator.kube.faults import Before, Fail
+from simulator.kube.objects import Failure, merged, timestamp
 from tests.released.running import INPUTS, Cluster
-from tests.sources.http_fake import serve
+from tests.sources.http_fake import Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
 OWN = "bayplan-system"
@@ -28,7 +29,9 @@ def cluster(tmp_path):
             policy.write_text(text.replace(old, new))
             return cluster.bayplan("descheduler", "run", "--once", "--policy", str(policy), "-o", "json")
 
-        cluster.bayplan = lambda *words: CliRunner().invoke(main, [*words, "--kubeconfig", config])
+        cluster.bayplan = lambda *words: CliRunner().invoke(
+            main, [*words, "--kubeconfig", config], catch_exceptions=False
+        )
         cluster.once = once
         yield cluster
 
@@ -45,17 +48,155 @@ def test_pause_and_resume_can_be_repeated_and_the_first_pause_stays(cluster):
     resumed, again = cluster.bayplan("resume"), cluster.bayplan("resume")
 
     assert [one.exit_code for one in (first, second, resumed, again)] == [0, 0, 0, 0]
-    assert first.output.startswith("Evictions are paused by test at 20")
-    assert first.output.endswith(": etcd upgrade\n")
+    assert first.output.startswith(f"Evictions by the Bayplan in {OWN} are paused by test at 20")
+    assert ": etcd upgrade\nNo descheduler is running now; the next one will see the pause" in first.output
     assert second.output == first.output.replace("are paused", "are already paused")
     assert (paused["state"], {one["rail"] for one in paused["decisions"]}) == ("paused", {"paused"})
-    assert resumed.output.startswith("Evictions may resume; they were paused by test")
-    assert again.output == f"There is no pause in {OWN}\n"
+    assert resumed.output.startswith(f"Evictions by the Bayplan in {OWN} may resume; they were paused by test")
+    assert again.output == f"There is no pause in {OWN}\nNo descheduler is running now\n"
     assert json.loads(cluster.once().stdout)["state"] == "observing"
 
 
-def test_a_pause_in_the_wrong_namespace_warns(cluster):
-    assert "no descheduler has ever run in default" in cluster.bayplan("pause", "-n", "default").stderr
+def put(cluster, kind, namespace, name, **fields):
+    version = {"ServiceAccount": "v1", "Lease": "coordination.k8s.io/v1"}[kind]
+    cluster.server.put(
+        {"apiVersion": version, "kind": kind, "metadata": {"namespace": namespace, "name": name}, **fields}
+    )
+
+
+def install(cluster, *namespaces):
+    for namespace in namespaces:
+        put(cluster, "ServiceAccount", namespace, "bayplan-descheduler")
+
+
+def lead(cluster):
+    spec = {"holderIdentity": "leader-0", "leaseDurationSeconds": 600, "renewTime": timestamp(time.time())}
+    put(cluster, "Lease", OWN, "bayplan-descheduler", spec=spec)
+
+
+def paused_in(cluster):
+    pauses = (raw["metadata"] for raw in cluster.server.all("leases"))
+    return sorted(one["namespace"] for one in pauses if one["name"] == "bayplan-pause")
+
+
+def forbid(cluster, **calls):
+    cluster.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), times=math.inf, **calls)
+
+
+@pytest.mark.parametrize(("installed", "flags"), [(OWN, ["-n", "default"]), (OWN, ["-n", "typo"]), ("ops", [])])
+def test_the_only_installation_is_found_although_it_has_not_run_yet(cluster, installed, flags):
+    install(cluster, installed)
+
+    paused = cluster.bayplan("pause", *flags)
+    where = paused_in(cluster)
+    resumed = cluster.bayplan("resume", *flags)
+
+    assert (paused.exit_code, where, resumed.exit_code, paused_in(cluster)) == (0, [installed], 0, [])
+    assert paused.stdout.startswith(f"Evictions by the Bayplan in {installed} are paused")
+
+
+def test_what_an_uninstalled_descheduler_left_behind_is_no_installation(cluster):
+    put(cluster, "Lease", OWN, "bayplan-descheduler")
+    install(cluster, "ops")
+
+    assert "in ops are paused" in cluster.bayplan("pause").stdout
+
+
+@pytest.mark.parametrize(("installed", "hint"), [([], "set Bayplan's namespace"), (["a", "b"], "but in a, b; choose")])
+@pytest.mark.parametrize("command", ["pause", "resume"])
+def test_without_an_obvious_installation_it_fails(cluster, installed, hint, command):
+    install(cluster, *installed)
+
+    result = cluster.bayplan(command, "-n", "default")
+
+    assert (result.exit_code, result.stdout, {*paused_in(cluster)} - {"default"}) == (Exit.USAGE, "", set())
+    assert f"nothing was {command}d: found no descheduler in default" in result.stderr
+    assert hint in result.stderr
+
+
+def test_pausing_one_of_several_installations_names_the_others(cluster):
+    install(cluster, OWN, "ops")
+
+    result = cluster.bayplan("pause")
+
+    assert (paused_in(cluster), result.stderr) == ([OWN], "warning: this does not pause the Bayplan in ops\n")
+
+
+def test_a_stray_lease_is_no_pause_and_removing_it_resumes_nothing(cluster):
+    install(cluster, OWN)
+    put(cluster, "Lease", "default", "bayplan-pause")
+
+    paused, resumed = cluster.bayplan("pause", "-n", "default"), cluster.bayplan("resume", "-n", "default")
+
+    assert f"in {OWN} are paused" in paused.stdout
+    assert (resumed.exit_code, resumed.stdout, paused_in(cluster)) == (
+        Exit.USAGE,
+        "Removed the pause in default\n",
+        [OWN],
+    )
+
+
+@pytest.mark.parametrize("elsewhere", ["allowed", "forbidden"])
+def test_the_rights_to_create_and_delete_leases_are_enough(cluster, elsewhere):
+    lead(cluster)
+    forbid(cluster, method="GET")
+    if elsewhere == "forbidden":
+        forbid(cluster, path="*/namespaces/default/*")
+
+    paused = cluster.bayplan("pause", "-n", "default")
+    names = [(raw["metadata"]["namespace"], raw["metadata"]["name"]) for raw in cluster.server.all("leases")]
+    resumed = cluster.bayplan("resume", "-n", "default")
+
+    assert sorted(names) == [(OWN, "bayplan-descheduler"), (OWN, "bayplan-pause")]
+    assert f"has seen the pause is unknown: you may not get deschedulerreports in {OWN}" in paused.stdout
+    assert (paused.exit_code, resumed.exit_code, paused_in(cluster)) == (0, 0, [])
+
+
+def test_the_pause_is_written_even_if_the_search_fails(cluster):
+    cluster.server.faults.add(Fail(Failure(500, "InternalError", "etcd")), method="GET", times=math.inf)
+
+    result = cluster.bayplan("pause")
+
+    assert (result.exit_code, paused_in(cluster)) == (Exit.UNREACHABLE, [OWN])
+    assert f"the Lease bayplan-pause exists in {OWN}, but" in result.stderr
+
+
+def test_it_says_whether_the_leader_has_seen_this_very_pause_and_its_end(cluster):
+    def tell(command, *flags):
+        lead(cluster)
+        return cluster.bayplan(command, *flags).stdout.splitlines()[1]
+
+    def run():
+        put(cluster, "Lease", OWN, "bayplan-descheduler", spec={})
+        cluster.once()
+
+    early = tell("pause", "--wait=0")
+    run()
+    seen, unseen_end, other = tell("pause"), tell("resume", "--wait=0"), tell("pause", "--wait=0", "--reason=other")
+    run()
+    raw = cluster.server.find("deschedulerreports", "descheduler", OWN)
+    later = Before(lambda: cluster.server.put(merged(raw, {"status": {"cause": "eviction.paused is set"}})))
+    cluster.server.faults.add(later, method="GET", path="*/leases/bayplan-descheduler")
+    install(cluster, OWN)
+
+    assert tell("resume") == "The descheduler's state is paused: eviction.paused is set"
+    assert seen == "The descheduler leader-0 has seen the pause"
+    assert all("has not confirmed" in text for text in (early, unseen_end, other))
+
+
+def test_a_reason_in_latin_1_is_read_as_such(cluster):
+    install(cluster, OWN)
+
+    assert ": Störung\n" in cluster.bayplan("pause", "--reason", "St\udcf6rung").stdout
+
+
+@pytest.mark.parametrize("body", [{}, {"status": "ok", "metadata": 1, "items": 1}, b"<html>", []], ids=str)
+def test_a_200_from_something_else_than_an_api_server_is_an_error(cluster, body):
+    cluster.next_reply = lambda _: Reply(body=body)
+
+    results = [cluster.bayplan(command) for command in ("pause", "resume", "give-back")]
+
+    assert [(one.exit_code, one.stdout) for one in results] == [(Exit.UNREACHABLE, "")] * 3
 
 
 @pytest.mark.parametrize(("command", "method"), [("pause", "POST"), ("resume", "DELETE")])

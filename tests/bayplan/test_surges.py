@@ -30,20 +30,21 @@ def site(tmp_path):
         yield site
 
 
-def test_give_back_returns_the_pod_and_closes_its_record(site):
+def test_give_back_returns_the_pod_and_closes_its_record_whatever_the_namespace(site):
     process = site.process()
     process.run()
     (moving,) = map(describe_record, process.keeper.read().records)
 
-    results = [site.bayplan("give-back", *flags) for flags in (["--dry-run"], [], [])]
+    results = [site.bayplan("give-back", *flags) for flags in (["--dry-run"], ["-n", "shop"], [])]
 
     (undone,) = map(describe_record, process.keeper.read().records)
     assert [one.exit_code for one in results] == [0, 0, 0]
-    assert [one.output.partition(" ")[2] for one in results] == [
+    assert [one.stdout.partition(" ")[2] for one in results] == [
         "would be given back\n",
         "was given back\n",
         "pod is detached\n",
     ]
+    assert "may start again; run `bayplan pause -n bayplan-system`" in results[1].stderr
     assert (layout(site), surge(site)["phase"]) == (["n1"], "Undone")
     assert (moving["kind"], undone["kind"]) == ("surging", "undone")
 

@@ -1,0 +1,155 @@
+"""Finds the namespaces that have a descheduler, and reads what it is doing, with whatever rights the user has.
+
+It reads no policy and changes nothing. Every request has a short timeout, because it serves emergency commands.
+"""
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any, Final, TypeAlias
+
+from bayplan.common import DEFAULT_NAMESPACE
+from descheduler import reporting
+from sources.kube import custom_resources, leases
+from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
+from sources.kube.decode_fields import unix_seconds_or_none
+from sources.runtime import SystemClock
+
+Raw: TypeAlias = Mapping[str, Any]
+_SECONDS: Final = 3.0
+_DESCHEDULER: Final = "bayplan-descheduler"
+
+
+@dataclass(frozen=True, slots=True)
+class _Trace:
+    """An object that has the same name in every installation."""
+
+    group: str
+    plural: str
+    name: str
+
+    def path(self, namespace: str) -> str:
+        return f"{self.group}/namespaces/{namespace}/{self.plural}/{self.name}"
+
+
+_ACCOUNT: Final = _Trace("/api/v1", "serviceaccounts", _DESCHEDULER)
+_LEADER: Final = _Trace("/apis/coordination.k8s.io/v1", "leases", _DESCHEDULER)
+_REPORT: Final = _Trace(f"/apis/{custom_resources.API_VERSION}", "deschedulerreports", reporting.NAME)
+
+
+@dataclass(frozen=True, slots=True)
+class Installations:
+    """The namespaces that have a descheduler, as far as the user can tell.
+
+    `former` has those where only the Lease or report of an uninstalled one is left.
+    """
+
+    current: frozenset[str]
+    former: frozenset[str] = frozenset()
+
+    def choose(self, namespace: str) -> str | None:
+        """Return `namespace` if it has a descheduler, or else the only one that has. Return None if in doubt."""
+        found = self.current or self.former
+        if namespace in found:
+            return namespace
+        return next(iter(self.current)) if len(self.current) == 1 else None
+
+
+def find_installations(api: KubeApi, namespace: str) -> Installations:
+    """Search the whole cluster or, if the user may not, `namespace` and the default one.
+
+    Raises:
+        ApiError: a request failed for another reason than a missing right.
+    """
+    likely = sorted({namespace, DEFAULT_NAMESPACE})
+    accounts, leaders, reports = (_list(api, trace) for trace in (_ACCOUNT, _LEADER, _REPORT))
+    ran = {*(leaders or ()), *(reports or ())}
+    if leaders is None:
+        ran.update(one for one in likely if _has_run(api, one))
+    if accounts is None:
+        return Installations(frozenset(ran.union(_having(api, _ACCOUNT, likely))))
+    current = {*accounts, *(one for one in ran - accounts.keys() if read_activity(api, one).leader)}
+    return Installations(frozenset(current), frozenset(ran - current))
+
+
+def _list(api: KubeApi, trace: _Trace) -> dict[str, Raw] | None:
+    """Return the objects by namespace, or None if the user may not list them."""
+    path, query = f"{trace.group}/{trace.plural}", {"fieldSelector": f"metadata.name={trace.name}"}
+    try:
+        body = api.request("GET", path, query=query, timeout=_SECONDS).body
+    except Forbidden:
+        return None
+    except NotFound:  # no CRD
+        return {}
+    try:
+        return {raw["metadata"]["namespace"]: raw for raw in body["items"] or ()}
+    except (KeyError, TypeError) as error:
+        raise Undecodable(f"expected a list of {trace.plural}, got another response") from error
+
+
+def _having(api: KubeApi, trace: _Trace, namespaces: Iterable[str]) -> set[str]:
+    found = set()
+    for namespace in namespaces:
+        with suppress(Forbidden, NotFound):
+            api.request("GET", trace.path(namespace), timeout=_SECONDS)
+            found.add(namespace)
+    return found
+
+
+def _has_run(api: KubeApi, namespace: str) -> bool:
+    """Return whether the leader's Lease exists. A dry run of creating it tells, and needs only the right to pause."""
+    lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": _DESCHEDULER}}
+    try:
+        api.request("POST", leases.leases_path(namespace), query={"dryRun": "All"}, body=lease, timeout=_SECONDS)
+    except Conflict:
+        return True
+    except NotFound:
+        return False
+    except Forbidden:
+        return bool(_having(api, _LEADER, [namespace]))
+    return False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Activity:
+    """What a descheduler is doing.
+
+    `leader` is the process that holds the Lease, or "" if none does. `state` and `cause` are from the report, and are
+    "" if there is none. Each is None if it could not be read, and `trouble` then says why.
+    """
+
+    leader: str | None
+    state: str | None
+    cause: str = ""
+    trouble: str = ""
+
+
+def read_activity(api: KubeApi, namespace: str) -> Activity:
+    """Read the leader's Lease and the report."""
+    troubles: list[str] = []
+
+    def read(trace: _Trace, part: str) -> tuple[Raw | None, float | None]:
+        try:
+            response = api.request("GET", trace.path(namespace), timeout=_SECONDS)
+        except NotFound:
+            return {}, None
+        except ApiError as error:
+            denied = isinstance(error, Forbidden)
+            troubles.append(f"you may not get {trace.plural} in {namespace}" if denied else str(error))
+            return None, None
+        found = response.body.get(part)
+        return found if isinstance(found, dict) else {}, response.date
+
+    (status, _), (lease, date) = read(_REPORT, "status"), read(_LEADER, "spec")
+    return Activity(
+        leader=None if lease is None else _live_holder(lease, now=date or SystemClock().now()),
+        state=None if status is None else str(status.get("state") or ""),
+        cause=str((status or {}).get("cause") or ""),
+        trouble=next(iter(troubles), ""),
+    )
+
+
+def _live_holder(spec: Raw, *, now: float) -> str:
+    renewed, lasts = unix_seconds_or_none(spec.get("renewTime")), spec.get("leaseDurationSeconds")
+    live = renewed is not None and isinstance(lasts, int) and now - renewed <= lasts
+    return str(spec.get("holderIdentity") or "") if live else ""
