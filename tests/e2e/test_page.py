@@ -254,6 +254,23 @@ def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
     expect(page.get_by_role("dialog")).to_contain_text("Pods cannot be read")
 
 
+def test_a_frozen_view_does_not_look_like_a_pause(page, memory):
+    clock = ManualClock()
+    page.clock.install()
+    with served(live_app(memory, clock)) as url:
+        page.goto(url)
+        button(page, "Freeze view").click()
+        memory.reports.put(ReportStatus(state="paused", cause="paused by oncall: etcd upgrade"))
+        clock.advance(5)
+        page.clock.fast_forward(5000)
+        expect(page.get_by_role("banner")).to_contain_text("View frozen")
+        expect(page.locator("#app")).not_to_contain_text(re.compile("pause|resume", re.IGNORECASE))
+        button(page, "Unfreeze view").click()
+        expect(page.get_by_role("status")).to_contain_text(re.compile(r"Evictions are paused.*by oncall: etcd upgrade"))
+        expect(page.get_by_role("banner")).to_contain_text(re.compile(r"Evictions paused.*Live"))
+        assert_accessible(page)
+
+
 def test_5000_nodes_are_drawn_and_searched(page, memory):
     memory.cache.nodes |= {f"n{at}": make_node(f"n{at}") for at in range(5000)}
     memory.cache.put(make_pod("needle", node="n4999"), now=0)

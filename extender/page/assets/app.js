@@ -29,6 +29,14 @@ function Header({ onSearch, children }) {
 
 const isHalted = ({ state }) => Boolean(state) && state !== "acting" && state !== "observing";
 
+/** A pause of Bayplan itself, as the descheduler has reported it. */
+function PauseNotice() {
+  const { cycle } = useContext(View);
+  return cycle.state === "paused" && html`<p class="notice paused" role="status">
+    <b>Evictions are paused.</b> Scheduling continues. ${cycle.cause.replace(/^paused/, "Paused")}
+  </p>`;
+}
+
 function Warnings() {
   const { warnings, nodes, policy, cycle, at } = useContext(View);
   const counted = nodes.filter((node) => !node.leftOut);
@@ -38,7 +46,7 @@ function Warnings() {
   });
   const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
   const all = [
-    isHalted(cycle) && cycle.state !== "stale" && `The descheduler's state is ${cycle.state}: ${cycle.cause}`,
+    isHalted(cycle) && !["stale", "paused"].includes(cycle.state) && `The descheduler's state is ${cycle.state}: ${cycle.cause}`,
     ...lacking,
     overdue && `The descheduler last reported ${duration(at - cycle.at)} ago.`,
     ...warnings,
@@ -64,11 +72,14 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
   return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open }}>
     <${Header} onSearch=${(text) => open("search", text)}>
       ${installed && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
-      ${installed && isHalted(cycle) && html`<${Badge} tone=${["paused", "resting"].includes(cycle.state) ? "warn" : "bad"}>Descheduler: ${cycle.state}<//>`}
+      ${installed && isHalted(cycle) && html`<${Badge} tone=${["paused", "resting"].includes(cycle.state) ? "warn" : "bad"}>
+        ${cycle.state === "paused" ? "Evictions paused" : `Descheduler: ${cycle.state}`}
+      <//>`}
       ${tools}
     <//>
     <main class=${outdated && "outdated"}>
       ${children}
+      <${PauseNotice} />
       <${Warnings} />
       <${KeyFigures} />
       <div class="columns">
@@ -105,9 +116,9 @@ async function getJson(path) {
 
 function LiveApp() {
   const [{ frame, trend, error }, setState] = useState({ trend: [] });
-  const [paused, setPaused] = useState(false);
+  const [frozen, setFrozen] = useState(false);
   useLayoutEffect(() => {
-    if (paused) return;
+    if (frozen) return;
     let busy = false;
     const refresh = async () => {
       if (busy || document.hidden) return;
@@ -125,16 +136,17 @@ function LiveApp() {
       clearInterval(timer);
       document.removeEventListener("visibilitychange", refresh);
     };
-  }, [paused]);
+  }, [frozen]);
 
   const alert = error && html`<p class="notice failure" role="alert">
     ${frame && `Outdated: showing the state at ${localTime(frame.at)}. `}The extender cannot be read: ${error}
   </p>`;
   if (!frame) return html`<${Header} /><main>${alert || html`<${Empty}>Loading…<//>`}</main>`;
   const findPods = (by, value) => getJson(`pods?${new URLSearchParams({ by, value })}`);
-  const [tone, status] = error ? ["bad", "Outdated"] : paused ? ["warn", "Paused"] : ["good", "Live"];
+  const [tone, status] = error ? ["bad", "Outdated"] : frozen ? ["neutral", "View frozen"] : ["good", "Live"];
   const tools = html`<${Badge} tone=${tone}>${status} · ${localTime(frame.at)}<//>
-    <button class="control" onClick=${() => setPaused(!paused)}>${paused ? "Resume" : "Pause"}</button>`;
+    <button class="control" title="Affects only this page. To stop evictions, run: bayplan pause"
+      onClick=${() => setFrozen(!frozen)}>${frozen ? "Unfreeze view" : "Freeze view"}</button>`;
   return html`<${Dashboard} frame=${frame} source=${{ time: localTime, trends: [trend], findPods }} tools=${tools}
     outdated=${!!error}>${alert}<//>`;
 }
@@ -182,7 +194,7 @@ function TimeSlider({ run, index, onChange }) {
     </span>`);
   }, [run]);
   return html`<div class="panel slider">
-    <button class="control primary" onClick=${toggle}>${playing ? "Pause" : "Play"}</button>
+    <button class="control primary" onClick=${toggle}>${playing ? "Stop" : "Play"}</button>
     <span class="clock"><b>${time(index)}</b> <span class="muted">of ${time(last)}</span></span>
     <div class="grow">
       <div class="marks">${marks}</div>
