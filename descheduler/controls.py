@@ -3,8 +3,9 @@
 Nothing is cached, so a pause applies at once.
 """
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field, replace
+from typing import Final
 
 from policies.enrolment import relies_on_enrolment
 from policies.eviction.context import EvictionContext
@@ -21,6 +22,25 @@ from sources.kube.enrolment import admission_enrols, scheduler_is_live
 from sources.kube.leases import read_controls
 from sources.runtime import Clock
 
+_LASTING: Final = 60.0  # seconds; longer than a restart of the extender or the API server
+
+
+class StopTracker:
+    """Remembers for how long each cluster-wide rail has refused all evictions. The cycle writes, any thread reads.
+
+    `lasting` has the refusals that have held for a minute. A shorter stop is not worth undoing any work for.
+    """
+
+    def __init__(self) -> None:
+        self.lasting: tuple[Refusal, ...] = ()
+        self._since: dict[str, float] = {}
+
+    def note(self, stops: Iterable[Refusal], *, at: float) -> None:
+        """Take the stops that hold at `at` (monotonic seconds)."""
+        holding = {stop.rail: stop for stop in stops}
+        self._since = {rail: self._since.get(rail, at) for rail in holding}
+        self.lasting = tuple(stop for rail, stop in holding.items() if at - self._since[rail] >= _LASTING)
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ControlsReader:
@@ -35,6 +55,7 @@ class ControlsReader:
     clock: Clock
     rejection: Callable[[], str | None] = lambda: None
     schedulers: Callable[[], frozenset[str] | None] | None = None
+    stops: StopTracker = field(default_factory=StopTracker)
 
     def read(self, policy: Policy) -> Controls:
         """Return the controls as they are now."""
@@ -42,7 +63,7 @@ class ControlsReader:
             self.api, self.namespace, schedulers=policy.scope.scheduler_names, now=self.clock.now()
         )
         served = controls.schedulers if self.schedulers is None else self.schedulers()
-        return replace(controls, schedulers=served, rejection=self.rejection())
+        return replace(controls, schedulers=served, rejection=self.rejection(), lasting_stops=self.stops.lasting)
 
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""

@@ -13,7 +13,7 @@ from functools import partial
 from typing import Final, Protocol
 
 from descheduler import decisions, evicting, evictor, judging, ledger, metrics, observing, swapping, verifying
-from descheduler.controls import ControlsReader
+from descheduler.controls import ControlsReader, StopTracker
 from descheduler.cycle_moves import CycleMoves
 from descheduler.cycle_signals import CycleSignals
 from descheduler.decisions import CycleResult
@@ -29,7 +29,7 @@ from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.violation_requests import ViolationRequests
 from descheduler.reporting import Reporter
 from descheduler.reserving import ReservationWaiter
-from descheduler.status import EvictionRight, status_of
+from descheduler.status import EvictionRight, automatic_stops, status_of
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.replacement_health import LandingTimes
@@ -38,6 +38,7 @@ from policies.eviction.rules.registry import RULES, Rule, rules_for
 from policies.eviction.swaps import Swap
 from policies.model.loading import LoadedPolicy
 from policies.plans.purposes.registry import enabled_purposes
+from policies.scoring.measured import Measured
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.pods import Pod
@@ -84,7 +85,8 @@ class CycleDependencies:
 
     `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
     planner. `tell_handover` passes on the snapshot, and the pods that a closed node might relieve. `rejection` returns
-    why the newest policy was rejected, if it was. `rules` run besides those that the policy lists.
+    why the newest policy was rejected, if it was. `rules` run besides those that the policy lists. For the first
+    `warm_up` seconds, a lack of samples or of an extender is no cause for a warning.
     """
 
     api: KubeApi
@@ -107,11 +109,15 @@ class CycleDependencies:
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
     rejection: Callable[[], str | None] = lambda: None
     tell_handover: Callable[[Cluster, Iterable[str]], None] = lambda *_: None
+    stops: StopTracker = field(default_factory=StopTracker)
+    warm_up: float = 0.0
 
     @property
     def controls(self) -> ControlsReader:
         """A reader for the state outside the policy that can halt evictions, such as a pause."""
-        return ControlsReader(api=self.api, namespace=self.own_namespace, clock=self.clock, rejection=self.rejection)
+        return ControlsReader(
+            api=self.api, namespace=self.own_namespace, clock=self.clock, rejection=self.rejection, stops=self.stops
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,6 +179,7 @@ class Cycle:
 
     def __init__(self, deps: CycleDependencies) -> None:
         self.moves = CycleMoves(deps)
+        self.measured = Measured()
         self._deps = deps
         self._scales = ScaleReader(deps.api, deps.clock)
         self.enrolment = EnrolmentKeeper(
@@ -184,7 +191,7 @@ class Cycle:
         )
         self._right = EvictionRight(deps.api, deps.clock)
         self._violations = ViolationRequests(deps.ask)
-        self._decision_log = decisions.DecisionLogger()
+        self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
@@ -203,6 +210,7 @@ class Cycle:
                 state, judged = self._judge(state, loaded)
             state, outcomes, swaps = self._decide(state, loaded)
         self.moves.troubled = state.troubled
+        self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
         self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled))
         with self._timed("act"):
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
@@ -401,12 +409,15 @@ class Cycle:
         if acted:  # evicting may have taken minutes, or been halted
             state = replace(state, controls=self._deps.controls.read(state.policy))
         context = state.context(own_namespace=self._deps.own_namespace)
+        self._deps.stops.note(automatic_stops(context), at=self._deps.clock.monotonic())
         return status_of(state, context, outcomes, denied=self._right.check(context))
 
     def report_blind(self, cause: str) -> None:
         """Report that no cycle could complete, so that the previous state is not shown as current."""
         deps, status = self._deps, Status({State.BLIND: cause})
         deps.metrics.show_state(status.state)
+        self.measured = self.measured.after(None)
+        deps.stops.note([Refusal(READABLE, cause, Scope.CLUSTER)], at=deps.clock.monotonic())
         if deps.leads():
             deps.reporter.write_status(status)
             self.moves.rescue(cause)

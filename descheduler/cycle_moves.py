@@ -13,6 +13,7 @@ from policies.eviction import moves
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import surge_of
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rules.registry import rules_for
 from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.surges import Cause
@@ -84,9 +85,13 @@ class CycleMoves:
         Unfinished surges are left to the next run. They are undone if this run is terminated.
         """
         self.poll(seconds)
-        if self._deps.stopping() and self._deps.leads():
-            for record in list(self._open.values()):
-                self._note(self.mover.give_back(record, Cause.HALTED, "the run was terminated"))
+        if self._deps.stopping():
+            self.give_back_all("the run was terminated")
+
+    def give_back_all(self, why: str) -> None:
+        """Undo the unfinished surges, if this process is still the leader."""
+        for record in list(self._open.values()) if self._deps.leads() else ():
+            self._note(self.mover.give_back(record, Cause.HALTED, why))
 
     def take_ended(self) -> tuple[EvictionRecord, ...]:
         """Return the records of the surges that have ended since the last call."""
@@ -146,7 +151,9 @@ class CycleMoves:
         with gate.single() as refusal:
             check = recheck or (self._recheck if refusal is None else lambda *_: refusal)
             others = tuple(self._open.values())
-            return self._note(self.mover.advance(record, recheck=check, troubled=self.troubled, records=others))
+            rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
+            step = self.mover.advance(record, recheck=check, troubled=self.troubled, records=others, rules=rules)
+            return self._note(step)
 
     def _note(self, record: EvictionRecord) -> EvictionRecord:
         if record.surging:

@@ -1,6 +1,7 @@
 """The result of a cycle, one decision per candidate, and the events and log lines that report it."""
 
 import logging
+import math
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -12,6 +13,7 @@ from descheduler.events import Notice
 from descheduler.evicting import EvictionAttempt
 from policies.eviction.benefit import describe_benefit
 from policies.eviction.moves import surge_of
+from policies.eviction.rails.cluster import NO_EXTENDER
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
     Benefit,
@@ -313,11 +315,15 @@ def _to_workload(
 
 
 class DecisionLogger:
-    """Logs decisions. A refusal that repeats from the previous cycle is logged at debug level."""
+    """Logs decisions. A refusal that repeats from the previous cycle is logged at debug level.
 
-    def __init__(self) -> None:
+    `warm_up` is for how many seconds after the first cycle it is normal to lack samples or an extender.
+    """
+
+    def __init__(self, *, warm_up: float = 0.0) -> None:
         self._said: frozenset[tuple[str, str]] = frozenset()
-        self._state: State | None = None
+        self._state: tuple[State, int] | None = None
+        self._warm_up, self._warm_at = warm_up, math.inf
 
     def log(self, result: CycleResult) -> None:
         """Log a cycle."""
@@ -337,12 +343,21 @@ class DecisionLogger:
             level = logging.DEBUG if known else logging.WARNING
             _LOG.log(level, "input unavailable, skipping the evictions that depend on it: %s: %s", step, text)
         self._said = frozenset(said | {("", f"{step}{text}") for step, text in result.troubles.items()})
-        if (status := result.status) is not None and status.state is not self._state:
-            self._state = status.state
-            shown = status.state if result.troubles and status.state is State.BLIND else status  # logged already
-            _LOG.log(logging.INFO if status.state.healthy else logging.WARNING, "state: %s", shown)
+        if result.status is not None:
+            self._log_state(result.status, result)
         level = logging.INFO if result.decisions else logging.DEBUG
         _LOG.log(level, "cycle: %s, %s, %.2f s", result.mode, result.summary(), result.duration)
+
+    def _log_state(self, status: Status, result: CycleResult) -> None:
+        """Log a new state. One that is normal just after the start becomes a warning only if it lasts."""
+        self._warm_at = min(self._warm_at, result.at + self._warm_up)
+        waits = status.state is State.BLIND or status.cause.startswith(NO_EXTENDER)
+        starting = waits and not result.troubles and result.at < self._warm_at
+        level = logging.INFO if status.state.healthy or starting else logging.WARNING
+        if (status.state, level) != self._state:
+            self._state = status.state, level
+            shown = status.state if result.troubles and status.state is State.BLIND else status  # logged already
+            _LOG.log(level, "state: %s", shown)
 
 
 def _level(line: EvictionDecision, *, known: bool) -> int:

@@ -227,7 +227,8 @@ class HandoverKeeper:
             for name, node in own.items():
                 empty_for = now - self._emptied_at.get(name, now)
                 overdue = why_overdue(node, policy, now=now, pods=pods.get(name, 0), empty_for=empty_for)
-                found[name] = needed.get(name) or overdue or self._given_up.get(name) or halted
+                # A halt makes plans fail, for which the node must not be blamed.
+                found[name] = needed.get(name) or overdue or halted or self._given_up.get(name)
         return {
             name: opening
             for name, opening in sorted(found.items())

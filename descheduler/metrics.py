@@ -18,6 +18,7 @@ from descheduler.observing import CycleState
 from policies.eviction.context import EvictionContext
 from policies.eviction.limit_usage import limit_usage
 from policies.eviction.moves import surge_of
+from policies.eviction.rails.cluster import is_paused
 from policies.eviction.rails.limits import sized_for_key
 from policies.eviction.reservations import landed_on
 from policies.values.cluster import WorkloadRef
@@ -143,7 +144,7 @@ def record_cycle(metrics: Metrics, state: CycleState, result: CycleResult, *, co
     _count_benefits(metrics, result)
     _record_inputs(metrics, state)
     _budgets(metrics, context)
-    paused = state.policy.eviction.paused or state.controls.pause is not None
+    paused = is_paused(state.policy, state.controls)
     metrics.enforcing.set(float(not state.observing and not paused))
     metrics.show_state(None if result.status is None else result.status.state)
     metrics.policy.clear()

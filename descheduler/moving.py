@@ -135,16 +135,17 @@ class Mover(Undoer):
         recheck: LastCheck,
         troubled: Container[str] = (),
         records: Iterable[EvictionRecord] = (),
+        rules: Container[str] | None = None,
     ) -> EvictionRecord:
         """Advance an unfinished surge as far as currently possible, and return its record.
 
         `troubled` holds the nodes where a replacement would not help. `records` are other evictions, whose replacements
-        must not be mistaken for this surge's replacement.
+        must not be mistaken for this surge's replacement. The surge is undone if `rules` is given and lacks its rule.
         """
         if not record.surging or not self._leads():
             return record
         loaded = self._policy()
-        state = self._read(record, troubled=troubled, records=tuple(records))
+        state = replace(self._read(record, troubled=troubled, records=tuple(records)), rules=rules)
         step = moves.next_step(record, state)
         if surge_of(step).phase in _MAY_EVICT and not state.context.cluster.unreadable:
             record, step = self._evict(record, step, state, recheck=recheck, policy_hash=loaded.hash)

@@ -14,7 +14,8 @@ from prometheus_client import CONTENT_TYPE_LATEST
 from sources.loopback import is_loopback_request
 
 _POLL_SECONDS: Final = 0.2
-_PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode"})  # the others are free text, which may name pods
+# The others are free text, which may name pods.
+_PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode", "resources"})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -16,7 +16,7 @@ from threading import Event
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from descheduler import closing, reporting
-from descheduler.controls import ControlsReader
+from descheduler.controls import ControlsReader, StopTracker
 from descheduler.cycle import ClusterSource, Cycle, CycleDependencies
 from descheduler.decisions import CycleResult
 from descheduler.enrolment import EnrolmentKeeper
@@ -34,6 +34,7 @@ from descheduler.undoing import Undoer
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
+from policies.scoring.measured import Measured
 from policies.values import cluster
 from policies.values.handover import OpenCause
 from policies.values.status import State, Status
@@ -60,7 +61,11 @@ _RETRY_SECONDS: Final = 30.0
 # Seconds that a single run waits for its surges: half of the CronJob's deadline, since a plan may follow.
 _SURGE_WAIT: Final = 150.0
 
+# Seconds until the kubelets' first rates are known and the extender is up. Their history takes a debounce more.
+_WARM_UP: Final = 120.0
+
 _JOIN_SECONDS: Final = 10.0
+_STANDBY: Final = "signals: nothing is measured until this process leads"
 _UNSYNCED_EVERY: Final = 30.0  # seconds between reports of a loop that cannot list the cluster
 
 
@@ -255,6 +260,8 @@ class Process:
         self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run checks
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
+        self._stops = StopTracker()
+        self._cycle: Cycle | None = None
         self._plans: PlanService | None = None
         self.handover = self._keep_handovers(None)
         self.planned: PlanningResult | None = None
@@ -315,7 +322,7 @@ class Process:
         return result
 
     def run_loop(self, *, host: str, port: int, private_diagnostics: bool = False) -> None:
-        """Run cycles until the stop event is set, then finish the current write and release the Lease."""
+        """Run cycles until the stop event is set, then undo what is unfinished and release the Lease."""
         stop, parts = self.setting.stop, self.assemble()
         plans = parts.plans
         callbacks = ProbeCallbacks(metrics=self.exposition, readiness=self.readiness)
@@ -339,9 +346,18 @@ class Process:
         supervise("cycles", parts.runner.loop, stop=stop, health=self.health, clock=self.setting.clock)
         for thread in planning:
             thread.join(_JOIN_SECONDS)
-        self.handover.shut_down()
+        self.undo_unfinished()
         done.set()
         self._shut_down(plans, [*last, *tasks])
+
+    def undo_unfinished(self) -> None:
+        """Give back detached pods and open closed nodes, once the loops have ended and before the Lease is released.
+
+        No successor may come: the signal is the same for an upgrade as for an uninstall.
+        """
+        if self._cycle is not None:
+            self._cycle.moves.give_back_all("the descheduler is shutting down")
+        self.handover.shut_down()
 
     def assemble(self) -> LoopComponents:
         """Build the loop's components without starting them, for `run_loop` or a simulation to drive."""
@@ -370,6 +386,10 @@ class Process:
         """Return whether the process is ready, and details for `/readyz`. A standby is ready too."""
         watch, reader, policy = self._watch, self._reader, self.setting.policy
         ready = watch is not None and watch.synced
+        resources = policy.current.policy.signals.resources
+        standby = policy.current.policy.eviction.mode == "enforce" and not self.elector.leads()
+        measured = Measured() if standby or self._cycle is None else self._cycle.measured
+        gaps = [_STANDBY] if standby and resources else measured.remarks(resources)
         return ready, {
             "leading": self.elector.leads(),
             "policy": policy.current.hash,
@@ -377,7 +397,8 @@ class Process:
             "mode": policy.current.policy.eviction.mode,
             "unreadable": {} if watch is None else watch.troubles(),
             "signals": {} if reader is None else dict(reader[1].failures()),
-            "remarks": self._prober.remarks(),
+            "resources": measured.describe(resources),
+            "remarks": [*self._prober.remarks(), *gaps],
             "plans": {} if self._plans is None else self._plans.details(),
             "tasks": self.health.troubles(),
         }
@@ -416,10 +437,13 @@ class Process:
             ask=queue.ask,
             tell_plans=queue.tell,
             tell_handover=self.handover.hear_cycle,
+            warm_up=0.0 if self._watch is None else _WARM_UP + setting.policy.current.policy.debounce,
+            stops=self._stops,
             rejection=lambda: setting.policy.trouble,
         )
+        self._cycle = Cycle(deps)
         return CycleRunner(
-            cycle=Cycle(deps),
+            cycle=self._cycle,
             keeper=self._keeper,
             elector=self.elector,
             policy=lambda: setting.policy.current,
@@ -462,6 +486,7 @@ class Process:
             rejection=lambda: setting.policy.trouble,
             installed=self.installed,
             handover=self.handover,
+            stops=self._stops,
         )
         return service.PlanService(made, self._gate)
 
@@ -474,7 +499,7 @@ class Process:
             holder=setting.holder,
             watch=watch,
             controls=ControlsReader(
-                api=api, namespace=namespace, clock=clock, rejection=lambda: setting.policy.trouble
+                api=api, namespace=namespace, clock=clock, rejection=lambda: setting.policy.trouble, stops=self._stops
             ),
             events=EventWriter(api, instance=setting.holder, clock=clock, on_failure=self.metrics.events_failed.inc),
             reporter=Reporter(api, namespace=namespace, clock=clock),

@@ -1,4 +1,4 @@
-"""Determines the descheduler's state after each cycle, for reporting only."""
+"""Determines the descheduler's state after each cycle, and the cluster-wide rails that stop it."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -6,7 +6,7 @@ from typing import Final
 
 from descheduler.observing import CycleState
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE
+from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE, UNUSABLE_NODES
 from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rails.order import CLUSTER_RAILS
 from policies.eviction.rails.resting import resting_rules
@@ -15,6 +15,7 @@ from policies.eviction.rules.analysis import SignalAnalysis
 from policies.scope import PodScope
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Candidate, Outcome, Refusal, Scope
+from policies.values.handover import is_being_removed, is_closed
 from policies.values.pods import Pod
 from policies.values.status import State, Status
 from sources.kube import reviews
@@ -57,6 +58,17 @@ def cluster_halts(context: EvictionContext) -> Iterator[Refusal]:
         pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
         candidate = Candidate(pod=pod, node="", rule="", reason="", needs_extender=context.policy.needs_extender)
         yield from filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS))
+
+
+def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
+    """Yield the cluster-wide stops that no operator has asked for.
+
+    Too many unusable nodes are no sign of an outage while an autoscaler removes one that consolidation has handed over.
+    """
+    expected = {PAUSED, POLICY_REJECTED}
+    if any(is_closed(node) and is_being_removed(node) for node in context.cluster.nodes.values()):
+        expected.add(UNUSABLE_NODES)
+    return (stop for stop in cluster_halts(context) if stop.rail not in expected)
 
 
 def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:

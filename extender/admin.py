@@ -38,7 +38,7 @@ class Readiness:
 
     The replica is ready if all `conditions` hold; unmet conditions are reported by name. `remarks` returns problems
     that do not affect readiness, such as failing queries or an invalid policy file. `plan` returns the version of the
-    plan in force.
+    plan in force, and `resources` how many nodes have a fresh value of each resource.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -46,6 +46,7 @@ class Readiness:
     conditions: Mapping[str, Callable[[], bool]]
     remarks: Callable[[], Iterable[str]]
     plan: Callable[[], str | None] = lambda: None
+    resources: Callable[[], Mapping[str, Mapping[str, int]]] = dict
 
     def lacking(self) -> tuple[str, ...]:
         """Return the names of the unmet conditions."""
@@ -59,6 +60,7 @@ class Readiness:
             "lacking": list(lacking),
             "policyHash": self.compiled_policies.current.digest,
             "plan": self.plan(),
+            "resources": self.resources(),
             "remarks": list(self.remarks()),
             "tasks": {
                 name: {"state": task.state.value, "restarts": task.restarts, "detail": task.detail}

@@ -23,6 +23,7 @@ from policies.node_scope import left_out_nodes, nodes_with_series
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.scoring.assumed_load import LoadEstimator, WorkloadPod
 from policies.scoring.estimating import estimate_use
+from policies.scoring.measured import Measured
 from policies.scoring.node_scores import (
     NO_SLACKS,
     NodeSlacks,
@@ -91,6 +92,7 @@ class NodeScoreCache:
         self.lines: dict[str, str] = {}
         self.table = NodeTable()
         self.readings = NOTHING_READ
+        self.coverage = Measured()
         self._measured: frozenset[str] = frozenset()
         self._cache = cache
         self._compiled_policies = compiled_policies
@@ -245,6 +247,7 @@ class NodeScoreCache:
             left_out = left_out_nodes(nodes, policy, measured=self._measured)
             scored = tuple(name for name in nodes if name not in left_out)
             saturation = compute_saturation(history, policy.signals, nodes=scored)
+            self.coverage = self.coverage.after(saturation)
             expected = LoadEstimator(
                 saturation=saturation, signals=policy.signals, nodes=nodes, ratios=use.ratios, replicas=use.replicas
             )

@@ -362,7 +362,11 @@ class ExtenderService:
             },
             remarks=lambda: dict.fromkeys(self._remarks()),
             plan=lambda: self.memory.plans.active_plan.version,
+            resources=lambda: self.memory.board.coverage.describe(self._resources()),
         )
+
+    def _resources(self) -> list[str]:
+        return [*self.memory.compiled_policies.current.policy.signals.resources]
 
     def _remarks(self) -> Iterator[str]:
         yield from self.memory.plans.active_plan.remarks()
@@ -371,5 +375,6 @@ class ExtenderService:
         yield from (f"{query}: {words}" for query, words in self.memory.board.readings.history.failures.items())
         yield from (f"{query}: {words}" for query, words in self._poller.sources.troubles().items())
         yield from self._prober.remarks()
+        yield from self.memory.board.coverage.remarks(self._resources())
         troubles = (self._around.policy_file.trouble, self._waker.trouble, self._lease.trouble)
         yield from (text for text in (*troubles, self._around.tls_trouble()) if text)

@@ -9,7 +9,7 @@ from typing import Final, Protocol, TypeAlias
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from descheduler.controls import ControlsReader
+from descheduler.controls import ControlsReader, StopTracker
 from descheduler.events import EventWriter
 from descheduler.evicting import EvictionGate
 from descheduler.ledger import LedgerKeeper
@@ -144,6 +144,7 @@ class PlanDependencies:
     measured_nodes: Callable[[], Container[str]] = tuple  # the nodes that the latest cycle measured
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
     rejection: Callable[[], str | None] = lambda: None
+    stops: StopTracker = field(default_factory=StopTracker)
 
     @property
     def controls(self) -> ControlsReader:
@@ -154,6 +155,7 @@ class PlanDependencies:
             clock=self.clock,
             rejection=self.rejection,
             schedulers=self.replicas.schedulers,
+            stops=self.stops,
         )
 
     def mover(self) -> Mover:

@@ -1,6 +1,7 @@
 """Evict the pods of a running plan one by one, and track the plan's progress."""
 
 import logging
+import math
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
@@ -28,6 +29,7 @@ from sources.kube import api
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
 _STEP_POLL: Final = 0.25
 _SEEN_WITHIN: Final = 2.0
+_CONTROLS_EVERY: Final = 2.0
 _NEWCOMERS: Final = 3.0  # a replica renews its Lease every 2 s
 
 
@@ -167,7 +169,8 @@ class DisruptionRunner:
         return None
 
     def _await_victims(self) -> StopReason | None:
-        """Wait until the pods evicted so far are gone."""
+        """Wait until the pods evicted so far are gone. More evictions would follow, so a halt ends the wait."""
+        guard, reads_at = replace(self._watch.guard, good_until=math.inf), -math.inf
         while True:
             _, progress = self._watch.look()
             left = [str(step) for step in (*progress.standing, *progress.ending) if step.uid in self._watch.evicted_at]
@@ -175,6 +178,10 @@ class DisruptionRunner:
                 return None
             if (end := self._watch.end(progress, f"still terminating: {', '.join(left)}")) is not None:
                 return StopReason(word=end.word, reason=end.reason, overtaken=end.overtaken)
+            if (now := self._deps.clock.monotonic()) >= reads_at:
+                reads_at = now + _CONTROLS_EVERY
+                if (stop_reason := guard.check_process() or guard.check_not_halted()) is not None:
+                    return stop_reason
             self._deps.pause(_STEP_POLL)
 
     def _evict(self, step: PlanEntry) -> StopReason | None:

@@ -20,6 +20,7 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
 from descheduler.solver.solution import Stop
 from policies.eviction.context import EvictionContext
+from policies.eviction.halting import find_halt, find_standstill
 from policies.eviction.rails.cluster import NO_EXTENDER, POLICY_REJECTED, READABLE
 from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.surge import NO_SURGE
@@ -110,6 +111,13 @@ class PlanGuard:
                 word=STALE, reason=f"the measurements of the contended nodes are more than {old:.0f} s old"
             )
         return None
+
+    def check_not_halted(self) -> StopReason | None:
+        """Reread the controls, and check for a halt or a lasting stop."""
+        policy = self.deps.policy().policy
+        controls = self.deps.controls.read(policy)
+        halt = find_halt(policy, controls) or find_standstill(controls)
+        return None if halt is None else StopReason(word=str(halt.state), reason=halt.message)
 
     def check_slot_held(self) -> StopReason | None:
         """Check that the slot, as last seen, still names the plan."""

@@ -37,12 +37,13 @@ from descheduler.plans.solving import (
 from descheduler.plans.store import closed
 from descheduler.plans.why_not import explain, waiting
 from descheduler.solver.solution import Proof
-from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
+from policies.eviction.halting import find_halt
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.formatting import format_duration
 from policies.values.plans import CONSOLIDATION, Plan, PlanPhase
 from policies.values.pods import Pod
+from policies.values.status import State
 from sources.kube import api
 
 if TYPE_CHECKING:
@@ -391,16 +392,14 @@ class Planner:
         return result
 
     def _check_controls(self, policy: Policy) -> PlanningResult | None:
-        """Return a result that skips planning if evictions are paused or the newest policy was rejected.
+        """Return a result that skips planning while the descheduler is halted. Observing makes plans too.
 
         A plan made then would only hold pods back and abort.
         """
-        controls = self.deps.controls.read(policy)
-        if controls.pause is not None:
-            return PlanningResult(outcome=PAUSED, detail=str(controls.pause))
-        if controls.rejection is not None:
-            return PlanningResult(outcome=POLICY_REJECTED, detail=controls.rejection)
-        return None
+        halt = find_halt(policy, self.deps.controls.read(policy))
+        if halt is None or halt.state is State.OBSERVING:
+            return None
+        return PlanningResult(outcome=str(halt.state), detail=halt.message)
 
     def _too_late(self, request: PlanRequest, policy: Policy) -> PlanningResult | None:
         """Reject a queued request whose trigger is now off or whose own measurements are stale."""

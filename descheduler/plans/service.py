@@ -3,12 +3,13 @@
 import random
 import threading
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final
 
 from prometheus_client import CollectorRegistry
 
+from descheduler.controls import StopTracker
 from descheduler.events import EventWriter, MutedEventWriter
 from descheduler.evicting import EvictionGate
 from descheduler.handover import HandoverKeeper
@@ -28,6 +29,7 @@ from policies.model.plan import Plan
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.plans import CONSOLIDATION, PlanPhase
 from policies.values.pods import Pod
+from policies.values.status import State
 from sources.kube.api import KubeApi
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
@@ -36,7 +38,7 @@ _WAIT: Final = 1.0
 _LOOK_EVERY: Final = 2.0  # a new leader closes open plans even if no plan is requested
 _MAX_BACKOFF: Final = 300.0  # arbitrary; a persistently failing plan costs one solve every five minutes
 _FAILED: Final = frozenset({str(PlanPhase.ABORTED), str(PlanPhase.TIMED_OUT)})
-_NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE, PAUSED, POLICY_REJECTED})
+_NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE, PAUSED, POLICY_REJECTED, State.STOPPED})
 
 ONCE: Final = "once"
 _CLEANUP_TRIES: Final = 5
@@ -151,6 +153,7 @@ class PlanServiceSettings:
     rejection: Callable[[], str | None] = lambda: None
     installed: bool = True
     handover: HandoverKeeper | None = None
+    stops: StopTracker = field(default_factory=StopTracker)
 
 
 class PlanService:
@@ -205,6 +208,7 @@ class PlanService:
             policy=setting.policy,
             pause=setting.stop.wait,
             rejection=setting.rejection,
+            stops=setting.stops,
             rng=random.Random(setting.seed),  # noqa: S311  # names and jitter, not secrets
         )
 

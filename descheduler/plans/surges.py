@@ -49,6 +49,8 @@ class PlanSurges:
         if now - self._stepped_at < _STEP_EVERY:
             return None
         self._stepped_at = now
+        if (stop_reason := self._guard.check_process() or self._guard.check_not_halted()) is not None:
+            return stop_reason
         for step in list(self.open):
             if (stop_reason := self._guard.check_process() or self._advance(step)) is not None:
                 return stop_reason

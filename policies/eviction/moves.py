@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.halting import find_halt
 from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails import cluster as cluster_rails
 from policies.eviction.rails import failed_starts, history, limits, resting, window
@@ -61,12 +62,14 @@ class MoveState:
     """The inputs needed to advance a surge by one step.
 
     The context's cluster only has to contain the workload, its pods and their nodes. `failure` is why the ReplicaSet
-    cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations.
+    cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations. `rules` names the enabled
+    rules; it is None for a plan's surge, which ends with its plan.
     """
 
     context: EvictionContext
     failure: str | None = None
     troubled: Container[str] = ()
+    rules: Container[str] | None = None
 
 
 def surge_of(record: EvictionRecord) -> Surge:
@@ -181,7 +184,7 @@ def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | N
 
 
 def is_halted(context: EvictionContext) -> bool:
-    """Return whether all surges must stop because of a pause, a rejected policy or a policy setting."""
+    """Return whether all surges must stop because the descheduler is halted or surges are switched off."""
     return any(_halts(context))
 
 
@@ -230,6 +233,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
     new = _find_replacement(record, pod, context)
     reason = (
         next(_halts(context), None)
+        or _rule_is_off(record, state)
         or next(_objections(record, candidate, workload, context), None)
         or _bad_landing(record, new, state)
     )
@@ -255,15 +259,18 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
 
 def _halts(context: EvictionContext) -> Iterator[_Reason]:
     """Yield each reason why all surges must stop."""
-    eviction, controls = context.policy.eviction, context.controls
-    if controls.pause is not None or eviction.paused:
-        yield Cause.HALTED, "evictions are paused"
-    if controls.rejection is not None:
-        yield Cause.HALTED, "the newest policy was rejected"
-    if context.observing:
+    if (halt := find_halt(context.policy, context.controls)) is not None:
+        yield Cause.HALTED, halt.message
+    elif context.observing:
         yield Cause.HALTED, "eviction.mode is observe"
-    if not eviction.surge.enabled:
+    if not context.policy.eviction.surge.enabled:
         yield Cause.HALTED, "eviction.surge.enabled is false"
+
+
+def _rule_is_off(record: EvictionRecord, state: MoveState) -> _Reason | None:
+    if state.rules is None or record.rule in state.rules:
+        return None
+    return Cause.HALTED, f"the rule {record.rule} is switched off"
 
 
 def _objections(

@@ -3,6 +3,8 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
+from policies.values.evictions import Refusal
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Pause:
@@ -26,10 +28,12 @@ class Controls:
 
     The defaults halt nothing, which suits snapshots and dry runs. `schedulers` are the scheduler names that live
     extender replicas serve, or None if unknown. `unreadable` is why the Leases that hold `schedulers` and `pause` could
-    not be read. `rejection` is why the newest policy was rejected.
+    not be read. `rejection` is why the newest policy was rejected. `lasting_stops` are the refusals of the cluster-wide
+    rails that have held for a while; only a running descheduler knows them.
     """
 
     pause: Pause | None = None
     schedulers: frozenset[str] | None = None
     unreadable: str | None = None
     rejection: str | None = None
+    lasting_stops: tuple[Refusal, ...] = ()

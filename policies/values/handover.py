@@ -31,6 +31,7 @@ class OpenCause(StrEnum):
     SWITCHED_OFF = "switched-off"
     POLICY_REJECTED = "policy-rejected"
     BLIND = "blind"
+    STOPPED = "stopped"
     SHUTDOWN = "shutdown"
     ABANDONED = "abandoned"
     GIVEN_BACK = "given-back"

@@ -5,11 +5,18 @@ from typing import Final
 
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
+from policies.model.policy import Policy
 from policies.values import cluster
+from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_share
 
 PAUSED: Final = "paused"
+
+
+def is_paused(policy: Policy, controls: Controls) -> bool:
+    """Return whether evictions are paused, by `bayplan pause` or by the policy."""
+    return controls.pause is not None or policy.eviction.paused
 
 
 def check_paused(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -17,10 +24,10 @@ def check_paused(_candidate: Candidate, context: EvictionContext) -> Refusal | N
 
     The command applies from the next eviction until `bayplan resume`. The setting takes about a minute to apply.
     """
+    if not is_paused(context.policy, context.controls):
+        return None
     if (pause := context.controls.pause) is not None:
         return Refusal(PAUSED, f"{pause}; run `bayplan resume` to continue", Scope.CLUSTER)
-    if not context.policy.eviction.paused:
-        return None
     return Refusal(PAUSED, "eviction.paused is set in the policy", Scope.CLUSTER)
 
 

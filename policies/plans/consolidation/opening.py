@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
+from policies.eviction.halting import find_halt, find_standstill
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
@@ -15,9 +16,15 @@ from policies.values.formatting import format_count, format_duration
 from policies.values.handover import CLOSED_TAINT, OpenCause, closed_by, closed_until, is_closed
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
+from policies.values.status import State
 
 _FOREIGN_GRACE: Final = 60.0  # seconds past the deadline, for another installation to open its own node
 _AUTOSCALER_SHARE: Final = 1 / 3  # of `removeWithin`: by default, the 10 minutes that Cluster Autoscaler waits
+_CAUSE_OF_STATE: Final = {
+    State.PAUSED: OpenCause.PAUSED,
+    State.POLICY_REJECTED: OpenCause.POLICY_REJECTED,
+    State.BLIND: OpenCause.BLIND,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,9 +49,8 @@ def why_halted(policy: Policy, controls: Controls) -> Opening | None:
     """Return why no node may stay closed, or None."""
     if not policy.consolidates:
         return Opening(OpenCause.SWITCHED_OFF, "the policy no longer enforces plan.consolidation")
-    if controls.rejection is not None:
-        return Opening(OpenCause.POLICY_REJECTED, "the newest policy was rejected")
-    return None if controls.pause is None else Opening(OpenCause.PAUSED, str(controls.pause))
+    halt = find_halt(policy, controls) or find_standstill(controls)
+    return None if halt is None else Opening(_CAUSE_OF_STATE.get(halt.state, OpenCause.STOPPED), halt.message)
 
 
 def why_overdue(node: Node, policy: Policy, *, now: float, pods: int, empty_for: float) -> Opening | None:
