@@ -15,7 +15,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.observer import Observer
 from controlplane.programs.prometheus import PrometheusProcess, scrape
-from tests.e2e.consolidating import component
+from tests.e2e.components import component
 from tests.e2e.descheduling import PAST
 from tests.e2e.placing import Placing
 from tests.e2e.planning import Planning, planning

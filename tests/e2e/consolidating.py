@@ -1,42 +1,15 @@
 """Nodes that are all more than half full, some of which can be emptied, and what an outsider sees of the hand-over."""
 
-from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from controlplane import objects
 from controlplane.objects import PodShape
 from controlplane.observer import condition
 from controlplane.waiting import wait_until
-from launching.cluster_objects import OWN
 from policies.values.handover import CLOSED_TAINT
-from tests.e2e.placing import granted
 from tests.e2e.plan_sights import app_of
 from tests.e2e.planning import Lot, Planning
 from tests.e2e.scenes import node_of
-from tests.manifests import DEPLOY
-
-_PATCHES = {"surge": "pods", "consolidation": "nodes"}
-_REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
-
-
-@contextmanager
-def component(plane, name):
-    """Within the block, the descheduler's ServiceAccount has the right of a shipped component, fenced as shipped."""
-
-    def may_patch():
-        user = f"system:serviceaccount:{OWN}:bayplan-descheduler"
-        question = {"user": user, "resourceAttributes": {"verb": "patch", "resource": _PATCHES[name]}}
-        return plane.admin.create(_REVIEWS, {"spec": question})["status"]["allowed"]
-
-    folder = str(DEPLOY / "components" / name)
-    granted(plane, "descheduler")
-    plane.kubectl("apply", "-k", folder)
-    try:
-        wait_until(may_patch, f"the right of the component {name}")
-        yield
-    finally:
-        plane.kubectl("delete", "-k", folder)
-        wait_until(lambda: not may_patch(), f"the right of the component {name} to end")
 
 
 def consolidation_policy(plans, **consolidation):

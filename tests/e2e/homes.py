@@ -15,7 +15,7 @@ from controlplane.objects import NodeShape, PodShape
 from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import wait_until
 from launching.services import Policy
-from tests.e2e.placing import Placing, shipped_configuration
+from tests.e2e.placing import Placing, patient_configuration
 from tests.e2e.scenes import Scene, is_ready, node_of, summary
 from tests.e2e.services import Extender, installed
 
@@ -41,7 +41,7 @@ class Homes:
         """Start the extender, and a scheduler that asks it; nothing is measured yet."""
         placing = self.placing
         extender = placing.extend(placing.services.extender(policy, on=placing.host(), kubeconfig=placing.rights()))
-        placing.schedule(shipped_configuration(extender.url))
+        placing.schedule(patient_configuration(extender.url))
         return extender
 
     def found(self, *homes: str) -> None:

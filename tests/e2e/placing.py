@@ -16,7 +16,7 @@ from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane
 from controlplane.exporter import SyntheticNodeMetrics
 from controlplane.objects import NodeShape, Object, PodShape
-from controlplane.observer import Observer
+from controlplane.observer import Observer, condition
 from controlplane.programs.prometheus import PrometheusProcess
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN
@@ -27,6 +27,7 @@ from tests.manifests import DEPLOY
 
 SCHEDULER = "bayplan-scheduler"
 SHIPPED = DEPLOY / "base/scheduler-configuration.yaml"
+SHIPPED_TIMEOUT = yaml.safe_load(SHIPPED.read_text())["extenders"][0]["httpTimeout"]
 _FOR_OURS_ONLY = NodeShape(taints=({"key": "bayplan.dev/own", "effect": "NoSchedule"},))
 
 
@@ -35,6 +36,14 @@ def shipped_configuration(url: str, **changes: object) -> dict[str, Any]:
     configuration: dict[str, Any] = yaml.safe_load(SHIPPED.read_text())
     configuration["extenders"][0] |= {"urlPrefix": url} | changes
     return configuration
+
+
+def patient_configuration(url: str, **changes: object) -> dict[str, Any]:
+    """Return the same for a scheduler that hears every answer.
+
+    The shipped one goes on without the extender after half a second, for which a busy machine may stall any process.
+    """
+    return shipped_configuration(url, **{"httpTimeout": "30s"} | changes)
 
 
 def use_of(resource: str) -> str:
@@ -109,7 +118,7 @@ class Placing:
         It is returned when it knows so many nodes in full. `entry` changes the scheduler's entry of it.
         """
         extender = self.extend(self.services.extender(policy, on=self.host(), kubeconfig=self.rights()))
-        self.schedule(shipped_configuration(extender.url, **entry))
+        self.schedule(patient_configuration(extender.url, **entry))
         self.wait_measured(extender, measured)
         return extender
 
@@ -175,6 +184,19 @@ class Placing:
         """Create such a pod and return the node that it was bound to."""
         self.pod(name, cpu, **spec)
         return self.scene.wait_bound(name)
+
+    def cordon(self, node: str) -> None:
+        """Cordon a node, and wait until our scheduler knows: it hears of nodes and of pods by separate watches."""
+        self.scene.api.patch(f"/api/v1/nodes/{node}", {"spec": {"unschedulable": True}})
+        path = f"/api/v1/namespaces/{self.scene.namespace}/pods/probe"
+
+        def refuses_a_pod() -> bool:
+            self.pod("probe", nodeSelector={"kubernetes.io/hostname": node})
+            verdict = wait_until(lambda: condition(self.scene.api.get(path), "PodScheduled"), "the scheduler's verdict")
+            self.scene.api.delete(path, gracePeriodSeconds="0")
+            return verdict["status"] == "False"
+
+        wait_until(refuses_a_pod, f"the scheduler to refuse {node}")
 
     def bound(self) -> dict[str, str]:
         """Return the node of every bound pod of the scene by its name."""

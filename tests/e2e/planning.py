@@ -18,7 +18,7 @@ from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN, PLANS
 from launching.services import ServiceProcess
 from tests.e2e.interrupted import INTERRUPTED
-from tests.e2e.placing import SCHEDULER, Placing, granted, shipped_configuration
+from tests.e2e.placing import SCHEDULER, Placing, granted, patient_configuration
 from tests.e2e.plan_sights import PlanSights, app_of
 from tests.e2e.scenes import is_ready
 from tests.e2e.services import Extender
@@ -81,7 +81,7 @@ class Planning(PlanSights):
 
     def serve(self, extender: Extender, **entry: Any) -> None:  # fields of the scheduler's entry
         """Start a scheduler that asks an extender, and wait until both are ready."""
-        self.placing.schedule(shipped_configuration(extender.url, **entry))
+        self.placing.schedule(patient_configuration(extender.url, **entry))
         extender.program.wait_ready()
 
     def plan_for(self, policy: dict[str, Any], *, moment: str = "", launcher: Sequence[str] = ()) -> ServiceProcess:
@@ -139,6 +139,8 @@ class Planning(PlanSights):
         for pod in self._of(free):
             self.bind(pod["metadata"]["name"], free[app_of(pod)].pop())
         wait_until(lambda: all(map(is_ready, self._of(free))), f"{count} Ready pods of {names}")
+        for lot in lots:
+            self.scene.wait_at_rest(lot.name, lot.kind)
 
     def _of(self, apps: Container[str]) -> list[Object]:
         return [pod for pod in self.scene.pods() if app_of(pod) in apps]

@@ -33,10 +33,25 @@ class Scene:
 
     def close(self) -> None:
         """Delete everything that was made; pods at once, so that no later test sees them."""
-        self.api.delete(f"/api/v1/namespaces/{self.namespace}")  # from here on nothing new can be made in it
+        self.api.delete(f"/api/v1/namespaces/{self.namespace}")
+        try:
+            # Admission learns of it from a watch; until then a ReplicaSet would replace its pods.
+            wait_until(self._admits_nothing, f"admission to close {self.namespace}")
+            wait_until(self._delete_pods, "the pods to be gone", seen=lambda: [*map(summary, self.pods())])
+        finally:
+            for path in (*(f"/api/v1/nodes/{name}" for name in self._nodes), *self._cluster_wide):
+                self.api.delete(path)
+
+    def _admits_nothing(self) -> bool:
+        try:
+            self.api.call("POST", self._path("configmaps"), {"metadata": {"name": "trial"}}, dryRun="All")
+        except ApiRefusedError:
+            return True
+        return False
+
+    def _delete_pods(self) -> bool:
         self.api.delete(self._path("pods"), gracePeriodSeconds="0")
-        for path in (*(f"/api/v1/nodes/{name}" for name in self._nodes), *self._cluster_wide):
-            self.api.delete(path)
+        return not self.pods()
 
     def nodes(self, count: int, shape: NodeShape | None = None) -> list[str]:
         """Make nodes for this scene's pods and wait until they take pods; return their names."""
@@ -61,9 +76,22 @@ class Scene:
         return made
 
     def deployment(self, name: str, replicas: int, shape: PodShape | None = None) -> list[Object]:
-        """Create a Deployment on this scene's nodes, wait until all replicas are Ready, and return its pods."""
+        """Create a Deployment on this scene's nodes, wait until it is Ready and at rest, and return its pods."""
         self.create(objects.deployment(name, replicas, self.here(shape)))
-        return self.wait_ready(name, replicas)
+        self.wait_ready(name, replicas)
+        self.wait_at_rest(name)
+        return self.pods(name)
+
+    def wait_at_rest(self, name: str, kind: str = "Deployment") -> None:
+        """Wait until a workload's status has caught up with its pods; before that it seems to be rolling out."""
+        path = f"/apis/apps/v1/namespaces/{self.namespace}/{kind.lower()}s/{name}"
+
+        def is_at_rest() -> bool:
+            workload = self.api.get(path)
+            counts = {workload["status"].get(key, 0) for key in ("replicas", "updatedReplicas", "availableReplicas")}
+            return counts == {workload["spec"]["replicas"]}
+
+        wait_until(is_at_rest, f"the status of {name}", seen=lambda: self.api.get(path)["status"])
 
     def pod(self, name: str, shape: PodShape | None = None) -> Object:
         """Create a bare pod for this scene's nodes; it may stay pending."""

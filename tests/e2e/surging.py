@@ -18,10 +18,9 @@ from controlplane.waiting import NotInTimeError, wait_until
 from launching.cluster_objects import OWN, RECORDS
 from simulator.kube.objects import merged
 from tests.e2e.descheduling import LEASE
-from tests.e2e.placing import SCHEDULER, Placing, granted, resource, shipped_configuration
+from tests.e2e.placing import SCHEDULER, Placing, granted, patient_configuration, resource
 from tests.e2e.scenes import Scene, is_ready, node_of, summary
 from tests.e2e.services import Services, installed
-from tests.manifests import DEPLOY
 
 HASH = "pod-template-hash"
 USER = f"system:serviceaccount:{OWN}:bayplan-descheduler"
@@ -268,22 +267,6 @@ class Case:
 
 
 @contextmanager
-def surge_rights(plane):
-    """Within the block, the descheduler has the rights of the component `surge`, fenced as shipped."""
-    files = [
-        f"--filename={path}"
-        for path in sorted((DEPLOY / "components/surge").glob("*.yaml"))
-        if path.stem != "kustomization"
-    ]
-    granted(plane, "descheduler")
-    plane.kubectl("apply", *files)
-    try:
-        yield
-    finally:
-        plane.kubectl("delete", *files)
-
-
-@contextmanager
 def staged(plane, exporter, prometheus):
     """Yield a `Stage` whose extender and scheduler run."""
     with ExitStack() as stack:
@@ -296,5 +279,5 @@ def staged(plane, exporter, prometheus):
         extender = placing.extend(
             services.extender(surge_policy(placing), on=placing.host(), kubeconfig=placing.rights())
         )
-        placing.schedule(shipped_configuration(extender.url))
+        placing.schedule(patient_configuration(extender.url))
         yield stage

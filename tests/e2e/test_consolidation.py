@@ -5,7 +5,8 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from controlplane.objects import NodeShape
-from tests.e2e.consolidating import Pool, component, consolidation_policy
+from tests.e2e.components import component
+from tests.e2e.consolidating import Pool, consolidation_policy
 from tests.e2e.descheduling import LEASE
 from tests.e2e.plan_sights import entries_of
 from tests.e2e.stopping import stopped

@@ -23,8 +23,6 @@ from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.e2e.shipped import Layout
 from tests.manifests import DEPLOY, NAMESPACE
 
-pytestmark = pytest.mark.together
-
 OURS, STOCK = "bayplan-scheduler", "default-scheduler"
 PODS = "/api/v1/namespaces/shop/pods"
 POLICY = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "scope": {"enrolment": True}}
@@ -100,7 +98,7 @@ class Site:
         return self.bayplan("doctor", *(f"--skip={name}" for name in CHECKS.keys() - {"scope", "rights"}), admin=True)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def site(binaries):
     with ControlPlane(binaries, ControlPlaneOptions(nodes=2, scheduler=configs.without_extender())) as plane:
         yield Site(plane)
@@ -121,8 +119,8 @@ def overlay(tmp_path):
     return str(tmp_path)
 
 
-def test_the_chart_adds_the_component_and_a_hook(site, overlay):
-    component = by_identity(site.plane.kubectl("kustomize", overlay))
+def test_the_chart_adds_the_component_and_a_hook(plane, overlay):
+    component = by_identity(plane.kubectl("kustomize", overlay))
     plain = render()
     added = {key: raw for key, raw in render(**VALUES).items() if key not in plain}
     hook = added.pop(("Job", NAMESPACE, "bayplan-enrolment-stop"))
@@ -193,7 +191,7 @@ def test_from_the_label_to_uninstalling_with_kustomize(site, overlay):
 
 def test_helms_hook_leaves_no_pod_pending(site):
     config = site.plane.admin_kubeconfig
-    site.plane.kubectl("label", "namespace", "shop", f"{ENROLL}=true", "--overwrite")
+    site.plane.kubectl("label", "namespace", "shop", f"{ENROLL}=true")
     helm("install", "bayplan", CHART, "--create-namespace", values=VALUES, kubeconfig=config)
     site.installed()
     site.until_it_works()

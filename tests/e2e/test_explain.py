@@ -24,7 +24,7 @@ from policies.model.loading import load
 from sources.signals.narrowing import narrow
 from sources.signals.queries import all_queries
 from tests.e2e.isolated import POD_IP, Kubelet, Relay, own_network, serving
-from tests.e2e.placing import resource, shipped_configuration
+from tests.e2e.placing import patient_configuration, resource
 from tests.e2e.scenes import is_ready
 from tests.e2e.services import preset
 
@@ -88,7 +88,7 @@ def set_up(placing):
     ]
     closed = ["--diagnostics-access=loopback"]
     extender = placing.extend(placing.services.extender(policy, kubeconfig=placing.rights(), options=closed))
-    placing.schedule(shipped_configuration(extender.url))
+    placing.schedule(patient_configuration(extender.url))
     names = [pod["metadata"]["name"] for pod in scene.deployment("web", 3, placing.shape())]
     for name, cores in zip(names, (3, 2, 1), strict=True):
         for metric, value in (("pod_cpu", cores), ("p99", 0.6)):

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from controlplane.observer import Observer
 from controlplane.waiting import never, wait_until
-from tests.e2e.placing import TWO_RESOURCES, Placing, fill, going, urgent
+from tests.e2e.placing import SHIPPED_TIMEOUT, TWO_RESOURCES, Placing, fill, going, urgent
 from tests.e2e.services import Extender
 
 PODS = 60
@@ -20,7 +20,7 @@ def test_every_pod_binds_although_the_extender_is_killed_in_the_middle_of_a_burs
 ) -> None:
     for name in placing.scene.nodes(4):
         placing.measure(name, cpu=0.3)
-    extender = placing.start(placing.policy(), measured=4)
+    extender = placing.start(placing.policy(), measured=4, httpTimeout=SHIPPED_TIMEOUT)
 
     for number in range(PODS):
         placing.pod(f"web-{number}", cpu="10m")
@@ -46,7 +46,8 @@ def test_an_extender_that_stalls_again_and_again_costs_no_second_victim(
     for number, name in enumerate(nodes):
         fill(placing, name, f"low-{number}", "low")
         placing.measure(name, cpu=0.9, io=PRESSED)
-    extender = placing.start(placing.policy(signals=TWO_RESOURCES, maxRefusedNodes="100%"), measured=4)
+    policy = placing.policy(signals=TWO_RESOURCES, maxRefusedNodes="100%")
+    extender = placing.start(policy, measured=4, httpTimeout=SHIPPED_TIMEOUT)
     placing.wait_refusable(extender, 4)
 
     extender.program.pause()

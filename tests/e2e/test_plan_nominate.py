@@ -6,15 +6,17 @@ the others are about to be removed, which keeps Bayplan away from them and kube-
 
 from collections.abc import Callable
 
+import pytest
+
 from controlplane.objects import NodeShape
 from controlplane.waiting import wait_until
 from launching.services import ServiceProcess
-from tests.e2e.placing import SCHEDULER, shipped_configuration
+from tests.e2e.components import component
+from tests.e2e.placing import SCHEDULER, patient_configuration
 from tests.e2e.planning import Lot, Planning, small
 from tests.e2e.scenes import node_of
 from tests.e2e.services import Extender
 from tests.e2e.stopping import wait_stopped
-from tests.manifests import DEPLOY
 
 # kube-scheduler never stops at fewer than a hundred.
 OTHERS = 110
@@ -31,15 +33,21 @@ def test_a_planned_node_that_was_not_offered_is_asked_for_again(
 
     assert plans.told_of(plan)[0] == "Completed"
     plans.wait_on("moved", target)
-    # A premise, not a result: where kube-scheduler's sample begins is not under the test's control.
-    left_out = wait_until(lambda: extender.metric("bayplan_extender_left_out_total"), "a sample without it", timeout=5)
+    left_out = extender.metric("bayplan_extender_left_out_total")
     record_property("calls_without_the_node", left_out)
+    assert left_out >= 1
     (remark,) = (one for one in extender.readyz()["remarks"] if "percentageOfNodesToScore" in one)
     assert f"did not offer {target} to {plans.scene.namespace}/moved-" in remark
 
 
+@pytest.fixture
+def right_to_nominate(services):
+    with component(services.plane, "plan-nominate"):
+        yield
+
+
+@pytest.mark.usefixtures("right_to_nominate")
 def test_a_nominated_pod_is_asked_about_its_node_first(plans: Planning) -> None:
-    plans.scene.plane.kubectl("apply", "-f", str(DEPLOY / "components/plan-nominate/rbac.yaml"))
     extender, descheduler, target = set_up(plans, nominate=True, moment="stop-before")
     scheduler = plans.scene.plane.programs[SCHEDULER]
 
@@ -65,7 +73,9 @@ def set_up(plans: Planning, *, nominate: bool, moment: str = "") -> tuple[Extend
     (full,) = plans.scene.nodes(1, small())
     plans.scene.nodes(OTHERS, NodeShape(cpu="300m", taints=(LEAVING,)))
     plans.lay_out(Lot(name="moved", cpu="250m", nodes=[full]))
-    plans.placing.schedule(shipped_configuration(extender.url) | {"percentageOfNodesToScore": 0})
+    # One worker filters the nodes in the order in which they became known, so the target is last. Several would race.
+    # Each sample begins where the last ended, and a pod that fits nowhere goes round once, back to the first node.
+    plans.placing.schedule(patient_configuration(extender.url) | {"percentageOfNodesToScore": 0, "parallelism": 1})
     (target,) = plans.scene.nodes(1, small("300m"))
     extender.program.wait_ready()
     descheduler.program.wait_ready()

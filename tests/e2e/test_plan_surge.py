@@ -2,19 +2,17 @@
 
 import pytest
 
+from tests.e2e.components import component
 from tests.e2e.planning import Lot, small
-from tests.manifests import DEPLOY
 
 
 @pytest.fixture
-def component(plane):
-    folder = str(DEPLOY / "components/surge")
-    plane.kubectl("apply", "-k", folder)
-    yield
-    plane.kubectl("delete", "-k", folder)
+def surge_rights(services):
+    with component(services.plane, "surge"):
+        yield
 
 
-@pytest.mark.usefixtures("component")
+@pytest.mark.usefixtures("surge_rights")
 def test_a_single_replica_makes_room_without_a_gap(plans):
     policy = plans.policy()
     policy["eviction"] |= {"surge": {"enabled": True, "withoutProbe": True}, "readyFor": "2s"}

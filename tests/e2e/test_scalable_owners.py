@@ -4,13 +4,13 @@ import pytest
 
 from controlplane import objects
 from controlplane.waiting import wait_until
+from tests.e2e.components import component
 from tests.e2e.descheduling import descheduling, rails
-from tests.manifests import DEPLOY, NAMESPACE
+from tests.e2e.placing import granted
 
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CRD = "clonesets.apps.kruise.io"
 KIND = {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet"}
-RBAC = str(DEPLOY / "components/scalable-owners/rbac.yaml")
 
 
 @pytest.fixture
@@ -28,7 +28,6 @@ def clone_sets(scene):
     scene.api.create(CRDS, {"metadata": {"name": CRD}, "spec": spec})
     scene.plane.wait_established(CRD)
     yield f"/apis/{KIND['apiVersion']}/namespaces/{scene.namespace}/clonesets"
-    scene.plane.kubectl("delete", "--ignore-not-found", "-f", RBAC)
     scene.api.delete(f"{CRDS}/{CRD}")
     wait_until(lambda: scene.api.find(f"{CRDS}/{CRD}") is None, "the kind to be gone")
 
@@ -36,9 +35,7 @@ def clone_sets(scene):
 @pytest.fixture
 def account(services):
     """A kubeconfig with the descheduler's shipped rights."""
-    plane = services.plane
-    plane.kubectl("apply", "-n", NAMESPACE, "-f", str(DEPLOY / "common/descheduler-rbac.yaml"))
-    return plane.kubeconfig("scalable-owners", plane.service_account_token(NAMESPACE, "bayplan-descheduler"))
+    return granted(services.plane, "descheduler")
 
 
 def test_a_pod_of_a_custom_owner_goes_once_its_scale_is_readable_and_at_rest(
@@ -60,10 +57,10 @@ def test_a_pod_of_a_custom_owner_goes_once_its_scale_is_readable_and_at_rest(
         assert rails(forbidden) == {"big": "rollout"}, forbidden.log
         assert "clonesets/scale" in forbidden.printed["troubles"]["list/CloneSet/scale"]
 
-        scene.plane.kubectl("apply", "-f", RBAC)
-        assert "being scaled: 1 of 0 pods exist" in cluster.services.cycle(policy, kubeconfig=account).log
-        assert cluster.evicted() == []
+        with component(scene.plane, "scalable-owners"):
+            assert "being scaled: 1 of 0 pods exist" in cluster.services.cycle(policy, kubeconfig=account).log
+            assert cluster.evicted() == []
 
-        scene.api.patch(f"{clone_sets}/big", {"spec": {"size": 1}})
-        at_rest = cluster.services.cycle(policy, kubeconfig=account)
-        assert cluster.evicted() == ["big"], at_rest.log
+            scene.api.patch(f"{clone_sets}/big", {"spec": {"size": 1}})
+            at_rest = cluster.services.cycle(policy, kubeconfig=account)
+            assert cluster.evicted() == ["big"], at_rest.log

@@ -27,15 +27,10 @@ def test_one_run_moves_a_pod_off_a_tainted_node_and_removes_a_failed_pod(scene: 
         "eviction": {"mode": "enforce", "minPodAge": "0s"},
     }
 
-    def web_is_at_rest() -> bool:
-        status = scene.api.get(f"/apis/apps/v1/namespaces/{scene.namespace}/deployments/web").get("status", {})
-        return status.get("availableReplicas") == status.get("updatedReplicas") == 3
-
     def web_has_left() -> bool:
         nodes = [node_of(pod) for pod in scene.pods("web") if is_ready(pod)]
         return len(nodes) == 3 and node_of(misplaced) not in nodes
 
-    wait_until(web_is_at_rest, "the status of web")
     with installed(scene.plane) as services:
         cycle = services.cycle(policy)
         (report,) = scene.api.items(REPORTS)

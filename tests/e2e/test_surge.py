@@ -10,11 +10,12 @@ import yaml
 
 from bayplan import cli
 from controlplane.observer import controller
+from tests.e2e.components import component
 from tests.e2e.descheduling import LEASE
 from tests.e2e.interrupted import INTERRUPTED
 from tests.e2e.stopping import stopped, wait_stopped
 from tests.e2e.surge_cases import CASES, REFUSALS, stays
-from tests.e2e.surging import name_of, staged, surge_policy, surge_rights
+from tests.e2e.surging import name_of, staged, surge_policy
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 AT_ONCE = 14
@@ -41,7 +42,7 @@ def played(stage, request):
     selected = {getattr(item, "callspec", None) and item.callspec.params.get("name") for item in request.session.items}
     with ExitStack() as stack:
         cases = {name: stack.enter_context(stage.case(stage.plane)) for name in CASES if name in selected}
-        with surge_rights(stage.plane), stage.descheduler(stage.plane), ThreadPoolExecutor(AT_ONCE) as pool:
+        with component(stage.plane, "surge"), stage.descheduler(stage.plane), ThreadPoolExecutor(AT_ONCE) as pool:
             outcomes = {name: (case, pool.submit(play, name, case)) for name, case in cases.items()}
         yield outcomes
 
@@ -76,7 +77,7 @@ def test_without_the_right_to_patch_nothing_is_written(stage, plane, case):
 
 
 def test_observing_writes_nothing_to_the_pod(stage, plane, case):
-    with surge_rights(plane), stage.descheduler(plane, mode="observe"):
+    with component(plane, "surge"), stage.descheduler(plane, mode="observe"):
         case.wait(case.records, "the record")
 
     assert (case.records()[0]["status"]["surge"]["phase"], case.writes()) == ("Observed", [])
@@ -90,7 +91,7 @@ def finishes(case):
 
 @pytest.mark.parametrize("write", ["detach", *WRITES])
 def test_successor_ends_the_move_of_a_killed_descheduler(stage, plane, case, write):
-    with surge_rights(plane):
+    with component(plane, "surge"):
         with stage.descheduler(plane, launcher=(*INTERRUPTED, f"stop-after:{write}")) as process:
             case.wait(lambda: case.make_ready() and stopped(process.program.pid), "the write")
         with stage.descheduler(plane):
@@ -98,7 +99,7 @@ def test_successor_ends_the_move_of_a_killed_descheduler(stage, plane, case, wri
 
 
 def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, plane, case):
-    with surge_rights(plane), stage.descheduler(plane, launcher=(*INTERRUPTED, "stop-before")) as old:
+    with component(plane, "surge"), stage.descheduler(plane, launcher=(*INTERRUPTED, "stop-before")) as old:
         case.probe(case.replacement())
         wait_stopped(old.program)
         case.probe(case.replacement(), ready=False)
@@ -114,7 +115,7 @@ def test_leader_that_wakes_cannot_evict_a_pod_that_was_given_back(stage, plane, 
 
 
 def test_patch_without_an_answer_leaves_no_pod_detached(stage, plane, case):
-    with surge_rights(plane), stage.descheduler(plane, launcher=(*INTERRUPTED, "lose-after:detach")):
+    with component(plane, "surge"), stage.descheduler(plane, launcher=(*INTERRUPTED, "lose-after:detach")):
         case.ended()
 
         assert [surge.end for surge in case.audit().surges] == ["given back"]

@@ -9,8 +9,9 @@ from dataclasses import replace
 
 from controlplane.exporter import Exporter, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.programs.prometheus import scrape
+from tests.e2e.components import component
 from tests.e2e.scenes import node_of
-from tests.e2e.surging import surge_policy, surge_rights
+from tests.e2e.surging import surge_policy
 from tests.nodes.sites import wait, watched
 from tests.nodes.workloads import answers
 
@@ -55,7 +56,7 @@ def test_single_replica_moves_ten_times_without_a_failed_request(start_cluster, 
     with (
         Exporter() as exporter,
         watched(cluster, record_property, interval="3s", jobs=[scrape("figures", exporter.address)]) as site,
-        surge_rights(cluster.plane),
+        component(cluster.plane, "surge"),
     ):
         exporter.put("figures", figures.exposition)
         placing = site.plans.placing
