@@ -1,5 +1,6 @@
 """Real descheduler processes against the real control plane: their policy, their start, their records."""
 
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -71,8 +72,11 @@ class Descheduling:
             on, app = node_of(pod), pod["metadata"]["labels"]["app"]
             cores = {"big": 4.0, "small": 2.0}[app] if on == node else 0.1
             self.figures.pod(PodLocation(self.scene.namespace, pod["metadata"]["name"], on), PodUse(cpu=cores))
-        sample = f'node_cpu_seconds_total{{instance="{node}:9100",cpu="0",mode="idle"}}'
-        wait_until(lambda: self.prometheus.value(sample), "the figures to be scraped")
+        # Set last: a scrape that came in between has only some of the series.
+        mark = time.time()
+        self.figures.figures.gauge("figures_set_at", mark, {"scene": self.scene.name})
+        shown = f'figures_set_at{{scene="{self.scene.name}"}}'
+        wait_until(lambda: self.prometheus.value(shown) == mark, "the figures to be scraped")
 
     def pod_on(self, app: str, node: str) -> str:
         """Return the pod of an app on a node."""

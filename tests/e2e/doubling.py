@@ -11,7 +11,7 @@ from controlplane.objects import Object
 from controlplane.waiting import wait_until
 from launching.services import ServiceProcess
 from tests.e2e.planning import Lot, Planning, small
-from tests.e2e.scenes import node_of
+from tests.e2e.scenes import is_ready, node_of, summary
 from tests.e2e.services import Extender
 
 _LABEL = "pair"
@@ -131,10 +131,13 @@ def as_planned(plans: Planning, pairs: Sequence[Pair]) -> None:
 def all_bound(plans: Planning, pairs: Sequence[Pair], *others: str) -> None:
     """Bring nodes with room for everybody, and wait until nobody waits: nothing is kept back any more."""
     room(plans, *pairs)
-    plans.end_terminating()
     wanted = {pair.moved: 2 for pair in pairs} | dict.fromkeys([*(pair.late for pair in pairs), *others], 1)
-    for app, count in wanted.items():
-        plans.scene.wait_ready(app, count)
+
+    def are_ready() -> bool:
+        plans.end_terminating()  # each time, as a rollout ends its pods one by one
+        return all([*map(is_ready, plans.scene.pods(app))] == [True] * count for app, count in wanted.items())
+
+    wait_until(are_ready, f"Ready pods: {wanted}", seen=lambda: [*map(summary, plans.scene.pods())])
 
 
 def room(plans: Planning, *pairs: Pair) -> None:

@@ -3,8 +3,8 @@
 The first argument says when: `stop-before` or `stop-after` its first eviction, its second (`stop-before:2`), or the
 write that gives a plan a phase (`stop-before:Evicting`), the patch that detaches a pod (`stop-after:detach`) or closes
 a node (`stop-after:close`), or the third write to a pod or a record (`stop-after:write-3`). `lose-after` loses the
-answer instead of stopping. The rest is the command line. The signal is real: the kernel stops the process in the middle
-of its work.
+answer instead of stopping, and commas separate several moments. The rest is the command line. The signal is real: the
+kernel stops the process in the middle of its work.
 """
 
 import functools
@@ -26,23 +26,36 @@ _TAKES_EFFECT = 0.1
 
 
 class Interrupted(KubeClient):
-    """The API client, with a signal to ourselves before or after the first call of one kind."""
+    """The API client, with a signal to ourselves at each of some moments."""
 
     def __init__(self, kubeconfig: Path | None, moment: str, *, trim: bool, context: str | None) -> None:
         super().__init__(kubeconfig, trim=trim, context=context)
+        self._moments = [_Moment(words) for words in moment.split(",")]
+
+    def request(self, method: str, path: str, **options: Any) -> ApiResponse:
+        """Make the call, and be interrupted where it is the one."""
+        reached = [moment for moment in self._moments if moment.is_reached(method, path, options)]
+        for moment in reached:
+            moment.interrupt("before")
+        answer = super().request(method, path, **options)
+        for moment in reached:
+            moment.interrupt("after")
+        return answer
+
+
+class _Moment:
+    """Before or after one call, which is found by counting the calls of its kind."""
+
+    def __init__(self, moment: str) -> None:
         words, _, what = moment.partition(":")
         self._how, _, self._when = words.partition("-")
         self._what, _, number = ("", "", what) if what.isdigit() else what.partition("-")
         self._calls = int(number or 1)
 
-    def request(self, method: str, path: str, **options: Any) -> ApiResponse:
-        """Make the call, and be interrupted where it is the one."""
-        ours = self._is_meant(method, path, options)
-        self._calls -= ours
-        self._interrupt("before", ours and self._calls == 0)
-        answer = super().request(method, path, **options)
-        self._interrupt("after", ours and self._calls == 0)
-        return answer
+    def is_reached(self, method: str, path: str, options: dict[str, Any]) -> bool:
+        meant = self._is_meant(method, path, options)
+        self._calls -= meant
+        return meant and self._calls == 0
 
     def _is_meant(self, method: str, path: str, options: dict[str, Any]) -> bool:
         writes = method != "GET" and "dryRun" not in (options.get("query") or {})
@@ -61,9 +74,8 @@ class Interrupted(KubeClient):
         written = body.get("status") if isinstance(body, dict) and "/placementplans" in path else None
         return isinstance(written, dict) and written.get("phase") == self._what
 
-    def _interrupt(self, when: str, ours: object) -> None:
-        if ours and when == self._when:
-            self._when = ""
+    def interrupt(self, when: str) -> None:
+        if when == self._when:
             if self._how == "lose":
                 raise TimedOut("the answer was lost")
             os.kill(os.getpid(), signal.SIGSTOP)

@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 import yaml
 
-from controlplane import configs
 from controlplane.exporter import Exporter, NodeUse, PodLocation, PodUse, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.objects import PodShape
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import never, wait_until
 from launching.services import ServiceProcess
 from policies.model.loading import load
-from tests.e2e.scenes import Scene, node_of
+from tests.e2e.placing import patient_configuration
+from tests.e2e.scenes import Scene
 from tests.e2e.services import Extender, Services
 
 SCHEDULER = "bayplan-scheduler"
@@ -69,11 +69,10 @@ class Rig:
 
     def put(self, app: str, node: str) -> str:
         """Put a pod that takes most of a node there, free to go anywhere else; return its name."""
-        here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
-        preferred = {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": here}]}
-        shape = PodShape(scheduler=SCHEDULER, spec={"affinity": {"nodeAffinity": preferred}})
-        (pod,) = self.scene.deployment(app, 1, shape)
-        assert node_of(pod) == node, f"{app} landed on {node_of(pod)}, not on {node}"
+        kubectl, takes = self.scene.plane.kubectl, f"takes-{app}"
+        kubectl("label", "node", node, f"{takes}=yes")
+        (pod,) = self.scene.deployment(app, 1, PodShape(scheduler=SCHEDULER, node_selector={takes: "yes"}))
+        kubectl("label", "nodes", f"--selector=scene={self.scene.name},!{takes}", f"{takes}=yes")
         name = str(pod["metadata"]["name"])
         self.figures.pod(PodLocation(self.scene.namespace, name, node), PodUse(cpu=4.0))
         return name
@@ -158,7 +157,7 @@ def rig(scene: Scene, services: Services) -> Iterator[Rig]:
         prometheus = stack.enter_context(PrometheusProcess(plane.run, jobs, name=f"{scene.name}-prometheus"))
         paused = policy(prometheus.url, scene.namespace)
         extender = stack.enter_context(services.extender(paused))
-        plane.start_scheduler(SCHEDULER, configs.with_extender(extender.url))
+        plane.start_scheduler(SCHEDULER, patient_configuration(extender.url))
         stack.callback(plane.stop_scheduler, SCHEDULER)
         descheduler = stack.enter_context(services.descheduler(paused))
         yield Rig(scene, services, exporter, prometheus, figures, extender, descheduler)

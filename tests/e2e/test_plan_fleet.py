@@ -39,9 +39,10 @@ def test_what_the_optimiser_places_runs_where_it_was_planned(
         plans.workload(f"late-{number}", 1, "1")
     wait_until(lambda: all(plans.unschedulable(app) for app in _late()), "every late pod to be refused")
 
-    descheduler = plans.plan_for(policy, moment="stop-before:Completed")
-    plans.wait_phase("Evicting")
+    descheduler = plans.plan_for(policy, moment="stop-before,stop-before:Completed")
+    wait_stopped(descheduler.program)
     assert all(extender.metric(AWAITED) > 0 for extender in extenders)
+    descheduler.program.resume()
     wait_stopped(descheduler.program)
     for extender in extenders:
         _knows_what_is_bound(plans, extender)
@@ -69,9 +70,14 @@ def test_what_the_optimiser_places_runs_where_it_was_planned(
 def _knows_what_is_bound(plans: Planning, extender: Extender) -> None:
     """Compare what a replica sees with the API server, while it still obeys the plan that is about to end."""
     (plan,) = plans.plans()
-    bound = sum(bool(node_of(pod)) for pod in plans.api.items("/api/v1/pods"))
+
+    def unknown() -> float:
+        bound = sum(bool(node_of(pod)) for pod in plans.api.items("/api/v1/pods"))
+        return bound - extender.metric("bayplan_extender_pods")
+
+    # Its watch may be behind the descheduler's.
+    wait_until(lambda: unknown() == 0, "the replica to know the bound pods", seen=unknown)
     assert extender.metric("bayplan_extender_plan", plan=plan["metadata"]["name"]) == 1
-    assert extender.metric("bayplan_extender_pods") == bound
     assert extender.metric(AWAITED) == 0, "what the plan wants on each node, less what the replica sees there"
 
 

@@ -1,16 +1,13 @@
 """A pod that outranks others on a full cluster: either a plan or kube-scheduler's preemption makes room, never both."""
 
-import time
 from collections.abc import Callable
 
 import pytest
 
-from controlplane.waiting import never
+from controlplane.waiting import never, wait_until
+from tests.e2e.descheduling import LEASE
 from tests.e2e.placing import going, priority
 from tests.e2e.planning import Lot, Planning, small
-
-# The extender believes in plans to come once it has seen the leader renew its Lease.
-RENEWALS = 5.0
 
 
 @pytest.mark.parametrize(("before", "planned"), [("20s", True), ("0s", False)], ids=["plan-first", "preemption-first"])
@@ -20,7 +17,7 @@ def test_plan_and_preemption_do_not_both_take_victims(
     # One pod has to leave in either case, and there is a place for it; the budget keeps both off the other node.
     policy = plans.policy(eviction={"minReadyReplicas": 0}, beforePreemption=before)
     plans.rules = plans.floor(0)
-    extender, descheduler = plans.launch_extender(policy), plans.launch_descheduler(policy)
+    descheduler = plans.launch_descheduler(policy)
     full, other = plans.scene.nodes(2, small())
     low = {"priorityClassName": priority(plans.placing, "low")}
     plans.lay_out(
@@ -29,10 +26,10 @@ def test_plan_and_preemption_do_not_both_take_victims(
         Lot(name="other", cpu="600m", nodes=[other], spec=low),
     )
     plans.guard("other")
-    plans.serve(extender)
     descheduler.program.wait_ready()
-    if planned:
-        time.sleep(RENEWALS)
+    # The extender expects a plan only if it knows of a leader, and it lists the Leases before it is ready.
+    wait_until(lambda: plans.api.find(LEASE), "a leader")
+    plans.extend(policy)
 
     plans.workload("urgent", 1, "700m", priorityClassName=priority(plans.placing, "high"))
     plans.scene.wait_ready("urgent", 1)

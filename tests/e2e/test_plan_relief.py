@@ -26,7 +26,7 @@ def test_a_hot_node_whose_victim_fits_nowhere_singly_is_relieved(
         Lot(name="calm", cpu="1000m", nodes=[hot]),
         Lot(name="big", cpu="1500m", nodes=[crowded]),
         Lot(name="small", cpu="1000m", nodes=[crowded]),
-        Lot(name="full", cpu="2500m", nodes=[other]),
+        Lot(name="full", cpu="2600m", nodes=[other]),  # leaves room for small, but not for big
     )
     plans.veto("calm")
     plans.rules = plans.floor(0)
@@ -48,7 +48,7 @@ def _policy(plans: Planning) -> dict[str, Any]:
     signals = {
         "prometheus": {"url": plans.placing.prometheus.url, "timeout": "20s"},
         "step": "1s",
-        "staleAfter": "20s",  # a relief that is older than this is dropped
+        "staleAfter": "3m",  # outlasts the test: a relief is dropped if the solver takes longer than this to start
         "resources": {"cpu": CPU},
     }
     wide = [{"scope": "cluster", "max": 50, "window": "10m"}]

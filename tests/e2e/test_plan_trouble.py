@@ -9,6 +9,9 @@ from tests.e2e.plan_sights import phase_of, reason_of
 from tests.e2e.planning import Planning, small
 from tests.e2e.stopping import wait_stopped
 
+# A grace period that outlasts the test: the victim keeps its place, so the plan cannot complete.
+LINGERS = 200
+
 
 def test_an_eviction_that_is_refused_half_way_ends_the_plan(plans: Planning) -> None:
     stage = doubling.set_up(plans)
@@ -72,7 +75,7 @@ def _make_another(plans: Planning, owner: Object) -> None:
 def test_a_rollout_of_a_planned_workload_ends_the_plan(
     plans: Planning, record_property: Callable[[str, object], None]
 ) -> None:
-    pair = doubling.run(plans, grace=3).pair
+    pair = doubling.run(plans, grace=LINGERS, maxGrace=f"{LINGERS}s").pair
     plans.wait_evicted()
 
     template = {"metadata": {"annotations": {"changed": "yes"}}}

@@ -28,7 +28,7 @@ def test_replacement_keeps_off_the_source_while_another_node_is_left(placing: Pl
     assert node_of(replacement) == other
     # Another workload is not steered, and the last node that is left takes even one that is.
     assert placing.place("stranger") == source
-    placing.scene.api.patch(f"/api/v1/nodes/{other}", {"spec": {"unschedulable": True}})
+    placing.cordon(other)
     assert placing.scene.evict(replacement["metadata"]["name"]) == 201
     (last,) = _replaced(placing, replacement)
     assert node_of(last) == source

@@ -10,6 +10,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.waiting import wait_until
 from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from tests.e2e.charts import CHART, by_identity, helm, render
+from tests.e2e.components import is_allowed
 from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
@@ -49,7 +50,7 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
     wait_until(lambda: [pod for pod in admin.items(PODS) if pod["status"]["phase"] == "Running"], "the pod")
     (pod,) = admin.items(PODS)
     # Replacements stay unbound, so the ReplicaSet deletes them first; of two Ready pods it may delete either.
-    cluster.kubectl("cordon", pod["spec"]["nodeName"])
+    cluster.stop_scheduler("kube-scheduler")
     path, labels = f"{PODS}/{pod['metadata']['name']}", pod["metadata"]["labels"]
     owner = pod["metadata"]["ownerReferences"][0] | {"controller": False}
     detach = {
@@ -96,6 +97,8 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
     cluster.kubectl("apply", "-f", "-", given=hooks)
     job = pod_spec(by_identity(hooks)["Job", NAMESPACE, "bayplan-give-back"])
     own = cluster.kubeconfig("hook", cluster.service_account_token(NAMESPACE, job["serviceAccountName"]))
+    right = {"verb": "patch", "resource": "pods", "namespace": "default"}
+    wait_until(lambda: is_allowed(cluster, job["serviceAccountName"], **right), "the hook's rights")
     result = CliRunner().invoke(main, [*job["containers"][0]["args"], f"--kubeconfig={own}"])
 
     assert result.exit_code == 0, result.output
