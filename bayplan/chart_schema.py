@@ -17,6 +17,7 @@ from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core import core_schema
 
 from policies.model.fields import Matching
+from policies.model.lists import ADD, REPLACE
 from policies.model.loading import fields_by_yaml_key
 from policies.model.policy import Policy
 from policies.model.rules.catalog import RULE_TYPES
@@ -162,15 +163,26 @@ def _or_null(field: Schema) -> Schema:
     return {"if": {"type": "null"}, "else": field} | ({"optional": True} if "optional" in field else {})
 
 
+def _or_operation(field: Schema) -> Schema:
+    """Let a list be written as `add` or `replace`, too. The templates check the merged list by `else`."""
+    entries = {"type": "array", "items": field["items"]}
+    operation = {"properties": dict.fromkeys((ADD, REPLACE), entries), "additionalProperties": False}
+    found = {"if": {"type": "object"}, "then": operation | {"minProperties": 1, "maxProperties": 1}, "else": field}
+    return found | ({"optional": True} if "optional" in field else {})
+
+
 def _section(name: str, section: Schema) -> Schema:
     properties = {}
     for key, field in section["properties"].items():
         found = _field(field)
-        # A key with nothing under it is null, too. That must not reset a whole section, list or switch.
-        if "optional" in found or not ("$ref" in found or found.get("type") in ("object", "array", "boolean")):
+        is_list = found.get("type") == "array"
+        # A key with nothing under it is null, too. That must not reset a whole top-level section.
+        if name != "Policy" or "$ref" not in found:
             found = _or_null(found)
-        compared = key in {*NOT_BELOW.get(name, {}), *NOT_BELOW.get(name, {}).values(), "exclude"}
-        properties[key] = found | ({"default": field["default"]} if compared and "default" in field else {})
+        compared = key in {*NOT_BELOW.get(name, {}), *NOT_BELOW.get(name, {}).values()}
+        has_default = (compared and "default" in field) or (is_list and field.get("default"))
+        found = _or_operation(found) if is_list else found
+        properties[key] = found | ({"default": field["default"]} if has_default else {})
     more = {"needs": section.get("required") if name != "Policy" else None, "notBelow": NOT_BELOW.get(name)}
     head = {"type": "object", "additionalProperties": False} | {key: one for key, one in more.items() if one}
     return head | {"properties": properties}

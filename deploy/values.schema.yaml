@@ -90,4 +90,5 @@ properties:
         properties: {enabled: {type: boolean}, labels: *strings}
       prometheusRule: *option
       dashboard: *option
+  valuesVersion: {const: 2}
   global: {type: object}

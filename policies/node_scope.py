@@ -1,6 +1,7 @@
 """Decides which nodes Bayplan ignores.
 
 These nodes are not scored, are never the source or destination of a move, and do not count in percentages of nodes.
+Only `signals.minCoverage` may count those that are left out for their kind.
 """
 
 from collections.abc import Container, Mapping

@@ -13,9 +13,10 @@ image:
 # unverified: self-signed ones are accepted, as on kubeadm and kind. Whoever impersonates a kubelet gets Bayplan's token.
 kubelets: ""
 
-# The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace, and null
-# drops an entry. RBAC is derived from the result.
-preset: kubelet-psi  # begin with recommended, which also installs `surge` and `enrolment`; `bayplan policy preset` lists all
+# The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace unless
+# written as {add: [...]}, and null drops an entry. RBAC is derived from the result.
+# Begin with recommended, which also installs `surge` and `enrolment`; `bayplan policy preset` lists all.
+preset: ""  # default: standalone in the layout descheduler, recommended with `kubelets`, else kubelet-psi
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
@@ -80,9 +81,11 @@ diagnosticsAccess: loopback  # users who may forward a port; `any` opens them to
 
 networkPolicy:
   enabled: true
-  extraEgressPorts: []  # as {port: 5353, protocol: UDP}; DNS, the API server and the port of Prometheus' URL are open
+  extraEgressPorts: []  # as {port: 5353, protocol: UDP}; 53, 443, 6443, 9090, the API server and Prometheus' port are open
 
 monitoring:  # set `labels` to match the selectors of your Prometheus Operator or Grafana
   podMonitor: {enabled: false, labels: {}}
   prometheusRule: {enabled: false, labels: {}}
   dashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
+
+valuesVersion: 2  # leave this alone: it tells these defaults from an earlier chart's, which --reuse-values brings along

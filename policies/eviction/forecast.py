@@ -9,13 +9,12 @@ from typing import Any, TypeVar, cast
 import numpy as np
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.placeholders import find_placeholders
+from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rules.departures import pod_scores_in
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.replacement import Replacements
-from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity, with_load
 from policies.scoring.moves import BatchMoveScores
 from policies.scoring.node_scores import Standings
@@ -59,7 +58,7 @@ class ClusterForecast:
     def placeholders(self) -> tuple[Pod, ...]:
         """The pods that a replacement may preempt."""
         idle = self.context.idle
-        return find_placeholders(self.context, is_idle=lambda pod: workload_of(pod) in idle)
+        return find_placeholders(self.context, is_idle=lambda pod: is_among(pod, idle))
 
     @cached_property
     def vacated(self) -> Occupancy:

@@ -6,12 +6,13 @@ Bayplan never evicts a placeholder. kube-scheduler preempts it, ignoring vetoes 
 jobs can have negative priority too, so a placeholder must also be unprotected and have no work to lose.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.pod import check_protected, check_vetoes, veto_since_decision
-from policies.scope import PodScope
+from policies.model.workload_names import measured_name
+from policies.scope import PodScope, workload_of
 from policies.scoring.resource_scores import fresh_values
 from policies.values.cluster import PDBS
 from policies.values.evictions import Candidate
@@ -41,6 +42,12 @@ def idle_workloads(cores: Grid | None) -> frozenset[str]:
         return frozenset()
     newest = zip(cores.objects, fresh_values(cores)[:, -1].tolist(), strict=True)
     return frozenset(name for name, use in newest if use <= IDLE_CORES)
+
+
+def is_among(pod: Pod, idle: Container[str]) -> bool:
+    """Return whether a pod's workload is one of `idle_workloads`. If several share a name there, all are idle."""
+    workload = workload_of(pod)
+    return workload in idle or measured_name(workload) in idle
 
 
 def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool]) -> tuple[Pod, ...]:

@@ -249,7 +249,7 @@ class Eviction(Section):
     )
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
-        description="Evictions allowed per rolling window; all limits apply at once. Your list replaces the whole "
+        description="Evictions allowed per rolling window; all limits apply at once. A plain list replaces the whole "
         "default. Default limits are low, as a move takes minutes to show its effect.",
     )
     victims_per_node: int = Field(
@@ -322,9 +322,9 @@ class Eviction(Section):
         "place of a protected large one.",
     )
     placeholder_room: Flag = Field(
-        default=True,
+        default=False,
         description="Whether room held by placeholders (idle, unprotected pods of negative priority) counts as free "
-        "for evictions, plans and `plan.keepRoom`. Default true, as kube-scheduler preempts them.",
+        "for evictions, plans and `plan.keepRoom`. Default false: a move into such room preempts a second pod.",
     )
     max_unusable_nodes: Share = Field(
         default=0.35,

@@ -73,6 +73,7 @@ _LATER_SETTINGS: Final = (
     ("plan", "repairs"),
     ("plan", "violations"),
     ("scope", "enrolment"),
+    ("signals", "count_unmeasurable_nodes"),
     ("signals", "kubelet"),
     ("steering", "require_extender"),
     ("steering", "reserve_destination"),
@@ -179,6 +180,15 @@ def _keys_at(at: Location, root: type[Section] = Policy, data: object = None) ->
     return [*keys, PRESET] if section is Policy else keys
 
 
+def _default_list(at: Location, data: object) -> list[Any] | None:
+    """Return the default of the list at a location as it would be written, or None if no list belongs there."""
+    field = field_at(at, data=data)
+    if field is None or get_origin(_bare(field.annotation)) is not tuple:
+        return None
+    entries = field.default if isinstance(field.default, tuple) else ()
+    return [one.model_dump(mode="json", by_alias=True) if isinstance(one, Section) else one for one in entries]
+
+
 def _nearest(key: str, known: list[str]) -> str | None:
     plain: Callable[[str], str] = lambda word: word.replace("_", "").replace("-", "").lower()  # noqa: E731  # used twice
     by_plain = {plain(word): word for word in known}
@@ -207,7 +217,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     Raises:
         PolicyErrors: the text is not valid YAML or not a valid policy; lists all errors.
     """
-    merged = MergedPolicy(text, file=file, keys_at=_keys_at)
+    merged = MergedPolicy(text, file=file, keys_at=_keys_at, default_list=_default_list)
     document = merged.document
     _restore_types(merged)
     policy = validate_document(document, Policy)

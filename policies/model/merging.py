@@ -1,14 +1,14 @@
 """Merge a policy file into one document: its preset, then its own settings, then any patches that follow it.
 
-Mappings merge, lists and other values replace, and `null` drops a key, as in a JSON merge patch (RFC 7386). The result
-has the lines of the user's file only, so that no error points into a preset.
+Mappings merge, lists and other values replace, and `null` drops a key, as in a JSON merge patch (RFC 7386); `lists.py`
+says how to add to a list. The result has the lines of the user's file only, so that no error points into a preset.
 """
 
 import copy
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from typing import Any, Final
 
-from policies.model import kubelet
+from policies.model import kubelet, lists
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -31,11 +31,21 @@ class MergedPolicy:
         document: the merged settings, with the lines at which the user wrote them.
         preset: the name of the preset that they are based on, if any.
         patched: the values that came from a patch, by location.
-        warnings: one for each `null` that found no entry to drop.
+        warnings: one for each `null` that found no entry to drop, and each list that drops entries of the preset's.
     """
 
-    def __init__(self, text: str, *, file: str, keys_at: Callable[[Location], Collection[str]]) -> None:
-        """Merge the documents of a text. `keys_at` returns the keys of a section, and none for other mappings.
+    def __init__(
+        self,
+        text: str,
+        *,
+        file: str,
+        keys_at: Callable[[Location], Collection[str]],
+        default_list: Callable[[Location, object], list[Any] | None] = lambda _at, _data: None,
+    ) -> None:
+        """Merge the documents of a text.
+
+        `keys_at` returns the keys of a section, and none for other mappings. `default_list` returns the default of a
+        list in the given settings, and None for other locations.
 
         Raises:
             PolicyErrors: the text is not valid YAML, names an unknown preset, or holds more than one policy.
@@ -43,21 +53,67 @@ class MergedPolicy:
         first, *patches = parse_yaml_documents(text, file=file)
         if any(one.data is None for one in (first, *patches)):
             raise PolicyErrors([problem for one in (first, *patches) for problem in one.problems])
-        self._keys_at = keys_at
+        self._keys_at, self._default_list = keys_at, default_list
+        self._replaced: dict[Location, bool] = {}  # whether the list was last replaced without saying so
         self.warnings: list[PolicyProblem] = []
         self.patched: dict[Location, object] = {}
         self.document = first
         self.preset = _take_preset(first)
-        if self.preset is not None:
+        inherited: dict[Location, list[Any]] = {}
+        if self.preset is None:
+            self._expand_lists(first.data, {}, first, ())
+        else:
             base = _preset_settings(self.preset, [first, *patches])
+            inherited = {at: value_at(base, at) or [] for at in lists.COLLECTIONS}
             self.document = YamlDocument(file=file, data=base, lines={(): first.line((PRESET,))}, merged=True)
             self._apply(first)
             self.patched.clear()
         for patch in patches:
             _take_kind(patch)
             self._apply(patch)
+        self.warnings += self._losses(inherited)
+
+    def _losses(self, inherited: dict[Location, list[Any]]) -> Iterator[PolicyProblem]:
+        for at, entries in inherited.items():
+            written = value_at(self.document.data, at) if self._replaced.get(at) else None
+            if isinstance(written, list) and (loss := lists.describe_loss(at, preset=entries, written=written)):
+                yield self.document.problem(at, loss)
+
+    def _expand_lists(self, changes: dict[str, Any], base: object, patch: YamlDocument, above: Location) -> None:
+        """Turn each `add` and `replace` of a document into the plain list that it results in."""
+        for key, value in changes.items():
+            at, before = (*above, key), value_at(base, (key,))
+            operation = lists.operation_of(value)
+            default = None if operation is None else self._default_of(at, patch)
+            if operation is not None and default is not None:
+                kept = [] if operation == lists.REPLACE else before if isinstance(before, list) else default
+                changes[key] = self._extended(kept, value[operation], patch, (*at, operation))
+                self._replaced[at] = operation == lists.ADD and self._replaced.get(at, False)
+            elif isinstance(value, dict):
+                self._expand_lists(value, before, patch, at)
+            elif value is None or isinstance(value, list):
+                self._replaced[at] = value is not None
+
+    def _default_of(self, at: Location, patch: YamlDocument) -> list[Any] | None:
+        # Either document may have the `type` of a rule.
+        found = (self._default_list(at, one.data) for one in (patch, self.document))
+        return next((one for one in found if one is not None), None)
+
+    def _extended(self, kept: list[Any], added: list[Any], patch: YamlDocument, at: Location) -> list[Any]:
+        """Return a list with the entries that it lacks, and move the lines of all to their places in it."""
+        whole, end = list(kept), len(at)
+        written = {place: patch.lines.pop(place) for place in [*patch.lines] if place[:end] == at}
+        for index, entry in enumerate(added):
+            if entry not in kept:
+                own = {place[end + 1 :]: line for place, line in written.items() if place[end : end + 1] == (index,)}
+                patch.lines |= {(*at[:-1], len(whole), *below): line for below, line in own.items()}
+                whole.append(entry)
+        earlier = {place: line for place, line in self.document.lines.items() if kept and place[: end - 1] == at[:-1]}
+        patch.lines = earlier | patch.lines
+        return whole
 
     def _apply(self, patch: YamlDocument) -> None:
+        self._expand_lists(patch.data, self.document.data, patch, ())
         self.document.problems += patch.problems
         self._merge(self.document.data, patch.data, patch, ())
         self.document.lines |= {at: line for at, line in patch.lines.items() if at}

@@ -67,9 +67,16 @@ signals:
 eviction: {{mode: enforce}}
 ```
 
-Mappings merge, lists replace, and `null` drops an entry or restores a default. Further documents of `kind: PolicyPatch`
-merge in the same way; the chart passes its values so. Another `signals.source` replaces the preset's resources and
-objectives. A released preset gains corrections only, never new powers.
+Mappings merge. `null` drops an entry, or restores the default given below, which need not be the preset's value.
+Further documents of `kind: PolicyPatch` merge in the same way; the chart passes its values so, but refuses `null` for a
+whole top-level section. Another `signals.source` replaces the preset's resources and objectives.
+
+A list replaces the preset's, or the default. To keep that and add to it, write `exclude: {{add: [payments]}}`.
+`policy check` warns of a list that drops a preset's scratch space, excluded namespaces or limits;
+`{{replace: [...]}}` says that you mean it.
+
+An upgrade does not let a preset, or a saved copy of one, evict a pod that it protected. The changelog names the
+exceptions under "Upgrading": they are corrections, such as reading `safe-to-evict: "true"` as a permission.
 
 `bayplan policy check FILE` validates a policy and shows the differences; `--effective` prints the whole result.
 `bayplan policy preset NAME` prints a preset, and `bayplan policy schema` the JSON schema.
@@ -79,7 +86,8 @@ objectives. A released preset gains corrections only, never new powers.
 * **query**: PromQL, with these placeholders:
 {placeholders}
 * Unknown and duplicate keys, aliases and tags are rejected. The syntax is YAML 1.2: `off` is a string, `80e9` a number.
-* Valid changes apply without a restart. An invalid one is logged, counted and shown in `/readyz`; the old policy stays.
+* Valid changes apply without a restart. An invalid one is logged, counted and shown in `/readyz`.
+  All evictions stop until it is mended; the extender keeps the old policy.
 """
 _ANY_RULE: Final = {"$ref": "#/$defs/RuleSettings"}
 _RULES_HEAD: Final = """\
@@ -188,7 +196,7 @@ def _default(part: _Part, key: str) -> str:
     """Return the "required" or "default" note for a field, or an empty string if no note is needed."""
     field = part.fields[key]
     if key in part.schema.get("required", ()):
-        return ", required"
+        return ", required" if part.path else ", required without `preset`"
     value = field.get("default")
     if value in (None, "", [], {}) or _kind(field) == "section":
         return ""

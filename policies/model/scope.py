@@ -177,7 +177,7 @@ class Scope(Section):
         default=(),
         description="Nodes that match any of these label selectors are ignored: no pod is moved from or to them, "
         "and they are not scored or counted in percentages. Fargate, virtual-kubelet and Windows nodes are also "
-        "excluded while they have no metrics for a resource. Default none.",
+        "excluded while they have no metrics for a resource, but see `signals.countUnmeasurableNodes`. Default none.",
         examples=[[{"matchLabels": {"pool": "appliances"}}]],
     )
 

@@ -25,6 +25,7 @@ from policies.model.fields import (
 )
 from policies.model.kubelet import RESOURCES, Kubelet
 from policies.model.queries import expand
+from policies.model.workload_names import with_cut_names
 
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
 _METRICS_SERVER: Final = ("cpu", "memory")
@@ -283,6 +284,11 @@ class Signals(Section):
         description="The share of nodes in scope that need fresh signals before any pod is evicted for contention. "
         "Default 80%.",
     )
+    count_unmeasurable_nodes: Flag = Field(
+        default=True,
+        description="Whether Fargate, virtual-kubelet and Windows nodes without series count against `minCoverage`. "
+        "They are neither source nor destination of a move. Default true: many of them stop evictions for contention.",
+    )
     node_label: tuple[SeriesLabel, ...] = Field(
         default=("node", "instance", "kubernetes_node"),
         min_length=1,
@@ -355,7 +361,9 @@ class Signals(Section):
 
     def asked(self, query: str, *, window: float = DEFAULT_RATE_WINDOW) -> str:
         """Return a query with its placeholders expanded; `window` is the rate window."""
-        return expand(query, {**self.placeholders, "rateWindow": window_text(window or DEFAULT_RATE_WINDOW)})
+        return expand(
+            with_cut_names(query), {**self.placeholders, "rateWindow": window_text(window or DEFAULT_RATE_WINDOW)}
+        )
 
     def queries(self, resource: str) -> Mapping[str, str]:
         """Return a resource's expanded queries by field name; empty for an unknown resource."""

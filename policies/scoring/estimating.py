@@ -9,12 +9,13 @@ from typing import Final
 import numpy as np
 
 from policies.model.signals import Signals
+from policies.model.workload_names import SHORTEST_CUT, full_names
 from policies.scope import workload_of
 from policies.scoring.assumed_load import PodTransition, Requested, SampleWindow, unseen_share, use_ratios
 from policies.scoring.expected_use import ExpectedUse, ReplicaUse
 from policies.values.pods import Pod
 from policies.values.resources import PODS
-from policies.values.signals import Grid, SignalHistory, UseHistory
+from policies.values.signals import Grid, ResourceReadings, SignalHistory, UseHistory
 
 _LEAST_MEASURED: Final = 0.5  # replicas; dividing by less would magnify the first samples of a new workload
 
@@ -28,6 +29,8 @@ def estimate_use(
 ) -> ExpectedUse:
     """Return the expected use of all workloads, given the total requests of their bound pods."""
     now = float(history.times[-1])
+    resources = {name: _by_full_name(readings, requested) for name, readings in history.resources.items()}
+    history = replace(history, resources=resources)
     by_resource = {}
     for name, readings in history.resources.items():
         signal = signals.resources.get(name)
@@ -46,9 +49,12 @@ def estimate_use_of(
     Adding up requests is the costly part, so it is done only for the workloads whose pods are all in `ratios_for`.
     """
     has_history = any(readings.history is not None for readings in history.resources.values())
-    residents = workloads_by_node(by_node) if has_history else {}
-    replicas = Counter(chain.from_iterable(residents.values()))
-    requested = {**{name: {PODS: count} for name, count in replicas.items()}, **requested_by_workload(ratios_for)}
+    totals = requested_by_workload(ratios_for)
+    may_share = any(len(name) > SHORTEST_CUT for name in totals)  # its measured name, with a workload elsewhere
+    everyone = workloads_by_node(by_node) if has_history or may_share else {}
+    residents = everyone if has_history else {}
+    replicas = Counter(chain.from_iterable(everyone.values()))
+    requested = {**{name: {PODS: count} for name, count in replicas.items()}, **totals}
     if not requested:
         return ExpectedUse()
     turns = recent_bindings(ratios_for, signals=signals, now=float(history.times[-1]))
@@ -89,6 +95,21 @@ def requested_by_workload(pods: Iterable[Pod]) -> Requested:
         for name, amount in group[0].requests.amounts.items():
             amounts[name] = amounts.get(name, 0) + amount * len(group)
     return sums
+
+
+def _by_full_name(readings: ResourceReadings, workloads: Collection[str]) -> ResourceReadings:
+    """Return the readings with long workloads under their own names, and without rows that mix several."""
+    grid, past = readings.workload, readings.history
+    if grid is None or not (full := full_names(workloads, measured=grid.row)):
+        return readings
+    kept = {name: row for row, measured in enumerate(grid.objects) if (name := full.get(measured, measured))}
+    rows = np.array([*kept.values()], np.intp)
+    named = Grid.of(
+        tuple(kept), values=grid.values[rows], states=grid.states[rows], ages=grid.ages[rows], verified=grid.verified
+    )
+    if past is not None:
+        past = UseHistory(times=past.times, row=named.row, values=past.of(grid.objects)[rows])
+    return replace(readings, workload=named, history=past)
 
 
 def _unseen_replicas(turns: Iterable[PodTransition], sampling: SampleWindow) -> Mapping[str, float]:

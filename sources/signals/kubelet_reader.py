@@ -4,7 +4,6 @@ The values mean what the queries of the preset `recommended` mean. The history s
 """
 
 import math
-import re
 import threading
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -17,6 +16,7 @@ import numpy as np
 from policies.model.kubelet import MAX_NODES
 from policies.model.policy import Policy
 from policies.model.signals import DEFAULT_RATE_WINDOW
+from policies.model.workload_names import measured_name_of_pod
 from policies.scoring.expected_use import HISTORY_STEP
 from policies.scoring.resource_scores import capacity
 from policies.values.cluster import Node
@@ -33,8 +33,7 @@ KUBELETS: Final = "kubelets"  # the name under which failures are reported
 _COLUMNS: Final = {CPU: CPU_USAGE, MEMORY: WORKING_SET, "io": IO_PRESSURE}
 _HARD_THRESHOLD: Final = 100 * 2**20  # the kubelet's default for memory.available
 _POLLS_PER_STEP: Final = 3  # at most; the signals are read again before each eviction, and while pods wait
-_GENERATED: Final = "[bcdfghjklmnpqrstvwxz2456789]"
-_WORKLOAD: Final = re.compile(rf"(.+?/.+?)(?:-{_GENERATED}{{6,10}})?-(?:{_GENERATED}{{5}}|[0-9]+)")
+_workload: Final = lru_cache(maxsize=2**15)(measured_name_of_pod)
 _NO_PSI: Final = (
     "no pressure is reported by {nodes}: that needs Kubernetes 1.34, cgroup v2 and a kernel with PSI; otherwise set "
     "signals.resources to {{cpu: {{pressure: null, full: 0.85}}, io: null}}"
@@ -271,10 +270,3 @@ def _node_values(rates: Rates, answer: Answer, node: Node) -> Floats:
     memory, left = capacity(node.allocatable, MEMORY), answer.summary.available_memory - _HARD_THRESHOLD
     values[WORKING_SET] = np.maximum(0.0, np.fmax(pods[WORKING_SET], memory - left)) / memory
     return values
-
-
-@lru_cache(maxsize=2**15)
-def _workload(pod: str) -> str:
-    """Return a pod's `namespace/name` without its generated suffixes, as the presets' queries do."""
-    match = _WORKLOAD.fullmatch(pod)
-    return pod if match is None else match[1]

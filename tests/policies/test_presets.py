@@ -44,7 +44,7 @@ RELEASED = {
     "cautious": "a46a03964576",
     "kubelet-psi": "44c37f87cef9",
     "metrics-server": "f293258a876e",
-    "paper": "fa639ab2b927",
+    "paper": "3a484df5fe57",
 }
 
 
@@ -114,10 +114,11 @@ def test_every_resource_has_ages_for_nodes_and_pods(name: str) -> None:
 def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -> None:
     added = {
         "scope": {"enrolment"},
-        "signals": {"resources": {"cpu": {"history"}, "memory": True}},
+        "signals": {"resources": {"cpu": {"history"}, "memory": True}, "count_unmeasurable_nodes": True},
         "rules": True,
         "steering": {"reserve_destination"},
-        "eviction": {"limits", "surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"},
+        "eviction": {"limits", "surge", "stateful_sets_for_load", "move_cost", "rest_after", "discard_empty_dirs"}
+        | {"placeholder_room"},
     }
 
     assert policy("recommended").model_dump(exclude=added) == policy("kubelet-psi").model_dump(exclude=added)

@@ -41,6 +41,8 @@ def chart():
 def _resolved(schema, definitions):
     if not isinstance(schema, dict):
         return schema
+    if "else" in schema and "type" not in schema:  # the usual form, beside null or a list's `add`
+        return _resolved(schema["else"], definitions)
     referred = definitions[schema["$ref"].rpartition("/")[2]] if "$ref" in schema else {}
     return {key: _resolved(one, definitions) for key, one in (referred | schema).items()}
 

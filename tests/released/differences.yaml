@@ -22,3 +22,18 @@
   old: file
   new: path
   why: A folder of kubectl's output is accepted too.
+
+- item: chart > defaults > preset
+  old: '"kubelet-psi"'
+  new: '""'
+  why: Empty selects the same presets as the old default did, and lets a named kubelet-psi stay.
+
+- item: policy > eviction.placeholderRoom > default
+  old: 'True'
+  new: 'False'
+  why: It let policies of earlier releases evict pods that they had kept. The preset recommended sets it.
+
+- item: outputs > * > json > policy > eviction > placeholderRoom
+  old: 'true'
+  new: 'false'
+  why: The default of eviction.placeholderRoom, as above.

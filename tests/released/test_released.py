@@ -12,6 +12,7 @@ from tests.released.surface import SUBJECTS
 
 SAME = {  # where it is not equality
     "importable": code.accepts,
+    "chart": lambda old, now: now in (old, [old, "null"]),  # a type may come to allow null
     "routes": lambda old, now: (
         old == now or "null" in {str(old), str(now)}
     ),  # what is unknown may be known a moment later

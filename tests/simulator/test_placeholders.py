@@ -6,6 +6,7 @@ from simulator.cluster import budget
 from tests.simulator.shop import Shop
 
 SPARE = {"priorityClassName": "spare", "terminationGracePeriodSeconds": 0}
+ROOM = {"placeholderRoom": True}
 PLANS = {"trigger": "stable-queue", "mode": "enforce"}
 
 
@@ -39,7 +40,7 @@ def hot_beside_placeholders(shop, *, uses=0):
 
 def test_replacement_preempts_a_placeholder_and_does_not_return(shop):
     hot_beside_placeholders(shop)
-    shop.install()
+    shop.install(eviction=ROOM)
     shop.run(60)
 
     assert shop.evicted() == ["web"]
@@ -48,7 +49,7 @@ def test_replacement_preempts_a_placeholder_and_does_not_return(shop):
 
 def test_pod_of_negative_priority_that_works_holds_its_room(shop):
     hot_beside_placeholders(shop, uses=0.5)
-    shop.install()
+    shop.install(eviction=ROOM)
     shop.run(35)
 
     assert shop.evicted() == []
@@ -57,7 +58,7 @@ def test_pod_of_negative_priority_that_works_holds_its_room(shop):
 
 def test_replacement_whose_preemption_fails_gets_a_node_within_seconds(shop):
     hot_beside_placeholders(shop)
-    shop.install()
+    shop.install(eviction=ROOM)
     shop.cluster.descheduler.on_cycle(lambda _: shop.server.put(budget("spare", namespace="shop", unavailable=0)))
     shop.run(35)
 
@@ -70,7 +71,7 @@ def test_plan_moves_a_pod_into_the_room_of_a_placeholder(shop):
     shop.deploy("wall", "n3", uses=1, requests=4.5)
     shop.deploy("web", "n1", "n3", uses=1, requests=3)
     shop.deploy("spare", "n2", uses=0, requests=5, spec=SPARE)
-    shop.install(plan=PLANS)
+    shop.install(eviction=ROOM, plan=PLANS)
     shop.run(20)
     shop.deploy("large", None, uses=1, requests=7)
     shop.run(90)
@@ -82,7 +83,7 @@ def test_plan_moves_a_pod_into_the_room_of_a_placeholder(shop):
 def test_no_room_is_made_where_placeholders_hold_it(shop):
     shop.deploy("web", "n1", "n2", uses=1, requests=3)
     shop.deploy("spare", "n3", uses=0, requests=7, spec=SPARE)
-    shop.install(plan={"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]})
+    shop.install(eviction=ROOM, plan={"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]})
     shop.run(90)
 
     labels = {"entry": "0", "requests": "cpu=7", "state": "kept"}
@@ -93,7 +94,7 @@ def test_no_room_is_made_where_placeholders_hold_it(shop):
 def test_pending_placeholder_does_not_delay_a_plan_for_room(shop):
     shop.deploy("web", "n1", "n2", "n3", uses=1, requests=3)
     shop.deploy("spare", None, uses=0, requests=9, spec=SPARE)
-    shop.install(plan={"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]})
+    shop.install(eviction=ROOM, plan={"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]})
     shop.run(90)
 
     assert shop.evicted() == ["web"]

@@ -118,10 +118,6 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
   {{- $_ := merge .object.spec (dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/name" "bayplan"))) -}}
   {{- range .object.spec.egress -}}
     {{- $ports := concat .ports (default list $.root.Values.networkPolicy.extraEgressPorts) -}}
-    {{- /* Most network plugins see the port behind the Service `kubernetes`. Renderers without a cluster find none. */ -}}
-    {{- range (lookup "discovery.k8s.io/v1" "EndpointSlice" "default" "kubernetes").ports -}}
-      {{- $ports = append $ports (dict "port" (float64 .port) "protocol" "TCP") -}}
-    {{- end -}}
     {{- with dig "signals" "prometheus" "url" "" $.policy -}}
       {{- $url := urlParse (ternary . (print "http://" .) (contains "://" .)) -}}
       {{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary 443 80 (eq $url.scheme "https")) -}}
@@ -129,4 +125,30 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
     {{- end -}}
     {{- $_ := set . "ports" (uniq $ports) -}}
   {{- end -}}
+  {{- if eq .object.metadata.name "bayplan-egress" }}{{ include "bayplan.apiServerEgress" . }}{{ end -}}
+{{- end -}}
+
+{{/*
+Adds a rule for the API server to .object, if its own port, which most network plugins see, is not open yet.
+Managed API servers, whose addresses change, listen on 443. Renderers without a cluster find nothing.
+*/}}
+{{- define "bayplan.apiServerEgress" -}}
+  {{- $slice := lookup "discovery.k8s.io/v1" "EndpointSlice" "default" "kubernetes" -}}
+  {{- $open := (first .object.spec.egress).ports -}}
+  {{- $ports := list -}}
+  {{- range $slice.ports -}}
+    {{- $port := dict "port" (float64 .port) "protocol" "TCP" -}}
+    {{- if not (has $port $open) }}{{ $ports = append $ports $port }}{{ end -}}
+  {{- end -}}
+  {{- $rule := dict "ports" $ports -}}
+  {{- /* Cilium matches no node of the cluster by its address. */ -}}
+  {{- if and (ne (toString $slice.addressType) "FQDN") (not (.root.Capabilities.APIVersions.Has "cilium.io/v2")) -}}
+    {{- range $slice.endpoints -}}
+      {{- range .addresses -}}
+        {{- $peer := dict "ipBlock" (dict "cidr" (print . (ternary "/128" "/32" (contains ":" .)))) -}}
+        {{- $_ := set $rule "to" (append ($rule.to | default list) $peer) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if $ports }}{{ $_ := set .object.spec "egress" (append .object.spec.egress $rule) }}{{ end -}}
 {{- end -}}

@@ -27,17 +27,40 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
 
 {{/* The name of the preset that the policy is based on. It is empty if `policyText` is a whole policy. */}}
 {{- define "bayplan.preset" -}}
-  {{- $name := .Values.preset -}}
-  {{- /* The default preset has rules for measured load only, which need the extender. */ -}}
-  {{- if and (eq .Values.layout "descheduler") (eq $name "kubelet-psi") }}{{ $name = "standalone" }}{{ end -}}
-  {{- if and .Values.kubelets (eq $name "kubelet-psi") }}{{ $name = "recommended" }}{{ end -}}
+  {{- $name := .Values.preset | default (include "bayplan.defaultPreset" .) -}}
   {{- if .Values.policyText -}}
     {{- $name = (include "bayplan.policyDocuments" . | fromJsonArray | first | default dict).preset | default "" | toString -}}
+  {{- else if and (not .Values.valuesVersion) (eq $name "kubelet-psi") (ne $name (include "bayplan.defaultPreset" .)) -}}
+    {{- $name = include "bayplan.reusedPreset" . -}}
   {{- end -}}
   {{- if and (or $name (not .Values.policyText)) (not (.Files.Get (printf "files/presets/%s.yaml" $name))) -}}
     {{- fail (printf "no preset %q: `bayplan policy preset` lists them" $name) -}}
   {{- end -}}
   {{- $name -}}
+{{- end -}}
+
+{{/* The preset where none is named. kubelet-psi has rules for measured load only, which need the extender. */}}
+{{- define "bayplan.defaultPreset" -}}
+  {{- if eq .Values.layout "descheduler" }}standalone{{ else if .Values.kubelets }}recommended{{ else }}kubelet-psi{{ end -}}
+{{- end -}}
+
+{{/*
+The preset where --reuse-values brings `preset: kubelet-psi` from a chart without `valuesVersion`. There it was the
+default, and stood for bayplan.defaultPreset, but the user may also have named it. What is installed stays.
+*/}}
+{{- define "bayplan.reusedPreset" -}}
+  {{- $default := include "bayplan.defaultPreset" . -}}
+  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" -}}
+  {{- $text := dig "data" "policy.yaml" "" $installed -}}
+  {{- $unchanged := eq (dig "metadata" "annotations" "bayplan.dev/preset-value" "kubelet-psi" $installed) "kubelet-psi" -}}
+  {{- $alike := or (eq $default "standalone") (regexMatch "(?m)^  source: kubelet$" $text) -}}
+  {{- if and $unchanged $alike (eq (splitList "\n" $text | first) (print "preset: " $default)) -}}
+    {{- $default -}}
+  {{- else if and $text (eq $default "recommended") -}}
+    kubelet-psi
+  {{- else -}}
+    {{- fail (printf "preset: cannot tell whether kubelet-psi is your choice or an earlier chart's default. Add --set preset=%s, or use --reset-then-reuse-values in place of --reuse-values" $default) -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* What adapts a preset to the release's namespace, layout and `kubelets`, as JSON. Settings in `policyText` are left alone. */}}
@@ -59,8 +82,12 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
       {{- $_ := set $scope "schedulerNames" (list "default-scheduler") -}}
       {{- if ($preset.scope).enrolment }}{{ $_ := set $scope "enrolment" false }}{{ end -}}
     {{- end -}}
-    {{- range list "schedulerNames" "enrolment" -}}
-      {{- if hasKey ($own.scope | default dict) . }}{{ $_ := unset $scope . }}{{ end -}}
+    {{- range $key, $value := pick ($own.scope | default dict) "schedulerNames" "enrolment" -}}
+      {{- if and (kindIs "slice" (get $scope $key)) (kindIs "map" $value) (kindIs "slice" $value.add) -}}
+        {{- $_ := set $scope $key (dict "add" (get $scope $key)) -}}
+      {{- else -}}
+        {{- $_ := unset $scope $key -}}
+      {{- end -}}
     {{- end -}}
     {{- with $scope }}{{ $_ := set $patch "scope" . }}{{ end -}}
     {{- if and (eq $.Values.layout "descheduler") (ne $preset.signals.source "none") (not ($own.signals).source) -}}
@@ -86,10 +113,36 @@ mistakes; it is never deployed.
     {{- $policy = $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
   {{- end -}}
   {{- $patches := list (include "bayplan.layoutPatch" . | fromJson) (.Values.policy | default dict) -}}
+  {{- $definitions := (.Files.Get "policy.schema.json" | fromJson).definitions -}}
   {{- range concat (include "bayplan.policyDocuments" . | fromJsonArray) $patches -}}
-    {{- include "bayplan.merge" (dict "into" $policy "patch" .) -}}
+    {{- $patch := deepCopy . -}}
+    {{- include "bayplan.expandLists" (dict "patch" $patch "base" $policy "schema" $definitions.Policy "definitions" $definitions) -}}
+    {{- include "bayplan.merge" (dict "into" $policy "patch" $patch) -}}
   {{- end -}}
   {{- omit $policy "preset" | toJson -}}
+{{- end -}}
+
+{{/* Turns each `add` and `replace` of .patch into the list that it makes of the one in .base, or of its default. */}}
+{{- define "bayplan.expandLists" -}}
+  {{- range $key, $value := .patch -}}
+    {{- if not (kindIs "map" $value) }}{{ continue }}{{ end -}}
+    {{- $before := get $.base $key -}}
+    {{- $base := ternary $before dict (kindIs "map" $before) -}}
+    {{- $name := ternary ($value.type | default $base.type | default $key | toString) $key (hasKey $.schema "types") -}}
+    {{- $field := get ($.schema.properties | default dict) $name | default $.schema.additionalProperties | default dict -}}
+    {{- $schema := $field.else | default $field -}}
+    {{- with get $schema "$ref" }}{{ $schema = get $.definitions (base .) }}{{ end -}}
+    {{- if not (hasKey $schema "items") -}}
+      {{- include "bayplan.expandLists" (dict "patch" $value "base" $base "schema" $schema "definitions" $.definitions) -}}
+    {{- else if and (eq (len $value) 1) (kindIs "slice" $value.replace) -}}
+      {{- $_ := set $.patch $key $value.replace -}}
+    {{- else if and (eq (len $value) 1) (kindIs "slice" $value.add) -}}
+      {{- $kept := ternary $before ($field.default | default list) (kindIs "slice" $before) -}}
+      {{- $whole := $kept -}}
+      {{- range $value.add }}{{ if not (has . $kept) }}{{ $whole = append $whole . }}{{ end }}{{ end -}}
+      {{- $_ := set $.patch $key $whole -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Merges .patch into .into, in place: mappings merge, lists replace, null drops. */}}

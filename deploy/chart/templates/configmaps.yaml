@@ -5,5 +5,9 @@
 {{- end -}}
 {{- range $name, $data := $files -}}
   {{- $metadata := dict "name" $name "namespace" $.Release.Namespace -}}
+  {{- if eq $name "bayplan-policy" -}}
+    {{- /* Lets bayplan.reusedPreset see that the value has changed. */ -}}
+    {{- $_ := set $metadata "annotations" (dict "bayplan.dev/preset-value" ($.Values.preset | default "")) -}}
+  {{- end -}}
   {{- include "bayplan.print" (dict "root" $ "object" (dict "apiVersion" "v1" "kind" "ConfigMap" "metadata" $metadata "data" $data)) -}}
 {{- end -}}

@@ -19,6 +19,7 @@ from policies.eviction.rules.objectives import slack_by_pod
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.signals import ResourceSignal
+from policies.node_scope import excluded_nodes, unmeasurable_kind
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
@@ -87,15 +88,19 @@ def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
 
 def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
     """Refuse all proposals if too few nodes are measured, since a node may then only appear to be idle."""
-    nodes = map(analysis.cluster.nodes.__getitem__, analysis.saturation.nodes)
-    names = [node.name for node in nodes if node.ready and not node.terminating]
-    share, wanted = coverage(analysis.saturation, among=names), analysis.policy.signals.min_coverage
+    nodes, signals, judged = analysis.cluster.nodes, analysis.policy.signals, analysis.saturation.row
+    excluded = excluded_nodes(nodes, analysis.policy)
+    counted = (name for name in nodes if name not in excluded) if signals.count_unmeasurable_nodes else judged
+    names = [name for name in counted if nodes[name].ready and not nodes[name].terminating]
+    share, wanted = coverage(analysis.saturation, among=names), signals.min_coverage
     if not below(share, wanted):
         return None
     message = (
         f"only {format_share(share)} of {len(names)} Ready nodes have fresh signals, "
         f"but signals.minCoverage is {format_share(wanted)}"
     )
+    if kinds := sorted({kind for name in names if name not in judged and (kind := unmeasurable_kind(nodes[name]))}):
+        message += f"; to leave out {' and '.join(kinds)} nodes, set signals.countUnmeasurableNodes: false"
     return Refusal("coverage", message, Scope.CLUSTER)
 
 
@@ -120,7 +125,7 @@ def _proposal(
         )
         for pod in measured
     }
-    working = [pod for pod in measured if not _holds_room(analysis, pod, score=scores[str(pod)])]
+    working = [pod for pod in measured if not _holds_room(pod, score=scores[str(pod)])]
     eviction = analysis.policy.eviction
     has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
     # Without a minimum, a cheap pod goes first only if it closes the whole gap.
@@ -156,10 +161,10 @@ def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy:
     return [*sorted(noted, key=lambda one: costs[one.pod.uid]), *candidates[len(enough) :]]
 
 
-def _holds_room(analysis: SignalAnalysis, pod: Pod, *, score: float) -> bool:
+def _holds_room(pod: Pod, *, score: float) -> bool:
     """Return whether a pod is a placeholder, whose eviction would relieve nothing."""
     idle = pod.pauses or score < _IDLE_SCORE
-    return analysis.policy.eviction.placeholder_room and idle and looks_like_placeholder(pod)
+    return idle and looks_like_placeholder(pod)
 
 
 def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candidate, ...], *, share: float) -> Overload:

@@ -17,11 +17,12 @@ from tests.raw import raw_pod
 SPARE = make_pod("spare", workload="spare", node="n2", cpu=4000, priority=-10, pauses=True)
 VETOED = replace(SPARE, annotations={"bayplan.dev/no-evict": "true"})
 NODES = [make_node("n1"), make_node("n2")]
+POLICY = make_policy(placeholder_room=True)
 STANDINGS = make_standings(n1=4.6, n2=0.1)
 
 
 def found(*pods, idle=False, policy=None, **changes):
-    context = make_situation(make_cluster(NODES, pods, **changes), policy=policy or make_policy())
+    context = make_situation(make_cluster(NODES, pods, **changes), policy=policy or POLICY)
     return [pod.name for pod in find_placeholders(context, is_idle=lambda _pod: idle)]
 
 
@@ -50,7 +51,7 @@ def test_pod_that_could_lose_something_or_is_protected_is_no_placeholder(pod):
 def test_pdb_or_the_setting_keeps_its_room():
     pdb = Pdb(namespace="default", name="all", selector=LabelSelector(), disruptions_allowed=1)
 
-    assert found(SPARE, pdbs=(pdb,)) == found(SPARE, policy=make_policy(placeholder_room=False)) == []
+    assert found(SPARE, pdbs=(pdb,)) == found(SPARE, policy=make_policy()) == []
 
 
 @pytest.mark.parametrize(("priority", "names"), [(-20, []), (-10, []), (-5, ["spare"])])
@@ -70,7 +71,7 @@ def test_pause_image_is_recognised(decode, image, pauses):
 
 
 def situation(web, spare=SPARE):
-    return make_situation(make_cluster(NODES, (*web, spare)))
+    return make_situation(make_cluster(NODES, (*web, spare)), policy=POLICY)
 
 
 def test_pod_that_may_not_preempt_has_no_destination():

@@ -109,3 +109,74 @@ slos: [{name: web, selector: {}, indicator: q, atMost: "0.25"}]
     assert (policy.buoyancy.filter_below, policy.slos[0].at_most) == (0.2, 0.25)
     assert (policy.buoyancy.include_slack, policy.eviction.only_if_node_below) == ("off", "off")
     assert (policy.eviction.paused, policy.scope.pod_selector.match_labels) == (False, {"version": "0.2"})
+
+
+SCRATCH = "preset: recommended\neviction: {discardEmptyDirs: {matching: %s}}\n"
+
+
+def test_add_keeps_the_list_of_the_preset():
+    result = loaded(SCRATCH % "{add: [{paths: [/work]}]}")
+
+    *kept, added = result.policy.eviction.discard_empty_dirs.matching
+    assert tuple(kept) == load_preset("recommended").policy.eviction.discard_empty_dirs.matching
+    assert (added.paths, result.warnings) == (("/work",), ())
+
+
+@pytest.mark.parametrize("head", ["preset: standalone\n", "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"])
+def test_add_extends_a_default_and_then_what_came_before(head):
+    limit = "{scope: cluster, max: 50, window: 1d}"
+    text = f"{head}eviction: {{protectedNamespaces: {{add: [a]}}, limits: {{add: [{limit}]}}}}\n"
+
+    eviction = loaded(text + PATCH + "eviction: {protectedNamespaces: {add: [a, b]}}").policy.eviction
+
+    assert eviction.protected_namespaces == ("kube-system", "bayplan-system", "monitoring", "a", "b")
+    assert [one.max for one in eviction.limits] == [1, 5, 1, 10, 50]
+
+
+def test_add_reaches_the_lists_of_rules():
+    own = "preset: standalone\nrules: {mine: {states: {add: [Pending]}, type: podLifetime}}\n"
+    patch = "rules: {mine: {states: {add: [Failed]}}, tooManyRestarts: {states: {add: [Running]}}}"
+
+    rules = loaded(own + PATCH + patch).policy.rules
+
+    assert (rules["mine"].states, rules["tooManyRestarts"].states) == (
+        ("Pending", "Failed"),
+        ("CrashLoopBackOff", "Running"),
+    )
+
+
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        (
+            SHORT + "scope:\n  namespaces:\n    exclude:\n      add:\n      - monitoring\n      - Not_a_name",
+            "p.yaml:7: scope.namespaces.exclude[3]: ",
+        ),
+        (SHORT + "eviction: {limits: {add: 3}}", "p.yaml:2: eviction.limits: expected a list"),
+        (SHORT + "eviction: {limits: {add: [], replace: []}}", "p.yaml:2: eviction.limits: expected a list"),
+        (SHORT + "eviction: {coolDown: {add: [1]}}", "p.yaml:2: eviction.coolDown.add: unknown key"),
+    ],
+)
+def test_a_wrong_addition_is_refused_at_its_line(text, error):
+    assert errors(text)[0].startswith(error)
+
+
+@pytest.mark.parametrize(
+    ("text", "lost"),
+    [
+        (SCRATCH % "[{paths: [/work]}]", "4 of its entries"),
+        (SCRATCH % "{replace: [{paths: [/work]}]}", None),
+        (SCRATCH % "[]", None),
+        (SHORT + "scope: {namespaces: {exclude: [ops]}}", "kube-system, monitoring"),
+        (SHORT + "scope: {namespaces: {exclude: [kube-system, ops, monitoring]}}", None),
+        (SHORT + "scope: {schedulerNames: [default-scheduler]}", None),
+        (
+            SHORT + "eviction: {limits: [{scope: cluster, max: 1, window: 1h}]}",
+            "the limit per workload, namespace, node",
+        ),
+    ],
+)
+def test_a_list_that_drops_entries_of_the_preset_warns_unless_that_is_meant(text, lost):
+    found = [(one.line, one.message.partition(":")[0]) for one in loaded(text).warnings]
+
+    assert found == ([(2, f"replaces the preset's list, and so drops {lost}")] if lost else [])

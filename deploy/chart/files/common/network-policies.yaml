@@ -35,7 +35,5 @@ spec:
     - {port: 53, protocol: UDP}
     - {port: 53, protocol: TCP}
     - {port: 443, protocol: TCP}  # the API server by its Service, Prometheus behind TLS
-    - {port: 6443, protocol: TCP}  # the API server by its own port, which is what most plug-ins see
-    - {port: 8443, protocol: TCP}  # the same on minikube
-    - {port: 16443, protocol: TCP}  # on MicroK8s; `kubectl get endpointslice kubernetes` shows yours
+    - {port: 6443, protocol: TCP}  # the API server by its own port, which is what most plug-ins see; yours may differ
     - {port: 9090, protocol: TCP}  # Prometheus; change it with signals.prometheus.url

@@ -48,8 +48,8 @@ signals:  # where values come from
         rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
         or sum by (namespace, pod) (max by (namespace, pod, container) (sum without (cpu) (
         rate(container_cpu_usage_seconds_total{container!="",pod!="",$selector}[$rateWindow]))))),
-        "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
-        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
       # Seconds since the newest sample; rates themselves look fresh for minutes.
       age: >-
         time() - max by (node, instance) (max_over_time(timestamp(

@@ -19,6 +19,7 @@ signals:  # where values come from
   step: 15s  # time between evaluations, independent of the scrape interval
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
+  countUnmeasurableNodes: false  # Fargate, virtual-kubelet and Windows nodes need no series
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
   resources:  # the contended resources
     cpu:  # use, plus pressure where use is high
@@ -46,8 +47,8 @@ signals:  # where values come from
         rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
         or sum by (namespace, pod) (max by (namespace, pod, container) (
         rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow])))),
-        "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
-        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
       # The same per replica. Its last day predicts which pods peak together; each moment is read once.
       history: >-
         avg by (namespace, workload) (label_replace(label_replace(
@@ -55,8 +56,8 @@ signals:  # where values come from
         rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
         or sum by (namespace, pod) (max by (namespace, pod, container) (
         rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!="",$selector}[$rateWindow])))),
-        "workload", "$1", "pod", "(.+)"), "workload", "$1", "pod",
-        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]+)"))
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
       # Seconds since the newest sample of use or pressure, whichever is older; rates themselves look fresh for minutes.
       age: >-
         time() - min by (node, instance) (
@@ -163,6 +164,7 @@ eviction:  # what every eviction must respect
   onlyIfNodeBelow: 0.3  # a breach on a node with more headroom is not a placement problem
   maxBreachedShare: 50%  # nor is a breach by most replicas at once
   surge: {enabled: true}  # a Deployment's replacement is Ready before the old pod goes
+  placeholderRoom: true  # a replacement may preempt an idle pod of negative priority that only holds spare room
   statefulSetsForLoad: opt-in  # by the annotation bayplan.dev/move-for-load: "true"
   moveCost: {statefulSet: 4, claims: 3}  # other pods cost 1, and go first if that is enough
   discardEmptyDirs:  # scratch space; any other emptyDir protects its pod

@@ -1,0 +1,48 @@
+"""How a policy changes a list that it inherits, and which of the preset's entries a replacement loses.
+
+`{add: [...]}` appends. A plain list replaces; so does `{replace: [...]}`, which says that losing entries is meant.
+"""
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from policies.model.fields import Location
+
+ADD: Final = "add"
+REPLACE: Final = "replace"
+
+# The lists whose entries each do a job of their own, with the key that identifies an entry, if one does. Other lists,
+# such as `schedulerNames`, are one choice, which is naturally replaced. A limit can only be changed by replacing it.
+COLLECTIONS: Final[Mapping[Location, str | None]] = {
+    ("scope", "namespaces", "exclude"): None,
+    ("eviction", "discardEmptyDirs", "matching"): None,
+    ("eviction", "limits"): "scope",
+    ("plan", "eviction", "limits"): "scope",
+}
+_OWN_NAMESPACE: Final = "bayplan-system"  # the chart replaces it, and Bayplan's own namespace is excluded in any case
+
+
+def operation_of(value: object) -> str | None:
+    """Return `add` or `replace` if a value is a mapping of just that key to a list."""
+    if not isinstance(value, dict) or len(value) != 1:
+        return None
+    return next((key for key in (ADD, REPLACE) if isinstance(value.get(key), list)), None)
+
+
+def describe_loss(at: Location, *, preset: list[Any], written: list[Any]) -> str | None:
+    """Return a warning if a written list lacks entries of the preset's. An empty list is taken to be meant."""
+    key = COLLECTIONS[at]
+    before, after = (
+        [one.get(key) if key and isinstance(one, dict) else one for one in entries] for entries in (preset, written)
+    )
+    lost: list[Any] = [one for one in before if one not in after and one != _OWN_NAMESPACE]
+    if not lost or not written:
+        return None
+    if key:
+        what = f"the limit per {', '.join(lost)}"
+    else:
+        what = ", ".join(lost) if isinstance(lost[0], str) else f"{len(lost)} of its entries"
+    return (
+        f"replaces the preset's list, and so drops {what}: write {{add: [...]}} to add to it, "
+        "or {replace: [...]} if this is meant"
+    )
