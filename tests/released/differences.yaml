@@ -37,3 +37,8 @@
   old: 'true'
   new: 'false'
   why: The default of eviction.placeholderRoom, as above.
+
+- item: chart > values > * > type
+  old: any
+  new: object
+  why: The schema is the same. What may also be null was recorded without its type.
