@@ -14,6 +14,7 @@ from simulator.loads import DemandModel, Machine, Profile
 
 WINDOWS = {"kubernetes.io/os": "windows"}
 EXCLUDE = {"scope": {"excludeNodes": [{"matchLabels": WINDOWS}]}}
+UNCOUNTED = {"signals": {"countUnmeasurableNodes": False}}
 PLANS = {"plan": {"mode": "enforce", "trigger": "stable-queue", "solver": "repaired"}}
 
 
@@ -65,7 +66,7 @@ def test_unmeasured_nodes_do_not_stop_evictions_and_still_get_their_own_pods():
     with cluster_of("n1", "n2", "w1", "w2") as cluster:
         deploy(cluster, "hog", "n1")
         deploy(cluster, "web", "n1", "n2", "n2")
-        install(cluster)
+        install(cluster, UNCOUNTED)
         deploy(cluster, "api", None, spec={"nodeSelector": WINDOWS})
         cluster.run(5)
 
@@ -131,6 +132,18 @@ def test_replacement_avoids_a_node_that_is_left_out_although_it_is_the_emptiest(
     with cluster_of("n1", "n2", "w1") as cluster:
         deploy(cluster, "hog", "n1")
         deploy(cluster, "web", "n1", "n2", "n2", cores=2)
-        install(cluster, seconds=60)
+        install(cluster, UNCOUNTED, seconds=60)
 
         assert [pod["spec"].get("nodeName") for pod in pods(cluster, "web")] == ["n2"] * 3
+
+
+@pytest.mark.parametrize(("change", "moved"), [({}, []), (EXCLUDE, [("n1", "n2")])])
+def test_unmeasured_nodes_count_against_coverage_unless_the_policy_leaves_them_out(change, moved):
+    with cluster_of("n1", "n2", "w1") as cluster:
+        deploy(cluster, "hog", "n1")
+        deploy(cluster, "web", "n1", "n2", "n2")
+        install(cluster, change)
+
+        assert moves(cluster) == moved
+        report = str([*cluster.server.peek("deschedulerreports")])
+        assert ("to leave out Windows nodes, set signals.countUnmeasurableNodes: false" in report) == (not moved)
