@@ -15,7 +15,8 @@ TODAY = verdicts.presets_in(Path(__file__).parents[3])
 CLUSTERS = clusters.clusters()
 # What d7e32ce corrected and announced, and its own users rely on: these annotations and this toleration permit a move.
 CORRECTED = {"d7b6af3": {"permits-false", "permits-expired", "permits-evict", "permits-safe", "compares-taint"}}
-LARGE_FOR = [*dict.fromkeys(["kubelet-psi", "recommended", "standalone", *TODAY])][: depth(3, len(TODAY))]
+# The chart's three defaults come first; `make test-deep` runs the others, too.
+PRESETS = [*dict.fromkeys(["kubelet-psi", "recommended", "standalone", *TODAY])][: depth(3, len(TODAY))]
 
 
 def run(command):
@@ -28,10 +29,8 @@ def traits_of(pod):
     return set(pod.partition("/")[0].split("-and-"))
 
 
-@pytest.mark.parametrize(
-    ("preset", "cluster"),
-    [(preset, cluster) for preset in TODAY for cluster in CLUSTERS if cluster != "traits" or preset in LARGE_FOR],
-)
+@pytest.mark.parametrize("cluster", CLUSTERS)
+@pytest.mark.parametrize("preset", PRESETS)
 def test_no_pod_is_evicted_that_the_release_protected(preset, cluster, tmp_path):
     releases = {name: one["presets"][preset] for name, one in RECORDED.items() if preset in one["presets"]}
     forms = {(name, "saved"): one["settings"] for name, one in releases.items()}
