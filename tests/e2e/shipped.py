@@ -65,10 +65,7 @@ class Layout:
         return self.plane.admin.items(PODS, labelSelector=selector)
 
     def wait_running(self, component: str, count: int) -> list[Object]:
-        """Wait until the cluster has let at least so many pods of a component in, and return them all.
-
-        There may be more: the CronJob has its own times.
-        """
+        """Wait until the cluster has let at least so many pods of a component in, and return them all."""
         wait_until(
             lambda: len(running := self.pods(component)) >= count and all(_runs(pod) for pod in running),
             f"{count} running pods of {component}",

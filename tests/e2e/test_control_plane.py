@@ -94,3 +94,17 @@ def test_eviction_with_the_uid_of_another_pod_is_refused(scene: Scene) -> None:
     error = status_error(refused.value.status, json.loads(refused.value.body))
     assert f"the UID in the precondition ({other}) does not match the UID in record ({uid})" in error.message
     assert evictor.classify(error).kind is AnswerKind.REPLACED
+
+
+@pytest.mark.parametrize("host", ["192.0.2.1", "node.invalid"])
+def test_api_server_dials_no_made_up_address(scene: Scene, host: str) -> None:
+    (node,) = scene.nodes(1)
+    (pod,) = scene.deployment("web", 1)
+    path = f"/api/v1/namespaces/{scene.namespace}/pods/{pod['metadata']['name']}"
+    # Unless the proxy is in use, nothing below may be asked for.
+    assert "--egress-selector-config-file" in str(scene.plane.programs["kube-apiserver"].command.arguments)
+    scene.api.patch(f"/api/v1/nodes/{node}/status", {"status": {"addresses": [{"type": "Hostname", "address": host}]}})
+
+    for route in ("proxy/readyz", "log"):
+        with pytest.raises(ApiRefusedError, match="dials only loopback"):
+            scene.api.get(f"{path}/{route}")

@@ -15,7 +15,7 @@ from typing import Any, Self
 import requests
 import yaml
 
-from controlplane import configs, objects
+from controlplane import configs, egress, objects
 from controlplane.api import Api, ApiRefusedError
 from controlplane.build import Binaries
 from controlplane.observer import TENANT_GROUP, AuditLog, credential_of
@@ -25,6 +25,7 @@ from controlplane.programs.kubernetes import etcd, kube_controller_manager, kube
 from controlplane.waiting import wait_until
 
 SchedulerConfiguration = Path | Mapping[str, Any]
+_NO_CRON_JOBS = ("--controllers=*,-cronjob-controller",)
 # The API server reads static tokens only when it starts, so the tenants' administrators are made in advance.
 _MAX_TENANTS = 1000
 
@@ -191,7 +192,7 @@ class ControlPlane:
                 self.binaries,
                 users=users,
                 controllers=self.options.controllers,
-                flags=self.options.apiserver_flags,
+                flags=(*stack.enter_context(egress.loopback_only(self.run)), *self.options.apiserver_flags),
             )
         )
         self.programs["kube-apiserver"].wait_ready()
@@ -204,7 +205,8 @@ class ControlPlane:
     def _start_others(self) -> None:
         kubeconfig = str(self.admin_kubeconfig)
         if self.options.controllers:
-            flags = self.options.controller_flags
+            # KWOK would only pretend to run a CronJob's pod, in the middle of whichever test is under way.
+            flags = (*(_NO_CRON_JOBS if self.options.kwok else ()), *self.options.controller_flags)
             self._launch(kube_controller_manager(self.run, self.binaries, kubeconfig=kubeconfig, flags=flags))
         if self.options.kwok:
             self._launch(kwok(self.run, self.binaries, kubeconfig=kubeconfig, flags=self.options.kwok_flags))
