@@ -17,7 +17,7 @@ from descheduler.evictor import AnswerKind
 from policies.enrolment import is_stranded, labelled_namespaces, wanted_enrolment, with_enrolment
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
-from policies.values.enrolment import ENROLL, SECOND_SCHEDULER, Enrolment
+from policies.values.enrolment import NOT_LABELLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import Pod
 from sources.kube import enrolment as kube
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
@@ -71,7 +71,7 @@ class EnrolmentKeeper:
                     f"enrolment is not in force{' (is the enrolment component installed?)' if absent else ''}: {error}"
                 )
             return None
-        if enrolment is not None:
+        if enrolment is not None and (enrolment.working or enrolment.message):  # a standby does not probe
             self._log("enrolment works" if enrolment.working else f"enrolment is not in force: {enrolment.message}")
         return enrolment
 
@@ -96,7 +96,7 @@ class EnrolmentKeeper:
 
     def _probe(self, namespaces: list[str], *, patient: bool) -> str:
         """Test that admission assigns new pods to the second scheduler. Return an error message, or "" on success."""
-        trouble = f"no namespace eligible for enrolment has the label {ENROLL}=true"
+        trouble = NOT_LABELLED
         for namespace in namespaces[:_PROBED_NAMESPACES]:
             try:
                 if patient:

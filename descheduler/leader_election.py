@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from typing import Any, Final
 
 from sources.kube import api
-from sources.kube.api import ApiError, KubeApi
+from sources.kube.api import ApiError, Conflict, KubeApi
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.elector")
@@ -93,7 +93,8 @@ class Elector:
             try:
                 self._try()
             except ApiError as error:
-                if str(error) != str(self.trouble):
+                lost_race = isinstance(error, Conflict) and not before  # replicas start at the same moment
+                if not lost_race and str(error) != str(self.trouble):
                     _LOG.warning("the lease %s could not be renewed: %s", self.terms.name, error)
                 self.trouble = error
             else:

@@ -165,7 +165,7 @@ def _digest(content: bytes) -> str:
 def _log_warnings(loaded: LoadedPolicy) -> None:
     for warning in (*loaded.broken, *loaded.warnings):
         if NOT_WITH_ONCE not in warning.message:
-            _LOG.warning("policy: %s", warning)
+            _LOG.log(logging.INFO if warning.chosen else logging.WARNING, "policy: %s", warning)
 
 
 def log_single_run_warnings(loaded: LoadedPolicy) -> None:

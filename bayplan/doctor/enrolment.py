@@ -1,12 +1,13 @@
 """Checks that the label `bayplan.dev/enroll` takes effect."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor.findings import Finding, error, warning
+from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import InstallationReader
 from policies.enrolment import excluded_namespaces, labelled_namespaces, opts_out
-from policies.values.enrolment import ENROLL, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
+from policies.values.enrolment import ENROLL, ENROLLED_KINDS, NOT_LABELLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from sources.kube.enrolment import read_enrolment, scheduler_is_live
 from sources.signals.reader import first_and_count
@@ -37,47 +38,47 @@ def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
             f"add `{outside[0]}` to `scope.namespaces.include` in the policy",
         )
     if wanted := [name for name in labelled if name not in outside]:
-        for why, fix in _obstacles(installation):
-            yield error(f"{first_and_count(wanted)} has the label {ENROLL}, but {why}", fix)
+        for one in _obstacles(installation):
+            yield replace(one, seen=f"{first_and_count(wanted)} has the label {ENROLL}, but {one.seen}")
 
 
-def _obstacles(installation: InstallationReader) -> Iterator[tuple[str, str]]:
-    """Yield each reason why enrolment is not active, with its fix."""
+def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
+    """Yield each reason why enrolment is not active."""
     scope = installation.policy.scope
     if SECOND_SCHEDULER not in scope.scheduler_names:
         if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without the label
-            yield f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or remove the label"
+            yield error(f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or remove the label")
         return
     if installation.find(_POLICIES) is None:
-        yield (
+        yield error(
             "this cluster does not serve MutatingAdmissionPolicy v1",
             f"upgrade to Kubernetes 1.36; until then set `schedulerName: {SECOND_SCHEDULER}` in the pod templates",
         )
         return
     installed = is_installed(installation)
     if not installed:
-        yield "the component `enrolment` is not installed, or is incomplete", _INSTALL
+        yield error("the component `enrolment` is not installed, or is incomplete", _INSTALL)
     if not scope.enrolment:
-        yield "the policy does not turn enrolment on", _SETTING
+        yield error("the policy does not turn enrolment on", _SETTING)
     elif installed:
         yield from _switched_off(installation, read_enrolment(installation.api, installation.namespace).value)
 
 
-def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[tuple[str, str]]:
+def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[Finding]:
     if enrolment.stopped:
-        yield "enrolment was stopped manually", f"bayplan enrolment start --namespace {installation.namespace}"
+        yield error("enrolment was stopped manually", f"bayplan enrolment start --namespace {installation.namespace}")
     elif not scheduler_is_live(installation.api, installation.namespace, now=installation.clock.now()):
-        yield (
+        yield error(
             f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler turns enrolment off",
             f"{installation.kubectl} describe deployment/{SECOND_SCHEDULER}",
         )
-    elif not (enrolment.admits and enrolment.working):
-        yield (
-            f"the descheduler has not verified the admission policy: {enrolment.message or 'it has not run yet'}",
-            (
-                "wait for its next run; if this persists, see the check `descheduler` "
-                "and review kube-apiserver's --disable-admission-plugins flag"
-            ),
+    elif not enrolment.admits or (not enrolment.working and enrolment.message in {"", NOT_LABELLED}):
+        # Other checks report a descheduler that does not run, or may not write.
+        yield note("the descheduler has not enrolled it yet", "wait for its next run")
+    elif not enrolment.working:
+        yield error(
+            f"the descheduler has not verified the admission policy: {enrolment.message}",
+            "wait for its next run; if this persists, review kube-apiserver's --disable-admission-plugins flag",
         )
 
 

@@ -14,7 +14,7 @@ class Severity(StrEnum):
     ERROR = "error"
     UNCHECKED = "unchecked"
     WARNING = "warning"
-    NOTE = "note"  # of something intended; its check stays `ok`
+    NOTE = "note"  # of a choice, or of a state that passes by itself; its check stays `ok`
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +34,11 @@ def error(seen: str, fix: str) -> Finding:
 def warning(seen: str, fix: str) -> Finding:
     """Return a finding for something that may be intentional, or that Bayplan can work around."""
     return Finding(Severity.WARNING, seen, fix)
+
+
+def note(seen: str, fix: str) -> Finding:
+    """Return a finding for something that the user chose, or that passes by itself."""
+    return Finding(Severity.NOTE, seen, fix)
 
 
 def unchecked(seen: str, fix: str) -> Finding:

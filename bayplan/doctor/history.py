@@ -6,7 +6,7 @@ from typing import Final
 
 import numpy as np
 
-from bayplan.doctor.findings import Finding, Severity, warning
+from bayplan.doctor.findings import Finding, note, warning
 from policies.model.policy import Policy
 from policies.values.formatting import format_duration
 from sources.signals.prometheus_reader import PrometheusReader, QuerySource
@@ -29,8 +29,7 @@ def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, 
             elif not len(measured) or measured[0] > history.times[0]:
                 hours = (at - measured[0]) // _HOUR if len(measured) else 0
                 found = format_duration(hours * _HOUR) if hours else "less than an hour"
-                yield Finding(
-                    Severity.NOTE,
+                yield note(
                     f"{name}: found {found} of past usage; daily peaks are foreseen only with a whole day",
                     "none if Prometheus is new or the cluster is very large; otherwise keep its data for at least 2d",
                 )

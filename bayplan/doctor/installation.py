@@ -10,7 +10,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any, Final, TypeAlias
 
 from bayplan.common import DEFAULT_POLICY
-from bayplan.doctor.findings import CannotCheckError, Finding, error, warning
+from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_replicas
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
@@ -269,6 +269,10 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
     others = [one for one in loaded.warnings if one not in needs_loop and _OTHER_SCHEDULERS not in one.message]
-    for finding, problems in ((error, loaded.broken), (warning, others)):
+    for finding, problems, advice in (
+        (error, loaded.broken, fix),
+        (warning, [one for one in others if not one.chosen], fix),
+        (note, [one for one in others if one.chosen], "no action needed, if that is what you want"),
+    ):
         if problems:
-            yield finding("\n".join(map(str, problems)), fix)
+            yield finding("\n".join(map(str, problems)), advice)

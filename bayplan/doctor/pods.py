@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor.findings import Finding, Severity, error, unchecked, warning
+from bayplan.doctor.findings import Finding, Severity, error, note, unchecked, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
 from policies.enrolment import next_scheduler
@@ -131,7 +131,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     """Report a policy under which the safety rails would never let any pod be evicted."""
     policy = installation.policy
     if policy.eviction.paused:
-        yield warning("evictions are paused", "set `eviction.paused: false` in the policy")
+        yield note("evictions are paused", "to resume, set `eviction.paused: false` in the policy")
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
     context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=installation.namespace)
     pods = [pod for pod in _live(installation) if pod.node is not None]
@@ -141,7 +141,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     observed = replace(context, observing=policy.eviction.mode == "observe", hypothetical=True)
     if found[0] and observed.observing and not all(_lasting_refusal(pod, observed) for pod in pods):
         enforced = f"in enforce mode only {others} evict them" if others else "never evicted in enforce mode"
-        yield warning(
+        yield note(
             f"only pods of other schedulers could be evicted: they are observed, but {enforced}",
             f"before you enforce, {_fix(installation, pods, context)}",
         )

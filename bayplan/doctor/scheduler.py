@@ -8,7 +8,7 @@ from typing import Any, Final
 from pydantic import BaseModel, ConfigDict, ValidationError, field_validator, model_validator
 from pydantic.alias_generators import to_camel
 
-from bayplan.doctor.findings import CannotCheckError, Finding, error, unchecked, warning
+from bayplan.doctor.findings import CannotCheckError, Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import EXTENDER, REAPPLY, SCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.replicas import ReplicaStatus
 from policies.model.fields import shown
@@ -192,7 +192,7 @@ def check_timeout(installation: InstallationReader) -> Iterator[Finding]:
             "see the check `extender`",
         )
     elif not any(replica.total("request_seconds_bucket", le="+Inf") for replica in installation.replicas):
-        yield unchecked(
+        yield note(
             "the extender has received no calls since it started, so there is no latency to compare with httpTimeout",
             "run `bayplan doctor` again after a pod in scope has been scheduled",
         )

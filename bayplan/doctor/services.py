@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from bayplan.common import Exit
-from bayplan.doctor.findings import Finding, error, unchecked, warning
+from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, InstallationReader, InstalledContainer, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.doctor.signals import about_signals, written_at
@@ -228,7 +228,7 @@ def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
         if _age(installation, container.workload) > overdue:
             yield error("the descheduler has never reported a run", look)
         else:
-            yield unchecked("the descheduler has not reported a run yet", "wait for its first run")
+            yield note("the descheduler has not reported a run yet", "wait for its first run")
         return
     if (age := installation.clock.now() - unix_seconds(run["at"])) > overdue:
         yield error(f"the descheduler's last run was {duration_text(round(age))} ago", look)

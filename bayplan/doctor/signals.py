@@ -5,14 +5,15 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor.findings import Finding, error, unchecked, warning
+from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.history import check_history
-from bayplan.doctor.installation import InstallationReader, Raw
+from bayplan.doctor.installation import EXTENDER, InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.policy import with_prometheus
 from bayplan.policy_live import open_prometheus, probe_signals
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
+from policies.scoring.measured import Measured
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import printable
 from sources.kube.decode_fields import unix_seconds
@@ -20,10 +21,12 @@ from sources.kube.listing import list_raw
 from sources.prometheus.responses import QueryError
 from sources.signals import queries
 from sources.signals.prober import NOT_YET
+from sources.signals.probing import Report
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import Inventory, first_and_count
 
 _MAX_OFFSET: Final = 10.0
+_FIRST_SIGNALS_WITHIN: Final = 60.0
 _CLOCK: Final = "the clock of Prometheus"
 _NODE_LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 _SYNCHRONISE: Final = "synchronise the clocks of that host and the control plane: timedatectl set-ntp true"
@@ -84,15 +87,16 @@ def _remarks(installation: InstallationReader, replica: ReplicaStatus) -> list[s
 
 
 def _probes_passed(installation: InstallationReader) -> bool:
-    """Return whether the extender tested the policy's queries itself and found no problems.
+    """Return whether the extender tested the policy's queries itself and found no problems, or is about to.
 
-    If so, any clock skew is too small to affect the samples.
+    If it found none, any clock skew is too small to affect the samples.
     """
-    replicas = _probing_replicas(installation)
+    starting = _starting_replicas(installation)
+    replicas = [one for one in _probing_replicas(installation) if one.name not in starting]
     doubtful = any(one.remarks_failure for one in installation.replicas) or any(
         _remarks(installation, one) for one in replicas
     )
-    return installation.prometheus_url is None and bool(replicas) and not doubtful
+    return installation.prometheus_url is None and bool(replicas or starting) and not doubtful
 
 
 def _fix(message: str) -> str:
@@ -118,22 +122,47 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
             return
         if policy.signals.source == "prometheus" and policy.signals.with_history:
             yield from check_history(policy, _connect(installation)[0], Inventory(nodes=listed.nodes), at=listed.now)
+    starting = _starting_replicas(installation)
+    if starting:
+        seen = f"{first_and_count(starting)} has just started, and has not read all signals yet"
+        yield note(seen, "run `bayplan doctor` again in a minute")
     for replica in _probing_replicas(installation):
-        remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
-        blind = [name for name in policy.signals.resources if not _has_fresh_nodes(replica, name)]
-        if blind:
-            yield error(
-                "\n".join((f"{replica.name} has no fresh value of {', '.join(blind)} for any node", *remarks)),
-                "correct `signals` in the policy; the NetworkPolicy bayplan-egress must allow the source's port",
-            )
-        elif remarks:
-            yield warning("\n".join((f"{replica.name} reports:", *remarks)), _fix(remarks[0]))
+        if replica.name not in starting:
+            yield from _check_replica(installation, replica, report)
     if report.lost and not _probes_passed(installation):
         fix = f"{_FORWARD}\nor, if it needs credentials: bayplan policy check --live FILE"
         others = {"metrics-server": "kubectl top nodes", "kubelet": f"{installation.kubectl} get deschedulerreport"}
         yield unchecked(
             f"no query could be run from this machine: {report.lost}", others.get(policy.signals.source, fix)
         )
+
+
+def _check_replica(installation: InstallationReader, replica: ReplicaStatus, report: Report) -> Iterator[Finding]:
+    """Report a replica that gets no values, or has problems of which the queries from this machine showed nothing."""
+    remarks = [text for text in _remarks(installation, replica) if text not in report.warnings]
+    if blind := _unmeasured(installation, replica):
+        cause = "check `signals` in the policy" if report.lost else "the policy's queries work from this machine"
+        yield error(
+            "\n".join((f"{replica.name} has no fresh value of {', '.join(blind)} for any node", *remarks)),
+            f"{cause}; the NetworkPolicy bayplan-egress must allow the source's port\n"
+            f"{installation.kubectl} logs {replica.name} --container {EXTENDER}",
+        )
+    elif remarks:
+        yield warning("\n".join((f"{replica.name} reports:", *remarks)), _fix(remarks[0]))
+
+
+def _unmeasured(installation: InstallationReader, replica: ReplicaStatus) -> list[str]:
+    return [name for name in installation.policy.signals.resources if not _has_fresh_nodes(replica, name)]
+
+
+def _starting_replicas(installation: InstallationReader) -> list[str]:
+    """Return the replicas that became Ready a moment ago, and lack nothing but their first signals."""
+    expected = {NOT_YET, *Measured().remarks(installation.policy.signals.resources)}
+    since = installation.clock.now() - _FIRST_SIGNALS_WITHIN
+    pods = installation.cluster().pods.values()
+    young = {pod.name for pod in pods if pod.namespace == installation.namespace and (pod.ready_since or 0) > since}
+    remarks = {one.name: set(_remarks(installation, one)) for one in installation.replicas if one.name in young}
+    return sorted(name for name, texts in remarks.items() if texts and texts <= expected)
 
 
 def _has_fresh_nodes(replica: ReplicaStatus, resource: str) -> bool:

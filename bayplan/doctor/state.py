@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.doctor.findings import Finding, Severity, warning
+from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from descheduler import reporting
 from policies.values.status import State
@@ -24,7 +24,7 @@ def check_pause(reader: InstallationReader) -> Iterator[Finding]:
     """Report an active `bayplan pause` as a note, since it is intentional."""
     if lease := reader.find(leases.leases_path(reader.namespace, leases.PAUSE)):
         seen = f"evictions are {leases.decode_pause(lease)}"
-        yield Finding(Severity.NOTE, seen, f"no action needed; to resume: bayplan resume -n {reader.namespace}")
+        yield note(seen, f"no action needed; to resume: bayplan resume -n {reader.namespace}")
 
 
 def check_state(reader: InstallationReader) -> Iterator[Finding]:
@@ -36,7 +36,7 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     state, cause = status.get("state", ""), status.get("cause", "")
     reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())
     if state == State.BLIND and _is_warming_up(cause, reader):
-        yield Finding(Severity.NOTE, f"the descheduler is still collecting samples: {cause}", _WAIT)
+        yield note(f"the descheduler is still collecting samples: {cause}", _WAIT)
     elif state in _FIXES and not reported:  # the check of the last run prints its troubles
         yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])
 

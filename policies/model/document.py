@@ -27,12 +27,16 @@ _CORE: Final = (
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PolicyProblem:
-    """One error or warning. `path` is the YAML path (`slos[0].window`), empty for the document as a whole."""
+    """One error or warning. `path` is the YAML path (`slos[0].window`), empty for the document as a whole.
+
+    `chosen` is as in `Remark`. `policy check` warns of such a setting; for the services and `doctor` it is a note.
+    """
 
     file: str
     line: int
     path: str
     message: str
+    chosen: bool = False
 
     def __str__(self) -> str:
         place = f"{self.path}: " if self.path else ""

@@ -408,7 +408,7 @@ class Eviction(Section):
     def warnings(self) -> Iterator[Remark]:
         """Warn about safeguards that are disabled or that block all evictions."""
         if self.paused:
-            yield Remark(at=("paused",), message="nothing is evicted while this is true")
+            yield Remark(at=("paused",), message="nothing is evicted while this is true", chosen=True)
         yield from limit_warnings(self.limits)
         if self.min_ready_replicas == 0:
             yield Remark(at=("minReadyReplicas",), message="with 0, a workload's only replica may be evicted")

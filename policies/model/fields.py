@@ -6,7 +6,7 @@ unknown keys. Each checks only its own fields; checks that span sections belong 
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Annotated, Final, Literal, Self, TypeAlias
 from urllib.parse import urlsplit
@@ -303,17 +303,18 @@ class Remark:
     """An error or warning at the location `at`, relative to the section that reports it.
 
     `about` lists the locations that the remark depends on. If the value at one of them is invalid, the remark is
-    suppressed.
+    suppressed. `chosen` marks the price of a setting that has no other purpose, so that nobody sets it by mistake.
     """
 
     at: Location
     message: str
     about: tuple[Location, ...] = ()
+    chosen: bool = False
 
     def within(self, prefix: Location) -> "Remark":
         """Return the remark with its locations relative to the parent section."""
         about = tuple((*prefix, *place) for place in self.about)
-        return Remark(at=(*prefix, *self.at), message=self.message, about=about)
+        return replace(self, at=(*prefix, *self.at), about=about)
 
 
 class Section(BaseModel):

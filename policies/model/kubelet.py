@@ -47,4 +47,5 @@ class Kubelet(Section):
             yield Remark(
                 at=("insecureSkipVerify",),
                 message="certificates are not checked: anyone who can impersonate a kubelet gets Bayplan's token",
+                chosen=True,
             )

@@ -11,7 +11,7 @@ import hashlib
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import NoneType
 from typing import Annotated, Any, Final, TypeVar, get_args, get_origin
 
@@ -272,7 +272,7 @@ def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
 
 
 def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyProblem, ...]:
-    problems = (document.problem(remark.at, remark.message, about=remark.about) for remark in remarks)
+    problems = (replace(document.problem(one.at, one.message, about=one.about), chosen=one.chosen) for one in remarks)
     return tuple(sorted(problems, key=lambda problem: problem.line))
 
 

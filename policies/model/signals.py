@@ -126,6 +126,7 @@ class Prometheus(Section):
             yield Remark(
                 at=("insecureSkipVerify",),
                 message="certificates are not checked: anyone who can impersonate Prometheus can cause evictions",
+                chosen=True,
             )
         if self.url.startswith("http://"):
             for key, given in (("caFile", self.ca_file), ("insecureSkipVerify", self.insecure_skip_verify)):

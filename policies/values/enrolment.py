@@ -8,6 +8,8 @@ ENROLL: Final = "bayplan.dev/enroll"  # "true" on a namespace enrols it, "false"
 ENROLLED: Final = "bayplan.dev/enrolled"  # set by admission on the pods that it gives to the second scheduler
 ENROLLED_KINDS: Final = frozenset({"ReplicaSet", "StatefulSet"})
 
+NOT_LABELLED: Final = f"no namespace eligible for enrolment has the label {ENROLL}=true"
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Enrolment:

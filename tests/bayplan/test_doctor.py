@@ -16,12 +16,14 @@ from bayplan.doctor.installation import InstallationReader, InstalledContainer
 from bayplan.policy import preset_text
 from controlplane.objects import collection
 from policies.model.loading import load
+from policies.scoring.measured import Measured
 from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
 from sources.kube.decode_fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
 from sources.loopback import REMARKS_WITHHELD
 from sources.signals.prober import NOT_YET
+from tests import manifests
 from tests.bayplan.test_cli_page import PAGE, SHARED_OPTIONS, undocumented
 from tests.builders import NOW
 from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE, rendered
@@ -298,9 +300,9 @@ def test_timeout_is_compared_with_the_99th_percentile(late, begins):
     ("policy", "check", "seen"),
     [
         ({"eviction": {"minPodAge": "2h"}}, "eviction", "No problems found."),
-        ({"scope": {"schedulerNames": ["x"]}}, "eviction", "warning [eviction] only pods of other schedulers"),
+        ({"scope": {"schedulerNames": ["x"]}}, "eviction", "note [eviction] only pods of other schedulers"),
         ({"scope": {"schedulerNames": ["x"]}, "eviction": {"mode": "enforce"}}, "eviction", "error [eviction] 0 of 4"),
-        ({"eviction": {"paused": True}}, "eviction", "warning [eviction] evictions are paused"),
+        ({"eviction": {"paused": True}}, "eviction", "note [eviction] evictions are paused"),
         ({"eviction": {"minReadyReplicas": 9}}, "eviction", "lower `eviction.minReadyReplicas`"),
         (PLANS | {"eviction": NONE_ALLOWED}, "eviction", "warning [eviction] 0 of 4 pods could ever be evicted"),
         ({"plan": {"trigger": "periodic", "maxGrace": "1s"}}, "eviction", "raise `plan.maxGrace`"),
@@ -323,8 +325,38 @@ def test_pod_that_no_scheduler_tries():
     assert "no scheduler has tried to place default/old for over 60 s" in fake.report("scope")
 
 
-def test_latency_is_unchecked_before_the_first_call():
-    assert FakeInstallation().report("latency").startswith("1. unchecked [latency] the extender has received no calls")
+def test_extender_that_has_had_no_call_is_a_note():
+    assert FakeInstallation().report("latency").startswith("1. note [latency] the extender has received no calls")
+
+
+def test_accepting_unverified_kubelets_is_a_note_and_a_mistake_beside_it_a_warning():
+    signals = {"source": "kubelet", "kubelet": {"insecureSkipVerify": True}}
+    fake = FakeInstallation(preset="recommended", signals=signals, eviction={"minReadyReplicas": 0})
+    fake.named("CronJob", "bayplan-descheduler")["metadata"]["namespace"] = "elsewhere"  # the kubelets need the loop
+    fake.objects.append(manifests.find("overlays/descheduler-deployment", "Deployment", "bayplan-descheduler"))
+
+    first, second = fake.report("policy").split("\n\n")[:2]
+
+    assert first.startswith("1. warning [policy]")
+    assert "minReadyReplicas" in first
+    assert second.startswith("2. note [policy]")
+    assert "insecureSkipVerify" in second
+
+
+@pytest.mark.parametrize(
+    ("ready_for", "begins"),
+    [(10, "1. note [signals] e has just started"), (600, "1. error [signals] e has no fresh value of cpu, memory, io")],
+)
+def test_extender_may_lack_signals_only_just_after_its_start(ready_for, begins):
+    fake = FakeInstallation(preset="recommended", signals={"source": "kubelet"})
+    fake.readyz["remarks"], fake.metrics = [*Measured().remarks(["cpu", "memory", "io"])], FRESH.replace("1", "0")
+    (ready,) = (one for one in fake.pod["status"]["conditions"] if one["type"] == "Ready")
+    ready["lastTransitionTime"] = rfc3339(NOW - ready_for)
+
+    report = fake.report("signals")
+
+    assert report.startswith(begins)
+    assert ("unchecked" in report) == (ready_for > 60)
 
 
 @pytest.mark.parametrize(("calls", "seen"), [(0, "were placed while it ran: default/past\n"), (1, "No problems")])

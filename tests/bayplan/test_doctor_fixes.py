@@ -37,7 +37,7 @@ class Operator(FakeInstallation):
         """Return the findings, except that the fake has no signals and lacks kube-scheduler's built-in roles."""
         site = InstallationReader(self, NAMESPACE, get_page=self._page, scheduler_config=self.config)
         found = diagnose(site, skip=skip).findings
-        return [one for _, one in found if not re.fullmatch(EXPECTED, one.seen)]
+        return [one for _, one in found if not re.fullmatch(EXPECTED, one.seen) and "no action" not in one.fix]
 
     def follow(self, fix, *, alternative=False):
         """Carry out the steps of a fix, or those of its alternative."""

@@ -6,7 +6,7 @@ from click.testing import CliRunner
 from bayplan import enrolment as command
 from bayplan.cli import main
 from bayplan.doctor.installation import InstallationReader
-from policies.values.enrolment import ENROLL, ENROLLED
+from policies.values.enrolment import ENROLL, ENROLLED, NOT_LABELLED
 from simulator.kube.objects import merged
 from sources.kube.decode_fields import rfc3339
 from sources.snapshots.masking import mask
@@ -65,7 +65,9 @@ def test_doctor_finds_nothing_where_enrolment_works():
         (lambda it: it.label("kube-system", "true"), "fix: kubectl label namespace kube-system bayplan.dev/enroll-"),
         (lambda it: it.label("shop", "yes"), "expected true, got 'yes'"),
         (lambda it: it.drop("Lease"), "bayplan-scheduler does not renew its Lease"),
-        (lambda it: it.drop("Enrolment"), "it has not run yet"),
+        (lambda it: it.drop("Enrolment"), "note [scope] default has the label bayplan.dev/enroll, but the desch"),
+        (lambda it: it.named("Enrolment", "enrolment").update(status={"message": NOT_LABELLED}), "note [scope]"),
+        (lambda it: it.named("Enrolment", "enrolment").update(status={"message": "no effect"}), "error [scope]"),
         (lambda it: it.named("Enrolment", "enrolment").update(spec={"stopped": True}), "fix: bayplan enrolment start"),
         (lambda it: it.drop("Namespace"), "fix: kubectl label namespace default bayplan.dev/enroll=true"),
         (lambda it: it.drop("ClusterRoleBinding"), "delete pods"),

@@ -161,6 +161,14 @@ def test_a_leader_whose_lease_somebody_deleted_writes_it_again(server: ApiServer
     assert (first.step(), second.step(), holder(server)) == (True, False, "a")
 
 
+def test_losing_the_race_for_a_new_lease_is_no_warning(server: ApiServer, caplog: pytest.LogCaptureFixture) -> None:
+    first, second = elector(server, "a"), elector(server, "b")
+    server.faults.add(Before(second.step), method="POST", path=LEASES, user="a")
+
+    assert (first.step(), second.leads()) == (False, True)
+    assert "WARNING" not in caplog.text
+
+
 def test_two_that_see_a_dead_leader_at_once_do_not_both_lead(server: ApiServer, clock: ManualClock) -> None:
     elector(server, "dead").step()
     first, second = elector(server, "a"), elector(server, "b")
