@@ -171,7 +171,7 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict
         "judgedBy": assessment.judged_by.as_json(),
         "hotNow": None
         if assessment.hot_now is None
-        else [{"node": one.node, "resource": one.resource, "score": one.peak} for one in assessment.hot_now],
+        else [{"node": one.node, "resource": one.resource, "share": one.peak} for one in assessment.hot_now],
         "overloaded": [*map(_members, assessment.overloads)],
         "misplaced": [*map(_members, assessment.misplaced)],
         "stuck": [*map(_members, assessment.stuck)],

@@ -33,10 +33,11 @@ def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolic
         load = StatusReader(api, pool, namespace=namespace).read_load()
     if load is None or not load["measured"]:
         return replace(inputs, unknown=[*inputs.unknown, "which nodes Bayplan finds hot now; see `bayplan status`"])
+    scores = ((row["node"], row["resource"], row["scores"][row["resource"]]) for row in load["hot"])
     hot = [
-        Overload(node=row["node"], resource=row["resource"], seconds=None, peak=row["scores"][row["resource"]])
-        for row in load["hot"]
-        if row["node"] in cluster.nodes
+        Overload(node=node, resource=resource, seconds=None, peak=score * load["fullAt"].get(resource, 1))
+        for node, resource, score in scores
+        if node in cluster.nodes
     ]
     inputs = replace(inputs, hot_now=hot)
     return _with_measurements(inputs, api, policy, namespace) if inputs.basis == "requests" else inputs

@@ -11,21 +11,16 @@ from policies.values.formatting import format_count, format_share
 def outline(assessment: Assessment) -> list[Section]:
     """Return the sections: overload first, then the nodes that are hot now, the rest, and the policy behind them."""
     chosen = assessment.judged_by
-    first, *others = (
-        replace(one, headline=one.headline.replace(f"under the preset {PRESET}", f"under {chosen}"))
-        for one in sections(assessment)
-    )
-    found = [first, *others]
+    found = [*sections(assessment)]
     if (hot := assessment.hot_now) is not None:
         count = format_count(len(hot), "node") if hot else "No node"
-        limit = format_share(1 - chosen.policy.buoyancy.filter_below)
-        title = f"{count} {'are' if len(hot) > 1 else 'is'} hot now (above {limit}, as in `bayplan status`)"
+        title = f"{count} {'are' if len(hot) > 1 else 'is'} hot now, as in `bayplan status`"
         if assessment.basis == "prometheus":
             found.insert(
                 1, Section(title, [Detail(one.node, f": {one.resource} {format_share(one.peak)}") for one in hot])
             )
         else:  # these are the overloads
-            found[0] = replace(first, headline=title)
+            found[0] = replace(found[0], headline=title)
     if (chosen.origin, chosen.name) != (Origin.PRESET, PRESET):
         estimate = f"; the estimate is for {assessment.estimated_for}" * (
             assessment.estimated_for not in (None, chosen)

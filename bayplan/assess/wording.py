@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 from itertools import zip_longest
 from typing import Final
 
-from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.assessment import Assessment
 from bayplan.assess.gain import Gain
 from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import Hold, PodTrouble
@@ -54,7 +54,7 @@ def describe_source(assessment: Assessment) -> str:
 def sections(assessment: Assessment) -> list[Section]:
     """Return what there is to say, with all details."""
     mobility = assessment.mobility
-    movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move under the preset {PRESET}"
+    movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move under {assessment.judged_by}"
     return [
         _overloads(assessment),
         *_pods(assessment),

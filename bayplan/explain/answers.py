@@ -9,7 +9,7 @@ import click
 
 from bayplan.common import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
-from bayplan.explain.load import measured_scores, reported_users
+from bayplan.explain.load import full_shares, measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
 from descheduler.top_users import in_shares, top_users
@@ -93,6 +93,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         answer["consolidation"] = explain_emptying(inputs, case.context, name)
     return answer | {
         "load": load,
+        "fullAt": full_shares(policy),
         "loadWithoutEvicted": _scores_without_evicted(case, name),
         "topUsers": users,
         "standing": standing,
@@ -190,6 +191,8 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
         plans = inputs.planning(pod)
         if inputs.controls.pause is not None:
             plans.append(f"plans are {inputs.controls.pause}")
+        if policy.eviction.paused:
+            plans.append("plans are paused by eviction.paused")
         if policy.plan.trigger == "off":
             plans.append("plan.trigger is off, so pending pods do not trigger a plan")
         if not policy.carries_out_plans:

@@ -80,9 +80,24 @@ def measured_scores(row: Mapping[str, Any]) -> dict[str, float]:
     return {name: one["score"] - one["assumed"] for name, one in resources if one["score"] is not None}
 
 
-def describe_load(scores: Mapping[str, float]) -> str:
-    """Describe a node's scores, the highest first: `cpu 112%, memory 40%`."""
-    return ", ".join(f"{name} {format_share(scores[name])}" for name in sorted(scores, key=lambda one: -scores[one]))
+def full_shares(policy: Policy) -> dict[str, float]:
+    """Return the share of allocatable at which a resource scores 1, for those whose score is not that share itself."""
+    shares = {name: one for name, one in policy.signals.resources.items() if one.node_per == "allocatable"}
+    return {name: one.full for name, one in shares.items() if not one.zero and one.full != 1}
+
+
+def describe_load(scores: Mapping[str, float], full_at: Mapping[str, float] | None = None) -> str:
+    """Describe a node's scores, the highest first: `cpu 112%, memory 40% (limit 95%)`.
+
+    A resource in `full_at` is shown as `kubectl top` and the records show it, since memory is never 102% used.
+    """
+
+    def describe(name: str) -> str:
+        if full := (full_at or {}).get(name):
+            return f"{name} {format_share(scores[name] * full)} (limit {format_share(full)})"
+        return f"{name} {format_share(scores[name])}"
+
+    return ", ".join(map(describe, sorted(scores, key=lambda one: -scores[one])))
 
 
 def reported_users(

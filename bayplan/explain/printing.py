@@ -89,8 +89,8 @@ def _node_state(answer: _Json) -> str | None:
 def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
     """Yield a node's load, who causes it, and what Bayplan can do about it."""
     if answer["load"]:
-        after = describe_load(answer["loadWithoutEvicted"])
-        yield "load", describe_load(answer["load"]) + (f"; without the evicted pods, {after}" if after else "")
+        load, after = (describe_load(answer[key], answer["fullAt"]) for key in ("load", "loadWithoutEvicted"))
+        yield "load", load + (f"; without the evicted pods, {after}" if after else "")
     users = columns([(one["pod"], describe_user(one)) for one in answer["topUsers"]])
     yield from (("" if at else "top users", line) for at, line in enumerate(users))
     pods = answer["pods"]

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from bayplan.explain.inputs import Inputs, Json
-from bayplan.explain.load import describe_load, measured_scores
+from bayplan.explain.load import describe_load, full_shares, measured_scores
 from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.values.pods import Pod
@@ -54,8 +54,8 @@ class ServiceFindings:
         ]
 
     def _why(self, node: str) -> str:
-        load = self.load_of(node)
-        seen = f"its node is at {describe_load(load)}" if load else "its node's load cannot be read from here"
+        load = describe_load(self.load_of(node), full_shares(self._case.context.policy))
+        seen = f"its node is at {load}" if load else "its node's load cannot be read from here"
         return (
             seen if self._decisions is None else f"{seen}; the descheduler's last cycle reports no proposal for the pod"
         )

@@ -102,12 +102,11 @@ def _hot_nodes(load: _Json | None, most: int, users: int) -> list[str]:
     title = f"Hot nodes: {len(hot) or 'none'} of {load['measured']} above {limit}"
     title += f", {load['unmeasured']} more not measured" if load["unmeasured"] else ""
     if not hot:
-        return [
-            f"{title}; the busiest is {load['busiestOther']['node']} ({describe_load(load['busiestOther']['scores'])})"
-        ]
+        busiest = load["busiestOther"]
+        return [f"{title}; the busiest is {busiest['node']} ({describe_load(busiest['scores'], load['fullAt'])})"]
     rows = []
     for node in hot[:most]:
-        head = node["node"], describe_load({node["resource"]: node["scores"][node["resource"]]})
+        head = node["node"], describe_load({node["resource"]: node["scores"][node["resource"]]}, load["fullAt"])
         tails = [(one["pod"], describe_user(one)) for one in (node["topUsers"] or ())[:users]] or [("", "")]
         rows += [(*(("", "") if at else head), *tail) for at, tail in enumerate(tails)]
     return _section(title + (f" ({len(hot) - most} more in -o json)" if len(hot) > most else ""), rows, None)

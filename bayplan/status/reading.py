@@ -4,6 +4,7 @@ Each part is read on its own. A part that cannot be read is null, and `missing` 
 """
 
 import re
+import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from functools import partial
@@ -13,7 +14,7 @@ import click
 
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.explain.inputs import Json, LiveInputs
-from bayplan.explain.load import LoadUnreadableError, measured_scores, reported_users
+from bayplan.explain.load import LoadUnreadableError, full_shares, measured_scores, reported_users
 from bayplan.powers import powers_of
 from bayplan.status.granted import enrolled_namespaces, granted_rights
 from bayplan.status.moves import describe_moves, describe_plan
@@ -41,6 +42,7 @@ from sources.kube.related import ObjectQuery, RelatedObjects
 NOT_RUNNING: Final = "not-running"
 _Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
+_RENEWAL_POLLS, _POLL_SECONDS = 8, 0.5  # a leader renews its Lease each 2 s
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
 
 
@@ -127,17 +129,27 @@ class StatusReader:
         }
 
     def _has_leader(self) -> bool:
-        """Return whether a descheduler renews the leader Lease, which it may do from outside the cluster."""
+        """Return whether a descheduler renews the leader Lease, which it may do from outside the cluster.
+
+        A recent renewal is not enough: uninstalling takes the descheduler's rights before it can release the Lease.
+        """
+        first = self._last_renewal()
+        for _ in range(0 if first is None else _RENEWAL_POLLS):
+            time.sleep(_POLL_SECONDS)
+            if (renewal := self._last_renewal()) != first:
+                return renewal is not None
+        return False
+
+    def _last_renewal(self) -> float | None:
+        """Return when the leader Lease was renewed, or None if it is free or has expired."""
         try:
-            spec = (self._installation.find(leases.leases_path(self._namespace, listing.LEADER)) or {}).get(
-                "spec"
-            ) or {}
+            lease = self._installation.find(leases.leases_path(self._namespace, listing.LEADER))
         except Forbidden:
-            return False
+            return None
+        spec = (lease or {}).get("spec") or {}
         renewed = unix_seconds_or_none(spec.get("renewTime")) if spec.get("holderIdentity") else None
-        return renewed is not None and self._installation.clock.now() - renewed <= (
-            spec.get("leaseDurationSeconds") or 0
-        )
+        expired = renewed is None or self._installation.clock.now() - renewed > (spec.get("leaseDurationSeconds") or 0)
+        return None if expired else renewed
 
     def _state(self, report: Json | None, services: Sequence[Json] | None) -> Json:
         """Return the state that applies now, which the report of a CronJob or of a dead descheduler may not show."""
@@ -183,6 +195,7 @@ class StatusReader:
         return {
             "source": policy.signals.source if policy.signals.resources else None,
             "hotAbove": limit,
+            "fullAt": full_shares(policy),
             "measured": len(rows),
             "unmeasured": len(scores) - len(rows),
             "hot": hot,

@@ -168,18 +168,22 @@ def test_a_descheduler_that_does_not_work_is_not_said_to_act(api, report, first)
         ("daemonsets", None, "no Deployment or CronJob runs the descheduler"),
     ],
 )
-def test_a_fresh_report_counts_only_while_something_runs_the_descheduler(api, kind, changes, cause):
+def test_a_fresh_report_counts_only_while_something_runs_the_descheduler(api, monkeypatch, kind, changes, cause):
     workloads = [merged(CRON_JOB if kind == "cronjobs" else DEPLOYMENT, changes)] if changes else []
     api.answers |= {"cronjobs": listed(), kind: listed(*workloads)}
 
-    for holder, age, first in (
-        ("a", 60, f"State: not-running ({cause}; it was last acting)"),
-        ("", 1, "State: not-running"),
-        ("elsewhere", 1, "State: acting"),
+    def renew(holder, age):
+        renewed = rfc3339(NOW - age)
+        api.answers[f"leases/{LEADER}"] = raw_lease(LEADER, holder=holder, renewTime=renewed, leaseDurationSeconds=15)
+
+    for holder, age, age_after_a_wait, first in (
+        ("a", 60, 60, f"State: not-running ({cause}; it was last acting)"),
+        ("", 1, 0, "State: not-running"),
+        ("just-uninstalled", 1, 1, "State: not-running"),
+        ("elsewhere", 1, 0, "State: acting"),
     ):
-        api.answers[f"leases/{LEADER}"] = raw_lease(
-            LEADER, holder=holder, renewTime=rfc3339(NOW - age), leaseDurationSeconds=15
-        )
+        renew(holder, age)
+        monkeypatch.setattr("time.sleep", lambda _, holder=holder, age=age_after_a_wait: renew(holder, age))
         assert status().startswith(first)
 
 
