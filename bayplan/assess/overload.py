@@ -8,6 +8,7 @@ from typing import Final
 
 import numpy as np
 
+from policies.model.workload_names import measured_name_of_pod
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.signals import Floats
@@ -59,7 +60,10 @@ class Workloads:
 
     def name_of(self, pod: str) -> str:
         """Return `namespace/name` of a pod's workload. For a pod that is gone, it is read from the pod's name."""
-        return self._names.get(pod) or (pod if pod in self._pods else _POD_SUFFIX.sub("", pod))
+        if pod in self._pods:
+            return self._names.get(pod, pod)
+        name, suffixes = _POD_SUFFIX.subn("", pod)
+        return name if suffixes else measured_name_of_pod(pod)  # a long name is cut before its suffix
 
     def example_of(self, pod: str) -> Pod | None:
         """Return the pod itself, or else another pod of its workload."""

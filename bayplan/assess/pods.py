@@ -46,7 +46,7 @@ rules:
 """
 # For each rail, what its pods have in common, and what would let them move.
 _HOLDS: Final[Mapping[str, tuple[str, str | None]]] = {
-    storage.LOCAL_STORAGE: ("local volumes", "list scratch paths in eviction.discardEmptyDirs.matching"),
+    storage.LOCAL_STORAGE: ("local volumes", "list scratch paths in eviction.discardEmptyDirs.matching.add"),
     storage.CLAIMS: ("volume claims", "set eviction.evictPodsWithClaims: true"),
     storage.STATEFUL_SET: ("StatefulSets", 'annotate them with bayplan.dev/move-for-load: "true"'),
     storage.NODE_BOUND_VOLUME: ("volumes that are bound to a node", None),

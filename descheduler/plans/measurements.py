@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from descheduler.observing import CycleState
-from policies.eviction.placeholders import IDLE_CORES, idle_workloads
+from policies.eviction.placeholders import IDLE_CORES, idle_workloads, is_among
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity
@@ -32,7 +32,7 @@ class LoadMeasurements(ExpectedUse):
     def is_idle(self, pod: Pod) -> bool:
         """Return whether a pod uses almost no CPU. An unmeasured pod is judged by its workload's usage."""
         cores = self.use.get(CPU, {}).get(pod.uid)
-        return workload_of(pod) in self.idle if cores is None else cores <= IDLE_CORES
+        return is_among(pod, self.idle) if cores is None else cores <= IDLE_CORES
 
     def use_of(self, pod: Pod, resource: str) -> float:
         """Return a pod's measured usage, or else its expected usage."""

@@ -16,6 +16,7 @@ from policies.eviction.rules.objectives import slo_matcher
 from policies.model.fields import duration_text, seconds
 from policies.model.policy import INTERVALS_PER_WINDOW, Policy, rate_window, with_rate_windows
 from policies.model.queries import fixed_ranges
+from policies.model.workload_names import measured_name
 from policies.node_scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series
 from policies.scope import workload_of
 from policies.values.cluster import Node
@@ -66,6 +67,8 @@ class Targets:
 
     def given(self, history: SignalHistory, policy: Policy) -> "Targets":
         """Return the targets without the nodes that the policy excludes because `history` has no series for them."""
+        if policy.signals.count_unmeasurable_nodes:
+            return self
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
         return self if left_out == self.left_out or not self.expected else self._without(left_out)
 
@@ -300,8 +303,10 @@ def _of_slo(name: str) -> bool:
 def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Policy) -> Probe:
     """Add coverage to a probe: count the expected objects with a usable value, and report those without one."""
     by_state: dict[Freshness, list[str]] = {}
+    of_workloads = found.kind == "workload" and not _of_slo(found.name)
     for name in sorted(expected):
-        by_state.setdefault(grid.state(name), []).append(name)
+        series = measured_name(name) if of_workloads and name not in grid.row else name
+        by_state.setdefault(grid.state(series), []).append(name)
     fresh = len(by_state.pop(Freshness.FRESH, ()))
     ages = grid.ages[np.isfinite(grid.ages)]
     age = float(ages.min()) if ages.size else None
