@@ -20,7 +20,8 @@ CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation lau
 # pytest, with one retry for tests in which only a wait timed out.
 PYTEST_RETRYING = $(BIN)/python -m tests.retrying
 # Debian packages of the tests and the demonstration: the program that shows that each is there, and its package.
-DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:prometheus-node-exporter ip:iproute2
+DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:prometheus-node-exporter ip:iproute2 \
+	/usr/sbin/iptables:iptables
 
 # Some environments forbid it. Without kept bytecode each start of a service compiles 800 modules: 4 s instead of 1.7.
 unexport PYTHONDONTWRITEBYTECODE
@@ -157,7 +158,6 @@ build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (
 
 .PHONY: build-nodes
 build-nodes: debian-packages build-control-plane ## build and cache kubelet and kube-proxy, and fetch containerd (3 more minutes)
-	@$(MAKE) --no-print-directory debian-packages DEBIAN=/usr/sbin/iptables:iptables
 	$(BIN)/python -m controlplane.nodes
 
 .PHONY: install-prerequisites

@@ -115,7 +115,8 @@ class MoveReader:
             yield ObjectQuery(listing.PODS, record.namespace, labels=selector_query(replica_set.selector))
         yield named(listing.PODS, record.pod, record.namespace)
         since = math.inf if record.surge is None else record.surge.started_at - CLOCKS_APART
-        new = (pod.node or pod.nominated_node for pod in stores[PODS].values() if pod.created_at >= since)
+        known, pods = record.verification.replacement_uid, stores[PODS].values()
+        new = (pod.node or pod.nominated_node for pod in pods if pod.uid == known or pod.created_at >= since)
         yield from (named(listing.NODES, name) for name in sorted({record.node, *filter(None, new)}))
 
 

@@ -145,17 +145,25 @@ class Kubelet(BaseHTTPRequestHandler):
         self.wfile.write(
             head % accept + b"".join(b"\x82\x03%c%b" % (one, port.to_bytes(2, "little")) for one in (0, 1))
         )
-        length, mask = self.rfile.read(2)[1] & 127, self.rfile.read(4)
-        with socket.create_connection(("127.0.0.1", port)) as pod:
+        self.close_connection = True
+        if (length := self.rfile.read(2)[1] & 127) == 126:
+            length = int.from_bytes(self.rfile.read(2))
+        mask = self.rfile.read(4)
+        with self.connect(port) as pod:
             pod.sendall(bytes(byte ^ mask[at % 4] for at, byte in enumerate(self.rfile.read(length)))[1:])
-            while data := pod.recv(100):
-                self.wfile.write(b"\x82%c\x00%b" % (len(data) + 1, data))
+            while data := pod.recv(2**15):
+                size = len(data) + 1
+                self.wfile.write(b"\x82%b\x00%b" % (b"%c" % size if size < 126 else b"\x7e" + size.to_bytes(2), data))
+
+    def connect(self, port):
+        """Connect to a port on the pod's loopback."""
+        return socket.create_connection(("127.0.0.1", port))
 
 
 @contextmanager
-def serving(handler, port=0):
-    with ThreadingHTTPServer((POD_IP, port), handler) as server:
-        if handler is Kubelet:
+def serving(handler, port=0, address=POD_IP):
+    with ThreadingHTTPServer((address, port), handler) as server:
+        if issubclass(handler, Kubelet):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(TLS / "server.pem", TLS / "server-key.pem")
             server.socket = context.wrap_socket(server.socket, server_side=True)

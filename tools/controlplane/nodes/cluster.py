@@ -153,7 +153,7 @@ def real_cluster(
     options = options or ControlPlaneOptions(kwok=False, scheduler=configs.without_extender())
     numbers = range(1, count + 1)
     shapes = shape if isinstance(shape, Sequence) else [shape or RealNodeShape()] * count
-    with _network(), ControlPlane(binaries, _admitting(numbers, options)) as plane:
+    with bridged_network(), ControlPlane(binaries, _admitting(numbers, options)) as plane:
         cgroups = plane.run.cgroup(hierarchy)
         machine.delegate_controllers(cgroups)
         nodes = [RealNode(number, plane, shape=shapes[number - 1], cgroups=cgroups) for number in numbers]
@@ -182,7 +182,7 @@ def _admitting(numbers: range, options: ControlPlaneOptions) -> ControlPlaneOpti
 
 
 @contextlib.contextmanager
-def _network() -> Iterator[None]:
+def bridged_network() -> Iterator[None]:
     """Enter a network namespace with a bridge for the nodes, whose address leads to all servers on loopback."""
     with machine.network_namespace():
         # Without an address of its own, a bridge changes it whenever a port comes or goes.

@@ -86,6 +86,12 @@ def network_namespace() -> Iterator[None]:
             _check(libc.setns(original.fileno(), _CLONE_NEWNET))
 
 
+def enter_network_of(process_id: int) -> None:
+    """Move this thread into another process's network namespace, for good."""
+    with Path(f"/proc/{process_id}/ns/net").open("rb") as theirs:
+        _check(ctypes.CDLL(None, use_errno=True).setns(theirs.fileno(), _CLONE_NEWNET))
+
+
 def _check(result: int) -> None:
     if result:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))

@@ -1,0 +1,118 @@
+"""The documented ways to install Bayplan, with the commands taken from the README and docs/install.md.
+
+Only the page is switched on besides. A new layout is one more class here.
+"""
+
+# ruff: noqa: D102  # `Way` says what the methods do
+from tests.manifests import DEPLOY
+from tests.nodes import guide
+
+_PAGE = " --set page.enabled=true"
+_ALONE = "Start with the descheduler alone"
+
+
+class Way:
+    """One way in. `source` is that of its signals, or None if it measures nothing and has no extender."""
+
+    source = "prometheus"
+    doctor_options = ()
+
+    def __init__(self, cluster, checkout):
+        self.cluster, self.checkout = cluster, checkout
+
+    def install(self):
+        """Install Bayplan, observing."""
+
+    def take_shop(self):
+        """Give Bayplan the placement of the shop's pods, once its own pods are Ready."""
+        self.checkout.run(guide.command("8.", "kubectl label namespace"))
+
+    def enforce(self):
+        """Let it act in the shop."""
+        self.checkout.set_policy(eviction={"mode": "enforce"}, scope={"namespaces": {"include": ["shop"]}})
+        self._apply()
+
+    def uninstall(self):
+        """Remove the services."""
+        self.checkout.run(guide.command("11.", "helm uninstall"))
+
+    def _apply(self):
+        self.checkout.run(guide.command("4.", "helm upgrade") + _PAGE)
+
+
+class QuickStart(Way):
+    """The README's commands: `recommended`, with load from the kubelets."""
+
+    source = "kubelet"
+
+    def install(self):
+        self.checkout.run(_of_quick_start("bayplan assess"), _of_quick_start("helm install") + _PAGE)
+
+    def take_shop(self):
+        self.checkout.run(_of_quick_start("kubectl label"))
+
+    def enforce(self):
+        self.checkout.run(_of_quick_start("helm upgrade"))
+
+
+class PrometheusByHelm(Way):
+    """The numbered steps of the guide."""
+
+    def install(self):
+        self.checkout.run(guide.command("3.", "cp "))
+        self._apply()
+
+
+class PrometheusByKustomize(PrometheusByHelm):
+    """The numbered steps, with the guide's overlay."""
+
+    def uninstall(self):
+        steps = ("delete cronjob", "enrolment stop", "delete -k", "give-back")
+        self.checkout.run(*(guide.command("11.", words) for words in steps))
+
+    def _apply(self):
+        (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
+        for line in ("components:", "- deploy/components/page"):
+            self.checkout.edit("kustomization.yaml", f"\n# {line}", f"\n{line}")
+        self.checkout.run(guide.command("4.", "kubectl apply"))
+
+
+class DeschedulerAlone(Way):
+    """One CronJob with the preset `standalone`."""
+
+    source = None
+
+    def install(self):
+        self.checkout.run(guide.command(_ALONE, "helm upgrade"))
+
+    def take_shop(self):
+        pass
+
+    def enforce(self):
+        self.checkout.run(f"{guide.command(_ALONE, 'helm upgrade')} {guide.command(_ALONE, 'mode=enforce')}")
+
+
+class OwnScheduler(Way):
+    """The cluster's own kube-scheduler calls an extender on its host."""
+
+    _CONFIGURATION = DEPLOY / "overlays/control-plane-host/scheduler-configuration.yaml"
+    doctor_options = (f"--scheduler-config={_CONFIGURATION}",)
+
+    def install(self):
+        self.checkout.run(guide.command("3.", "cp "))
+        self.checkout.set_policy(scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
+        self._apply()
+
+    def take_shop(self):
+        self.cluster.start_scheduler(self._CONFIGURATION)
+
+    def _apply(self):
+        self.checkout.run(guide.command("4.", "helm upgrade").replace("=base", "=control-plane-host") + _PAGE)
+
+
+def _of_quick_start(words):
+    (found,) = (line for line in guide.quick_start() if line.startswith(words))
+    return found
+
+
+WAYS = (QuickStart, PrometheusByHelm, PrometheusByKustomize, DeschedulerAlone, OwnScheduler)

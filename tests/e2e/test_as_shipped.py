@@ -1,0 +1,215 @@
+"""Each documented way to install Bayplan, with its preset unchanged and every container's own command and rights.
+
+`hosting/` has the cluster, in which one node is hot by CPU, one by memory, and a pod runs where it may not.
+"""
+
+import contextlib
+import operator
+import re
+
+import pytest
+
+from controlplane import objects
+from controlplane.waiting import wait_until
+from sources.signals.prober import NOT_YET
+from tests.e2e.hosting.backdating import back_date
+from tests.e2e.hosting.cluster import (
+    ALSO_TAINTED,
+    COOL,
+    CPU_HOT,
+    INTERNAL,
+    MEMORY_HOT,
+    NODES,
+    SHOP,
+    TAINTED,
+    WARM,
+    hosted_cluster,
+)
+from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.usage import uses
+from tests.e2e.hosting.ways import WAYS
+from tests.nodes.guide import Checkout
+
+pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
+
+RESOURCES = ("cpu", "io", "memory")
+HOT = {CPU_HOT: "cpu", MEMORY_HOT: "memory"}
+# The workload that should leave each node, and by which rule.
+MOVES = {
+    CPU_HOT: ("encoder", "expectedOverload"),
+    MEMORY_HOT: ("thumbnails", "memory"),
+    TAINTED: ("cart", "nodeTaints"),
+}
+
+
+@pytest.fixture(scope="module")
+def cluster(binaries):
+    with hosted_cluster(binaries) as started:
+        yield started
+
+
+@pytest.fixture(params=WAYS, ids=lambda kind: kind.__name__)
+def way(request, cluster, tmp_path):
+    with cluster.shop(), cluster.prometheus() if request.param.source == "prometheus" else contextlib.nullcontext():
+        cluster.wait_until_bare()
+        yield request.param(cluster, Checkout(tmp_path, cluster.plane))
+
+
+def test_works_as_shipped(way, subtests):
+    cluster, installation = way.cluster, Installation(way.cluster, way.checkout)
+    leaving = {node: pod_on(cluster, node) for node in (MOVES if way.source else [TAINTED])}
+
+    way.install()
+    installation.wait_ready()
+    way.take_shop()
+    with subtests.test("doctor accepts the fresh installation"):
+        check_doctor(installation, way)
+
+    with installation.descheduling():
+        installation.wait(lambda: observed(installation) >= {*leaving.values()}, "the moves to be observed")
+    if way.source:
+        with subtests.test("every resource is fresh in every process"):
+            check_fresh(installation)
+        with subtests.test("scores differ with load, and a new pod goes to the cool node"):
+            check_placement(installation)
+    with subtests.test("the commands and the page agree"):
+        check_agreement(installation, way, leaving)
+
+    way.enforce()
+    installation.wait_for_policy()
+    carry_out_moves(installation, leaving)
+    with subtests.test("only the pods in the way have moved, and only in the shop"):
+        check_moves(installation, leaving)
+    with subtests.test("doctor finds nothing, but notes the choice of unverified kubelets"):
+        assert check_doctor(installation, way) == (["policy"] if way.source == "kubelet" else [])
+    with subtests.test("no log has a warning"):
+        assert installation.warnings() == []
+
+    way.uninstall()
+    assert "not installed" in way.checkout.attempt("bayplan status")[1]
+
+
+def pod_on(cluster, node):
+    (pod,) = (one for one in cluster.pods(SHOP, MOVES[node][0]) if one["spec"]["nodeName"] == node)
+    return f"{SHOP}/{pod['metadata']['name']}"
+
+
+def pod_of(record):
+    return "{namespace}/{name}".format(**record["spec"]["pod"])
+
+
+def observed(installation):
+    """Return the pods that would be evicted, once the cycle that found them is reported."""
+    if installation.report().get("state") != "observing":
+        return set()
+    return {pod_of(one) for one in installation.records() if one["spec"]["mode"] == "observe"}
+
+
+def enforced(installation):
+    return [one for one in installation.records() if one["spec"]["mode"] == "enforce"]
+
+
+def check_doctor(installation, way):
+    """Check that there is nothing but notes, and return the checks that have some."""
+    code, result = installation.ask("doctor", *way.doctor_options)
+
+    assert [one for one in result["findings"] if one["severity"] != "note"] == []
+    assert code == 0
+    return [one["check"] for one in result["findings"]]
+
+
+def check_fresh(installation):
+    installation.wait(lambda: NOT_YET not in str(installation.readiness()), "the queries to be checked")
+    everywhere = {name: {"fresh": len(NODES), "nodes": len(NODES)} for name in RESOURCES}
+    readers = installation.readiness()
+
+    assert readers
+    assert {name: (one["resources"], one["remarks"]) for name, one in readers.items()} == dict.fromkeys(
+        readers, (everywhere, [])
+    )
+    assert installation.report()["lastRun"]["troubles"] == {}
+
+
+def check_placement(installation):
+    cluster = installation.cluster
+    cluster.deploy(SHOP, "new", 1, objects.PodShape(annotations=uses(cores=0.1)))
+    wait_until(lambda: any(cluster.nodes_of(SHOP, "new")), "the new pod to be placed")
+    (pod,) = cluster.pods(SHOP, "new")
+
+    _, explained = installation.ask("explain", "pod", f"{SHOP}/{pod['metadata']['name']}")
+
+    rows = {row["node"]: row for row in explained["placement"]["nodes"]}
+    assert {node for node, row in rows.items() if row["verdict"] == "refused"} == set(HOT)
+    assert min(rows[node]["score"] for node in COOL) > rows[WARM]["score"]
+    assert pod["spec"]["nodeName"] in COOL
+
+
+def check_agreement(installation, way, leaving):
+    _, status = installation.ask("status")
+    _, assessment = installation.ask("assess")
+    moves = {(pod, node, MOVES[node][1]) for node, pod in leaving.items()}
+
+    assert status["missing"] == {}
+    assert moves <= {(one["pod"], one["from"], one["rule"]) for one in status["moves"]["last"]}
+    assert leaving[TAINTED] in {one["pod"] for one in assessment["misplaced"]}
+    assert not {name for one in assessment["mobility"]["holds"] for name in one["names"]} & {*leaving.values()}
+    for pod, node, rule in moves:
+        eviction = installation.ask("explain", "pod", pod)[1]["eviction"]
+        assert (eviction["node"], [one["rule"] for one in eviction["rules"]]) == (node, [rule])
+        assert rule not in {one["rule"] for one in eviction["notProposed"]}
+    if way.source:
+        page = installation.page()
+        assert moves <= {(one["pod"], one["node"], one["rule"]) for one in page["decisions"] if "outcome" in one}
+        check_agreement_on_nodes(installation, status, assessment, page)
+
+
+def check_agreement_on_nodes(installation, status, assessment, page):
+    explained = {node: installation.ask("explain", "node", node)[1] for node in NODES}
+    standings = {node: one["standing"] for node, one in explained.items()}
+    hot_nodes = {
+        "status": {one["node"]: one["resource"] for one in status["load"]["hot"]},
+        "explain": {node: one["contested"] for node, one in standings.items() if one["congested"]},
+        "assess": {one["node"]: one["resource"] for one in assessment["hotNow"]},
+        "page": {row[0]: row[4] for row in page["nodes"] if row[7]},
+    }
+
+    assert hot_nodes == dict.fromkeys(hot_nodes, HOT)
+    if assessment["source"]["kind"] == "prometheus":
+        assert {one["node"]: one["resource"] for one in assessment["overloaded"]} == HOT
+    assert re.search(rf"{MEMORY_HOT} +memory 9\d% \(limit 95%\)", installation.checkout.run("bayplan status"))
+    for node, *_, scores, assumed, _ in page["nodes"]:
+        # Without the load that is assumed for new pods, which changes from one answer to the next.
+        measured = [one["score"] - one["assumed"] for _, one in sorted(standings[node]["resources"].items())]
+        assert [*map(operator.sub, scores, assumed or [0] * len(scores))] == pytest.approx(measured, abs=0.02), node
+    for one in status["load"]["hot"]:
+        node, resource = one["node"], one["resource"]
+        assert one["scores"][resource] == pytest.approx(explained[node]["load"][resource], abs=0.1), node
+
+
+def carry_out_moves(installation, leaving):
+    """Wait for the evictions. A surge's replacement is made older than `eviction.readyFor` once Bayplan has seen it."""
+    cluster, aged = installation.cluster, set()
+
+    def are_evicted():
+        records = [one for one in enforced(installation) if "status" in one]
+        landed = [one["status"] for one in records if one["status"].get("readyAt") and "surge" in one["status"]]
+        for name in {status["replacement"]["name"] for status in landed} - aged:
+            back_date(cluster.plane, "Pod", {"metadata": {"namespace": SHOP, "name": name}}, by=60)
+            aged.add(name)
+        return {pod_of(one) for one in records if one["status"]["state"] == "Accepted"} >= {*leaving.values()}
+
+    with installation.descheduling():
+        installation.wait(are_evicted, "the evictions")
+    installation.wait(lambda: installation.report()["state"] == "acting", "the cycle to be reported")
+
+
+def check_moves(installation, leaving):
+    cluster = installation.cluster
+    moved = [(pod_of(one), one["spec"]["rule"]) for one in enforced(installation)]
+
+    assert sorted(moved) == sorted((pod, MOVES[node][1]) for node, pod in leaving.items())
+    assert {TAINTED, ALSO_TAINTED}.isdisjoint(cluster.nodes_of(SHOP, "cart"))
+    assert ALSO_TAINTED in cluster.nodes_of(INTERNAL, "chat")
+    for node in HOT.keys() & leaving.keys():
+        (destination,) = cluster.nodes_of(SHOP, MOVES[node][0])
+        assert destination in COOL
