@@ -11,7 +11,6 @@ import pytest
 
 from controlplane import objects
 from controlplane.waiting import wait_until
-from sources.signals.prober import NOT_YET
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import (
     ALSO_TAINTED,
@@ -119,14 +118,15 @@ def check_doctor(installation, way):
 
 
 def check_fresh(installation):
-    installation.wait(lambda: NOT_YET not in str(installation.readiness()), "the queries to be checked")
     everywhere = {name: {"fresh": len(NODES), "nodes": len(NODES)} for name in RESOURCES}
-    readers = installation.readiness()
 
-    assert readers
-    assert {name: (one["resources"], one["remarks"]) for name, one in readers.items()} == dict.fromkeys(
-        readers, (everywhere, [])
-    )
+    def lacking():
+        seen = {name: (one["resources"], one["remarks"]) for name, one in installation.readiness().items()}
+        return {name: one for name, one in seen.items() if one != (everywhere, [])}
+
+    assert installation.readiness()
+    # A descheduler that stands by may be a cycle behind the leader.
+    wait_until(lambda: not lacking(), "every process to measure everything", timeout=40, interval=0.2, seen=lacking)
     assert installation.report()["lastRun"]["troubles"] == {}
 
 
