@@ -46,7 +46,7 @@ class RoomTracker:
     def step(self, *, synced: bool) -> None:
         """Update the reserved capacity in `kept`. Nothing is reserved until the pod and node caches are synced."""
         policy, cache = self._compiled_policies.current.policy, self._cache
-        entries, placeholder_room = policy.plan.keep_room, policy.eviction.placeholder_room
+        entries, placeholder_room = policy.plan.keep_room, policy.eviction.placeholders_keep_room
         self._tracking = synced and bool(entries)  # set before the cache is read, so that no event is missed
         if not self._tracking:
             self._index, self.kept = None, _NO_ROOM

@@ -321,10 +321,11 @@ class Eviction(Section):
         "qualifies. Needs `netGain: required`; 0% disables it. Default 50%, so that a small pod is not evicted in "
         "place of a protected large one.",
     )
-    placeholder_room: Flag = Field(
-        default=False,
+    placeholder_room: Flag | None = Field(
+        default=None,
         description="Whether room held by placeholders (idle, unprotected pods of negative priority) counts as free "
-        "for evictions, plans and `plan.keepRoom`. Default false: a move into such room preempts a second pod.",
+        "for evictions, plans and `plan.keepRoom`. Default: only for `plan.keepRoom`, where it saves moves; a move "
+        "into such room would preempt a second pod.",
     )
     max_unusable_nodes: Share = Field(
         default=0.35,
@@ -400,6 +401,11 @@ class Eviction(Section):
         "cool-down needs it. Plans that exhaust their limits all day can reach it. Default 5000: about 10 MB in "
         "etcd, or three days at the default limits.",
     )
+
+    @property
+    def placeholders_keep_room(self) -> bool:
+        """Whether the room that placeholders hold counts towards `plan.keepRoom`."""
+        return self.placeholder_room is not False
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject duplicate limits."""

@@ -63,7 +63,6 @@ _LATER_SETTINGS: Final = (
     ("eviction", "max_failed_workloads"),
     ("eviction", "min_relief"),
     ("eviction", "move_cost"),
-    ("eviction", "placeholder_room"),
     ("eviction", "protected_storage_classes"),
     ("eviction", "rest_after"),
     ("eviction", "stateful_sets_for_load"),

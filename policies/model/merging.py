@@ -64,7 +64,7 @@ class MergedPolicy:
             self._expand_lists(first.data, {}, first, ())
         else:
             base = _preset_settings(self.preset, [first, *patches])
-            inherited = {at: value_at(base, at) or [] for at in lists.COLLECTIONS}
+            inherited = {at: value_at(base, at) or default_list(at, base) or [] for at in lists.COLLECTIONS}
             self.document = YamlDocument(file=file, data=base, lines={(): first.line((PRESET,))}, merged=True)
             self._apply(first)
             self.patched.clear()

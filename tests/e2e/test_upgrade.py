@@ -163,7 +163,8 @@ def test_reused_values_keep_the_preset_that_is_installed(release, tmp_path):
     assert preset_after() == "standalone"
 
     release.upgrade("--set=kubelets=unverified", chart=earlier_chart(tmp_path, f"preset: recommended\n{KUBELETS}"))
-    assert policy_of(release.planned("--reset-then-reuse-values", "--set=preset=kubelet-psi")).preset == "kubelet-psi"
+    with pytest.raises(RuntimeError, match="Upgrade with --set preset=recommended"):
+        release.planned("--set=kubelets=unverified,preset=kubelet-psi")
     found = release.upgrade("--reuse-values", *ENFORCE_IN_SHOP)
     assert (policy_of(found).preset, ("Role", "shop", "bayplan-surge") in found) == ("recommended", True)
     assert preset_after() == "recommended"

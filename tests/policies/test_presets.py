@@ -44,7 +44,7 @@ RELEASED = {
     "cautious": "a46a03964576",
     "kubelet-psi": "44c37f87cef9",
     "metrics-server": "f293258a876e",
-    "paper": "3a484df5fe57",
+    "paper": "fa639ab2b927",
 }
 
 

@@ -30,12 +30,12 @@
 
 - item: policy > eviction.placeholderRoom > default
   old: 'True'
-  new: 'False'
+  new: nothing
   why: It let policies of earlier releases evict pods that they had kept. The preset recommended sets it.
 
 - item: outputs > * > json > policy > eviction > placeholderRoom
   old: 'true'
-  new: 'false'
+  new: nothing
   why: The default of eviction.placeholderRoom, as above.
 
 - item: chart > values > * > type

@@ -32,6 +32,8 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
     {{- $name = (include "bayplan.policyDocuments" . | fromJsonArray | first | default dict).preset | default "" | toString -}}
   {{- else if and (not .Values.valuesVersion) (eq $name "kubelet-psi") (ne $name (include "bayplan.defaultPreset" .)) -}}
     {{- $name = include "bayplan.reusedPreset" . -}}
+  {{- else if and (eq .Values.preset "kubelet-psi") (ne $name (include "bayplan.defaultPreset" .)) -}}
+    {{- include "bayplan.refuseReplacedPreset" . -}}
   {{- end -}}
   {{- if and (or $name (not .Values.policyText)) (not (.Files.Get (printf "files/presets/%s.yaml" $name))) -}}
     {{- fail (printf "no preset %q: `bayplan policy preset` lists them" $name) -}}
@@ -60,6 +62,19 @@ default, and stood for bayplan.defaultPreset, but the user may also have named i
     kubelet-psi
   {{- else -}}
     {{- fail (printf "preset: cannot tell whether kubelet-psi is your choice or an earlier chart's default. Add --set preset=%s, or use --reset-then-reuse-values in place of --reuse-values" $default) -}}
+  {{- end -}}
+{{- end -}}
+
+{{/*
+Fails where an earlier chart installed its default in place of the named kubelet-psi. The same values would now give
+another policy, which moves pods that the installed one protects.
+*/}}
+{{- define "bayplan.refuseReplacedPreset" -}}
+  {{- $default := include "bayplan.defaultPreset" . -}}
+  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" -}}
+  {{- $earlier := not (hasKey (dig "metadata" "annotations" dict $installed) "bayplan.dev/preset-value") -}}
+  {{- if and $earlier (eq (dig "data" "policy.yaml" "" $installed | splitList "\n" | first) (print "preset: " $default)) -}}
+    {{- fail (printf "preset: your values name kubelet-psi, but %s is installed. Upgrade with --set preset=%s to keep it; after that, you can change to kubelet-psi" $default $default) -}}
   {{- end -}}
 {{- end -}}
 

@@ -180,3 +180,9 @@ def test_a_list_that_drops_entries_of_the_preset_warns_unless_that_is_meant(text
     found = [(one.line, one.message.partition(":")[0]) for one in loaded(text).warnings]
 
     assert found == ([(2, f"replaces the preset's list, and so drops {lost}")] if lost else [])
+
+
+def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning():
+    text = "preset: standalone\neviction: {limits: [{scope: cluster, max: 9, window: 1m}]}"
+
+    assert "drops the limit per workload, namespace, node" in str(load(text, file="policy.yaml").warnings)
