@@ -66,6 +66,8 @@ def test_a_pause_stops_evictions_and_shows_in_the_reports_column(cluster: Desche
         cluster.once(policy).checked()
         return plane.kubectl("-n", OWN, "get", "deschedulerreport", "--no-headers")
 
+    account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "bayplan-descheduler"}}
+    plane.kubectl("-n", OWN, "apply", "-f", "-", given=json.dumps(account))  # by which `pause` finds an installation
     bayplan("pause", "--reason=etcd upgrade")
     try:
         paused = row_after_a_run(policy)
@@ -81,6 +83,29 @@ def test_a_pause_stops_evictions_and_shows_in_the_reports_column(cluster: Desche
     assert "etcd upgrade" in paused
     assert row_after_a_run(policy).split()[3] == "acting"
     assert len(cluster.evicted()) == 1
+
+
+def test_pause_finds_the_installation_with_only_the_right_to_pause(cluster: Descheduling) -> None:
+    plane, shop = cluster.scene.plane, cluster.scene.namespace
+    cluster.once(cluster.policy(limits=ONE))
+    plane.kubectl("-n", shop, "create", "serviceaccount", "on-call")
+    for namespace in (OWN, shop):
+        plane.kubectl("-n", namespace, "create", "role", shop, "--verb=create,delete", "--resource=leases")
+        plane.kubectl(
+            "-n", namespace, "create", "rolebinding", shop, f"--role={shop}", f"--serviceaccount={shop}:on-call"
+        )
+    kubeconfig = plane.kubeconfig("on-call", plane.service_account_token(shop, "on-call"))
+
+    def after(command: str) -> tuple[str, list[str]]:
+        words = [BAYPLAN, command, "-n", shop, f"--kubeconfig={kubeconfig}"]
+        printed = subprocess.run(words, check=True, capture_output=True, text=True).stdout
+        leases = plane.admin.items("/apis/coordination.k8s.io/v1/leases", fieldSelector="metadata.name=bayplan-pause")
+        return printed, [one["metadata"]["namespace"] for one in leases]
+
+    (printed, paused), (_, resumed) = after("pause"), after("resume")
+
+    assert OWN in printed
+    assert (paused, resumed) == ([OWN], [])
 
 
 def test_of_two_processes_one_acts_and_the_other_takes_over(cluster: Descheduling) -> None:
