@@ -3,8 +3,7 @@
 It reads no policy and changes nothing. Every request has a short timeout, because it serves emergency commands.
 """
 
-from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final, TypeAlias
 
@@ -35,28 +34,35 @@ class _Trace:
 _ACCOUNT: Final = _Trace("/api/v1", "serviceaccounts", _DESCHEDULER)
 _LEADER: Final = _Trace("/apis/coordination.k8s.io/v1", "leases", _DESCHEDULER)
 _REPORT: Final = _Trace(f"/apis/{custom_resources.API_VERSION}", "deschedulerreports", reporting.NAME)
+_WORKLOADS: Final = (
+    _Trace("/apis/apps/v1", "deployments", _DESCHEDULER),
+    _Trace("/apis/batch/v1", "cronjobs", _DESCHEDULER),
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Installations:
     """The namespaces that have a descheduler, as far as the user can tell.
 
-    `former` has those where only the Lease or report of an uninstalled one is left.
+    `former` has those where only the Lease or report of an uninstalled one is left. `complete` is whether the
+    user may search all namespaces.
     """
 
     current: frozenset[str]
     former: frozenset[str] = frozenset()
+    complete: bool = True
 
     def choose(self, namespace: str) -> str | None:
         """Return `namespace` if it has a descheduler, or else the only one that has. Return None if in doubt."""
-        found = self.current or self.former
-        if namespace in found:
+        if namespace in self.current:
             return namespace
         return next(iter(self.current)) if len(self.current) == 1 else None
 
 
-def find_installations(api: KubeApi, namespace: str) -> Installations:
+def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False) -> Installations:
     """Search the whole cluster or, if the user may not, `namespace` and the default one.
+
+    With `read_only`, not even the dry run of a write is sent.
 
     Raises:
         ApiError: a request failed for another reason than a missing right.
@@ -65,11 +71,21 @@ def find_installations(api: KubeApi, namespace: str) -> Installations:
     accounts, leaders, reports = (_list(api, trace) for trace in (_ACCOUNT, _LEADER, _REPORT))
     ran = {*(leaders or ()), *(reports or ())}
     if leaders is None:
-        ran.update(one for one in likely if _has_run(api, one))
+        ran.update(one for one in likely if (_exists(api, _LEADER, one) if read_only else _has_run(api, one)))
     if accounts is None:
-        return Installations(frozenset(ran.union(_having(api, _ACCOUNT, likely))))
-    current = {*accounts, *(one for one in ran - accounts.keys() if read_activity(api, one).leader)}
-    return Installations(frozenset(current), frozenset(ran - current))
+        # Where the user may not look for the ServiceAccount, having run has to do.
+        answers = {one: _exists(api, _ACCOUNT, one) for one in sorted(ran.union(likely))}
+        current = {one for one, exists in answers.items() if exists or (exists is None and one in ran)}
+    else:
+        current = set(accounts)
+    current |= {one for one in ran - current if _still_runs(api, one)}
+    complete = accounts is not None or leaders is not None
+    return Installations(frozenset(current), frozenset(ran - current), complete)
+
+
+def _still_runs(api: KubeApi, namespace: str) -> bool:
+    """Return whether a descheduler without the usual ServiceAccount leads now, or has a workload that starts it."""
+    return bool(read_activity(api, namespace).leader) or any(_exists(api, one, namespace) for one in _WORKLOADS)
 
 
 def _list(api: KubeApi, trace: _Trace) -> dict[str, Raw] | None:
@@ -87,13 +103,15 @@ def _list(api: KubeApi, trace: _Trace) -> dict[str, Raw] | None:
         raise Undecodable(f"expected a list of {trace.plural}, got another response") from error
 
 
-def _having(api: KubeApi, trace: _Trace, namespaces: Iterable[str]) -> set[str]:
-    found = set()
-    for namespace in namespaces:
-        with suppress(Forbidden, NotFound):
-            api.request("GET", trace.path(namespace), timeout=_SECONDS)
-            found.add(namespace)
-    return found
+def _exists(api: KubeApi, trace: _Trace, namespace: str) -> bool | None:
+    """Return whether the object exists, or None if the user may not get it."""
+    try:
+        api.request("GET", trace.path(namespace), timeout=_SECONDS)
+    except Forbidden:
+        return None
+    except NotFound:
+        return False
+    return True
 
 
 def _has_run(api: KubeApi, namespace: str) -> bool:
@@ -106,7 +124,7 @@ def _has_run(api: KubeApi, namespace: str) -> bool:
     except NotFound:
         return False
     except Forbidden:
-        return bool(_having(api, _LEADER, [namespace]))
+        return bool(_exists(api, _LEADER, namespace))
     return False
 
 

@@ -20,7 +20,7 @@ from bayplan.common import (
     namespace_option,
     policy_option,
 )
-from bayplan.live_signals import NoExtenderError, connect_prometheus, read_measurements
+from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, connect_prometheus, read_measurements
 from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or
 from bayplan.terminal import echo, progress
 from descheduler.live_snapshot import take_live_snapshot
@@ -113,6 +113,9 @@ def _open_reader(
 ) -> OpenReader:
     signals = policy.signals
     if signals.source != "prometheus" or not (signals.resources or policy.slos):
+        if installed:
+            bare = signals.model_copy(update={"prometheus": signals.prometheus.model_copy(update=NO_CREDENTIALS)})
+            policy = policy.model_copy(update={"signals": bare})
         return open_signals(policy, inventory, api=api)
     if installed:
         source = connect_prometheus(api, signals.prometheus, namespace=namespace, installed=True)

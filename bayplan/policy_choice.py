@@ -1,6 +1,6 @@
 """Chooses the policy that a command goes by: the one given with `--policy`, else the installed one, else a default."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from pathlib import Path
 from typing import Final
@@ -8,10 +8,11 @@ from typing import Final
 import click
 
 from bayplan.common import BadPolicy, exit_on_bad_policy, is_preset, policy_file
+from bayplan.installations import find_installations
 from bayplan.terminal import echo
 from policies.model.loading import LoadedPolicy, content_hash, load
 from policies.model.policy import Policy
-from sources.kube.api import Forbidden, KubeApi, NotFound
+from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
 from sources.policy_file import read_policy
 
 _POLICY_MAP: Final = "bayplan-policy"
@@ -28,11 +29,15 @@ class Origin(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ChosenPolicy:
-    """A policy with its origin, and the name of its file, preset or ConfigMap."""
+    """A policy with its origin, and the name of its file, preset or ConfigMap.
+
+    `installed_elsewhere` has the namespaces where Bayplan was found, if the one that was asked has no policy.
+    """
 
     loaded: LoadedPolicy
     origin: Origin
     name: str = ""
+    installed_elsewhere: tuple[str, ...] = ()
 
     @property
     def policy(self) -> Policy:
@@ -110,14 +115,32 @@ def installed_policy(api: KubeApi, namespace: str) -> ChosenPolicy:
         return ChosenPolicy(load(text, file=where), Origin.INSTALLED, where)
 
 
-def installed_or(default: ChosenPolicy, api: KubeApi, namespace: str) -> ChosenPolicy:
-    """Return the installed policy, or else `default`, with a warning if one may be installed but cannot be used."""
+def installed_or(default: ChosenPolicy, api: KubeApi, namespace: str, *, expected: bool = True) -> ChosenPolicy:
+    """Return the installed policy, or else `default`, and say why on standard error.
+
+    Unless an installation is `expected`, a cluster without any is not remarked on.
+    """
     try:
         return installed_policy(api, namespace)
     except NoInstalledPolicy as error:
-        if not error.absent:
-            echo(f"warning: using {default}, because an installed policy cannot be read: {error.cause}", err=True)
+        if error.absent:
+            return _in_place_of_none(default, api, namespace, expected=expected)
+        echo(f"warning: using {default}, because an installed policy cannot be read: {error.cause}", err=True)
     except BadPolicy as error:
         first = error.message.partition("\n")[0]
         echo(f"warning: using {default}, because the installed policy is invalid: {first}", err=True)
     return default
+
+
+def _in_place_of_none(default: ChosenPolicy, api: KubeApi, namespace: str, *, expected: bool) -> ChosenPolicy:
+    try:
+        found = find_installations(api, namespace, read_only=True).current
+    except ApiError:  # the search only adds a hint
+        found = frozenset()
+    using = f"using {default}, because no policy is installed in {namespace}"
+    if others := tuple(sorted(found - {namespace})):
+        choice = others[0] if len(others) == 1 else "NAME"
+        echo(f"warning: {using}; Bayplan is in {', '.join(others)}: add --namespace {choice}", err=True)
+    elif found or expected:
+        echo(using, err=True)
+    return replace(default, installed_elsewhere=others)

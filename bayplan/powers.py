@@ -49,7 +49,11 @@ def powers_of(policy: Policy) -> dict[str, Any]:
     """Return the policy's namespaces, each way of acting with its mode, and the rights that these need, as JSON."""
     namespaces = policy.scope.namespaces
     return {
-        "namespaces": {"include": [*namespaces.include], "exclude": [*namespaces.exclude]},
+        "namespaces": {
+            "include": [*namespaces.include],
+            "exclude": [*namespaces.exclude],
+            "protected": [*policy.eviction.protected_namespaces],
+        },
         "paused": policy.eviction.paused,
         "powers": [*_powers(policy)],
         "rightsNeeded": [right.as_json(namespaces.include) for right in _needed(policy)],
@@ -126,9 +130,9 @@ def _needed(policy: Policy) -> list[Right]:
 
 def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     """Return the lines for `powers_of`, to which `rightsGranted` and `enrolled` may have been added from a cluster."""
-    include, exclude = (", ".join(powers["namespaces"][key]) for key in ("include", "exclude"))
-    where = f"only in {include}" if include else "in every namespace" + f" but {exclude}" * bool(exclude)
-    lines = [f"What may act, {where}" + " (evictions are paused)" * powers["paused"]]
+    lines = [
+        f"What may act, {_describe_namespaces(powers['namespaces'])}" + " (evictions are paused)" * powers["paused"]
+    ]
     for one in powers["powers"]:
         if one["mode"] != _OFF:
             now = powers.get("enrolled") if one["name"] == "enrolment" else None
@@ -141,6 +145,14 @@ def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     lines.append(f"  {'rights granted':<14}  {_describe_rights(granted)}")
     lacking = [one for one in powers["rightsNeeded"] if not any(_covers(each, one) for each in granted)]
     return lines + [f"  {'rights lacking':<14}  {_describe_rights(lacking)}"] * bool(lacking)
+
+
+def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:
+    if include := namespaces["include"]:
+        protected = ", ".join(one for one in include if one in namespaces["protected"])
+        return f"only in {', '.join(include)}" + f" (protected: {protected})" * bool(protected)
+    spared = ", ".join(dict.fromkeys([*namespaces["exclude"], *namespaces["protected"]]))
+    return "in every namespace" + f" but {spared}" * bool(spared)
 
 
 def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:

@@ -121,11 +121,12 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace)
     policy = write_policy_text(assessment, prometheus)
     invocation = _invocation(files, kubeconfig, prometheus, past=past)
-    commands = (
-        _looking_commands(assessment, invocation, namespace)
-        if chosen.installed
-        else next_commands(assessment, write_policy, invocation)
-    )
+    if chosen.installed:
+        commands = _looking_commands(assessment, invocation, namespace)
+    elif chosen.installed_elsewhere:
+        commands = [f"bayplan assess{invocation.cluster_options()} -n {one}" for one in chosen.installed_elsewhere]
+    else:
+        commands = next_commands(assessment, write_policy, invocation)
     try:  # files first, so that a closed pipe does not lose them
         if write_policy is not None:
             write_whole(policy.encode(), write_policy)
@@ -153,7 +154,7 @@ def _read(
                 paths = [_STANDARD_INPUT if str(one) == "-" else one for one in files]
                 return read_saved(paths, stack, prometheus=prometheus), given or default_choice()
         api, namespace = stack.enter_context(cluster_connection(whence.kubeconfig)), whence.namespace
-        chosen = given or installed_or(default_choice(), api, namespace)
+        chosen = given or installed_or(default_choice(), api, namespace, expected=False)
         signals = chosen.policy.signals if chosen.installed else None
         inputs = read_live(api, stack, prometheus=prometheus, installed=signals, namespace=namespace)
     except QueryError as error:

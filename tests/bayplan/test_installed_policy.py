@@ -3,6 +3,7 @@
 import json
 import time
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -12,6 +13,7 @@ from policies.placement.verdicts import describe_nodes
 from policies.scoring.node_scores import Ratings
 from policies.values.signals import Confidence, NodeStanding
 from sources.kube.decode_fields import rfc3339
+from sources.prometheus.client import PrometheusSource
 from sources.snapshots.reading import read_snapshot
 from tests.builders import NOW, make_node
 from tests.raw import raw_lease, raw_node, raw_object, raw_pod, raw_workload
@@ -134,7 +136,7 @@ def test_an_installed_policy_starts_no_program_here(site):
 @pytest.mark.parametrize(
     ("reply", "said"),
     [
-        (Reply(status=404), ""),
+        (Reply(status=404), f"using the built-in defaults, because no policy is installed in {OWN}\n"),
         (Reply(status=403), "warning: using the built-in defaults, because an installed policy cannot be read"),
         (Reply(body={"data": {"policy.yaml": "preset: no"}}), "warning: using the built-in defaults, because the inst"),
     ],
@@ -144,7 +146,38 @@ def test_without_a_usable_installed_policy_the_defaults_serve(site, reply, said)
 
     warned = bayplan("snapshot save saved.json").stderr
 
-    assert (warned.startswith(said), bool(warned)) == (True, bool(said))
+    assert warned.startswith(said)
+
+
+@pytest.mark.parametrize("line", ["snapshot save saved.json", "plan solve --live --time-limit 1s", "assess"])
+def test_an_installation_in_another_namespace_is_named(site, line):
+    site.server.put(raw_object("v1", "ServiceAccount", "bayplan-descheduler", namespace="ops"))
+
+    result = bayplan(line)
+
+    assert f"no policy is installed in {OWN}; Bayplan is in ops: add --namespace ops" in result.stderr
+    assert ("helm" in result.stdout, "bayplan assess -n ops" in result.stdout) == (False, line == "assess")
+
+
+def test_assess_looks_for_an_installation_silently_and_by_reading_alone(site):
+    site.answers["/coordination.k8s.io/v1/leases"] = Reply(status=403)
+
+    assert bayplan("assess").stderr == ""
+    assert {call.method for call in site.server.calls} == {"GET"}
+
+
+def test_an_installed_policy_that_measures_nothing_names_no_local_file_either(site):
+    url = load(Path("policy.yaml").read_text(), file="p").policy.signals.prometheus.url
+    settings = {"url": url, "bearerTokenFile": "token", "caFile": "ca"}
+    site.install(
+        json.dumps({"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"prometheus": settings}})
+    )
+
+    with mock.patch("sources.signals.opening.PrometheusSource", wraps=PrometheusSource) as source:
+        bayplan("snapshot save saved.json")
+
+    (used,) = source.call_args.args
+    assert (used.bearer_token_file, used.ca_file) == (None, None)
 
 
 @pytest.mark.usefixtures("site")

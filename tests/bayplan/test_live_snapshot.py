@@ -156,5 +156,5 @@ def test_without_the_right_to_list_pods_there_is_no_snapshot(
     result = run(*(str(file) if word == "FILE" else word for word in command), "--kubeconfig", forbidden)
 
     assert result.exit_code == Exit.UNREACHABLE
-    assert result.stderr == "Error: the pods cannot be listed: 403: pods is forbidden\n"
+    assert result.stderr.endswith("\nError: the pods cannot be listed: 403: pods is forbidden\n")
     assert not file.exists()

@@ -41,6 +41,7 @@ def report(cluster):
 
 
 def test_pause_and_resume_can_be_repeated_and_the_first_pause_stays(cluster):
+    install(cluster, OWN)
     cluster.once()
 
     first, second = cluster.bayplan("pause", "--reason", "etcd upgrade"), cluster.bayplan("pause", "--reason", "other")
@@ -58,7 +59,7 @@ def test_pause_and_resume_can_be_repeated_and_the_first_pause_stays(cluster):
 
 
 def put(cluster, kind, namespace, name, **fields):
-    version = {"ServiceAccount": "v1", "Lease": "coordination.k8s.io/v1"}[kind]
+    version = {"ServiceAccount": "v1", "Lease": "coordination.k8s.io/v1", "CronJob": "batch/v1"}[kind]
     cluster.server.put(
         {"apiVersion": version, "kind": kind, "metadata": {"namespace": namespace, "name": name}, **fields}
     )
@@ -100,6 +101,31 @@ def test_what_an_uninstalled_descheduler_left_behind_is_no_installation(cluster)
     install(cluster, "ops")
 
     assert "in ops are paused" in cluster.bayplan("pause").stdout
+
+
+@pytest.mark.parametrize("may_list", [True, False])
+def test_with_only_leftovers_it_fails_but_keeps_a_lease_for_single_runs(cluster, may_list):
+    cluster.once()
+    if not may_list:
+        install(cluster, "ops")
+        for path in ("/api/v1/serviceaccounts", "/apis/*/v1/leases", "*/v1alpha1/deschedulerreports"):
+            forbid(cluster, method="GET", path=path)
+
+    paused = cluster.bayplan("pause")
+    state = json.loads(cluster.once().stdout)["state"]
+    resumed = cluster.bayplan("resume")
+
+    assert (paused.exit_code, paused.stdout, state) == (Exit.USAGE, "", "paused")
+    assert f"only what an earlier one left in {OWN}" in paused.stderr
+    assert ("no other namespace has one" if may_list else "you may not search the other") in paused.stderr
+    assert (resumed.exit_code, resumed.stdout, paused_in(cluster)) == (0, f"Removed the pause in {OWN}\n", [])
+
+
+def test_a_cron_job_between_its_runs_is_an_installation_under_any_service_account(cluster):
+    put(cluster, "Lease", OWN, "bayplan-descheduler")
+    put(cluster, "CronJob", OWN, "bayplan-descheduler")
+
+    assert cluster.bayplan("pause").exit_code == 0
 
 
 @pytest.mark.parametrize(("installed", "hint"), [([], "set Bayplan's namespace"), (["a", "b"], "but in a, b; choose")])

@@ -45,6 +45,17 @@ def test_a_list_of_namespaces_narrows_the_rights_over_pods_but_not_over_nodes(tm
     assert json.loads(check(tmp_path, text, "-ojson"))["mayAct"]["namespaces"]["include"] == ["shop"]
 
 
+@pytest.mark.parametrize(
+    ("namespaces", "said"),
+    [
+        ("exclude: [shop]", "in every namespace but shop, kube-system, bayplan-system, monitoring"),
+        ("exclude: [], include: [shop, monitoring]", "only in shop, monitoring (protected: monitoring)"),
+    ],
+)
+def test_protected_namespaces_are_named_where_the_scope_covers_them(tmp_path, namespaces, said):
+    assert f"What may act, {said}\n" in check(tmp_path, ENFORCING + f"scope: {{namespaces: {{{namespaces}}}}}")
+
+
 def test_the_advice_switches_swaps_off():
     assert modes(ENFORCING + "rules: {expectedOverload: {swaps: false}}")["swaps"] == "off"
 

@@ -33,6 +33,10 @@ VALUES = {name: {"preset": name} for name in preset_names()} | {
         "surge": {"enabled": False},
         "policy": {"rules": {"expectedOverload": {"swaps": False}, "buoyancy": {"enabled": False}, "memory": None}},
     },
+    "own exclusions": {"policy": {"scope": {"namespaces": {"exclude": ["shop"]}}}},
+    "own protections": {"policy": {"eviction": {"protectedNamespaces": {"add": ["pay"]}}}},
+    "nothing spared": {"policy": {"scope": {"namespaces": {"exclude": []}}, "eviction": {"protectedNamespaces": []}}},
+    "included but protected": {"policy": SHOP | {"eviction": {"protectedNamespaces": ["search"]}}},
     "whole policy": {"policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nplan: {violations: true}\n"},
 }
 
@@ -76,3 +80,17 @@ def test_notes_say_what_may_act_and_with_which_rights(chart, values):
     notes = data["notes"]["text"].splitlines()
     (first,) = (at for at, line in enumerate(notes) if line.startswith("What may act"))
     assert notes[first : first + len(lines)] == lines
+    assert "preset was kept" not in data["notes"]["text"]
+
+
+def test_notes_say_that_the_installed_preset_was_kept(chart, tmp_path):
+    copy = shutil.copytree(chart, tmp_path / "chart")
+    template = copy / "templates/_policy.tpl"
+    lookup = 'lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy"'  # finds nothing without a cluster
+    template.write_text(template.read_text().replace(lookup, 'dict "data" (dict "policy.yaml" "preset: standalone")'))
+    reused = "--set=valuesVersion=null,preset=kubelet-psi,layout=descheduler"
+
+    text = helm("template", "bayplan", copy, "--kube-version=v1.37.2", "--show-only=templates/notes.yaml", reused)
+
+    assert "installed with the preset standalone" in text
+    assert "name kubelet-psi. To get that one, upgrade with --reset-then-reuse-values --set preset=kubelet-psi" in text

@@ -54,7 +54,9 @@ def test_the_biggest_taker_of_a_hot_node_is_evicted_and_its_landing_recorded(clu
     assert report["status"]["totals"]["outcomes/buoyancy/Moved"] == 1
 
 
-def test_a_pause_stops_evictions_and_shows_in_the_reports_column(cluster: Descheduling) -> None:
+def test_a_pause_stops_evictions_and_shows_in_the_reports_column(
+    cluster: Descheduling, request: pytest.FixtureRequest
+) -> None:
     plane, node = cluster.scene.plane, cluster.crowd()
     cluster.heat(node)
     policy = cluster.policy(limits=ONE)
@@ -66,8 +68,10 @@ def test_a_pause_stops_evictions_and_shows_in_the_reports_column(cluster: Desche
         cluster.once(policy).checked()
         return plane.kubectl("-n", OWN, "get", "deschedulerreport", "--no-headers")
 
-    account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "bayplan-descheduler"}}
-    plane.kubectl("-n", OWN, "apply", "-f", "-", given=json.dumps(account))  # by which `pause` finds an installation
+    accounts = f"/api/v1/namespaces/{OWN}/serviceaccounts"  # `pause` knows an installation by its ServiceAccount
+    if plane.admin.find(f"{accounts}/bayplan-descheduler") is None:
+        plane.admin.create(accounts, {"metadata": {"name": "bayplan-descheduler"}})
+        request.addfinalizer(lambda: plane.admin.delete(f"{accounts}/bayplan-descheduler"))
     bayplan("pause", "--reason=etcd upgrade")
     try:
         paused = row_after_a_run(policy)
