@@ -16,7 +16,6 @@ import pytest
 
 # Whoever is not named comes after these, in the order of the alphabet.
 FIRST = (
-    "test_as_shipped",
     "test_evictions",
     "test_plan_example",
     "test_rails",

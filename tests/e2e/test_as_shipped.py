@@ -29,7 +29,8 @@ from tests.e2e.hosting.usage import uses
 from tests.e2e.hosting.ways import WAYS
 from tests.nodes.guide import Checkout
 
-pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
+# Alone, because kube-scheduler keeps the shipped `httpTimeout`, and `doctor` reports a single late call.
+pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
 
 RESOURCES = ("cpu", "io", "memory")
 HOT = {CPU_HOT: "cpu", MEMORY_HOT: "memory"}

@@ -22,6 +22,8 @@ class Way:
 
     def install(self):
         """Install Bayplan, observing."""
+        self.checkout.run(guide.command("3.", "cp "))
+        self._apply()
 
     def take_shop(self):
         """Give Bayplan the placement of the shop's pods, once its own pods are Ready."""
@@ -56,14 +58,10 @@ class QuickStart(Way):
 
 
 class PrometheusByHelm(Way):
-    """The numbered steps of the guide."""
-
-    def install(self):
-        self.checkout.run(guide.command("3.", "cp "))
-        self._apply()
+    """The numbered steps of the guide, which `Way` follows."""
 
 
-class PrometheusByKustomize(PrometheusByHelm):
+class PrometheusByKustomize(Way):
     """The numbered steps, with the guide's overlay."""
 
     def uninstall(self):
