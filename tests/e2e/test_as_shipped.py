@@ -26,8 +26,8 @@ from tests.e2e.hosting.cluster import (
 )
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.usage import uses
-from tests.e2e.hosting.ways import WAYS
-from tests.nodes.guide import Checkout
+from tests.e2e.hosting.ways import WAYS, QuickStart
+from tests.nodes.guide import Checkout, command
 
 # Alone, because kube-scheduler keeps the shipped `httpTimeout`, and `doctor` reports a single late call.
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
@@ -85,8 +85,9 @@ def test_works_as_shipped(way, subtests):
     with subtests.test("no log has a warning"):
         assert installation.warnings() == []
 
-    way.uninstall()
-    assert "not installed" in way.checkout.attempt("bayplan status")[1]
+    if isinstance(way, QuickStart):  # the only one with a loop, whose Lease outlives it
+        way.checkout.run(command("11.", "helm uninstall"))
+        assert "not installed" in installation.run("status").output
 
 
 def pod_on(cluster, node):
@@ -177,7 +178,7 @@ def check_agreement_on_nodes(installation, status, assessment, page):
     assert hot_nodes == dict.fromkeys(hot_nodes, HOT)
     if assessment["source"]["kind"] == "prometheus":
         assert {one["node"]: one["resource"] for one in assessment["overloaded"]} == HOT
-    assert re.search(rf"{MEMORY_HOT} +memory 9\d% \(limit 95%\)", installation.checkout.run("bayplan status"))
+    assert re.search(rf"{MEMORY_HOT} +memory 9\d% \(limit 95%\)", installation.run("status").stdout)
     for node, *_, scores, assumed, _ in page["nodes"]:
         # Without the load that is assumed for new pods, which changes from one answer to the next.
         measured = [one["score"] - one["assumed"] for _, one in sorted(standings[node]["resources"].items())]

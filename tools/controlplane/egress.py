@@ -46,6 +46,10 @@ def relay(one: socket.socket, other: socket.socket) -> None:
 
 
 class _LoopbackProxy(BaseHTTPRequestHandler):
+    def handle(self) -> None:
+        with contextlib.suppress(ConnectionError):  # the API server hangs up on a refusal without reading it
+            super().handle()
+
     def do_CONNECT(self) -> None:
         target = urlsplit(f"//{self.path}")
         if (address := loopback_address(target.hostname or "")) is None:

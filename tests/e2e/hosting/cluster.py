@@ -85,12 +85,14 @@ class HostedCluster:
         """Put the `WORKLOADS` on their nodes, as if two days ago, and then start the cluster's scheduler."""
         self.kubelets.usage.forget(keep="monitoring")
         self.kubelets.sandboxes.clear()
+        self.kubelets.grace_seconds = None
         self._place(WORKLOADS)
         self.start_scheduler()
         try:
             yield
         finally:
             self.plane.stop_scheduler("kube-scheduler")
+            self.kubelets.grace_seconds = 0
             self._clean_up()
 
     def _clean_up(self):

@@ -55,10 +55,10 @@ class PodSandbox:
             self.programs[container["name"]] = program
             program.start()
 
-    def stop(self):
+    def stop(self, grace=None):
         """End the containers as the kubelet does, and with them the network."""
         for program in self.programs.values():
-            program.stop(self.pod["spec"]["terminationGracePeriodSeconds"])
+            program.stop(self.pod["spec"]["terminationGracePeriodSeconds"] if grace is None else grace)
         if self._pause is not None:
             self._pause.kill()
 

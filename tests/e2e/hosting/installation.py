@@ -27,10 +27,14 @@ class Installation:
     def __init__(self, cluster, checkout):
         self.cluster, self.checkout, self.api = cluster, checkout, cluster.api
 
+    def run(self, *arguments):
+        """Run a command in this process, which saves a start each time."""
+        kubeconfig = f"--kubeconfig={self.cluster.plane.admin_kubeconfig}"
+        return CliRunner().invoke(main, [*arguments, kubeconfig], catch_exceptions=False)
+
     def ask(self, *arguments):
-        """Return the exit code and JSON of a command. It runs in this process, which saves a start each time."""
-        options = ("--output=json", f"--kubeconfig={self.cluster.plane.admin_kubeconfig}")
-        result = CliRunner().invoke(main, [*arguments, *options], catch_exceptions=False)
+        """Return the exit code and JSON of a command."""
+        result = self.run(*arguments, "--output=json")
         assert result.stdout, result.output
         return result.exit_code, json.loads(result.stdout)
 

@@ -28,11 +28,15 @@ _BACK_DATED = (160, 120, 80, 40)
 
 
 class Kubelets:
-    """A context manager. `sandboxes` has every pod that was run, also those that have ended."""
+    """A context manager. `sandboxes` has every pod that was run, also those that have ended.
+
+    `grace_seconds` overrides the pods' own grace periods, so that cleaning up takes no time.
+    """
 
     def __init__(self, plane, usage, *, hosts):
         self.plane, self.usage = plane, usage
         self.sandboxes = []
+        self.grace_seconds = None
         self._hosts = hosts
         self._endings = {}  # by UID
         self._threads = []
@@ -135,7 +139,7 @@ class Kubelets:
                 if ready and not ending.wait(0.5):
                     sandbox.sync_volumes(api)
         finally:
-            sandbox.stop()
+            sandbox.stop(self.grace_seconds)
 
 
 @contextlib.contextmanager

@@ -34,10 +34,6 @@ class Way:
         self.checkout.set_policy(eviction={"mode": "enforce"}, scope={"namespaces": {"include": ["shop"]}})
         self._apply()
 
-    def uninstall(self):
-        """Remove the services."""
-        self.checkout.run(guide.command("11.", "helm uninstall"))
-
     def _apply(self):
         self.checkout.run(guide.command("4.", "helm upgrade") + _PAGE)
 
@@ -63,10 +59,6 @@ class PrometheusByHelm(Way):
 
 class PrometheusByKustomize(Way):
     """The numbered steps, with the guide's overlay."""
-
-    def uninstall(self):
-        steps = ("delete cronjob", "enrolment stop", "delete -k", "give-back")
-        self.checkout.run(*(guide.command("11.", words) for words in steps))
 
     def _apply(self):
         (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
