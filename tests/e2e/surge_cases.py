@@ -122,7 +122,10 @@ def drain_takes_the_spare_disruption(case):
     (sibling,) = {*map(name_of, case.pods())} - {name_of(case.old)}
     uid = next(pod["metadata"]["uid"] for pod in case.pods() if name_of(pod) == sibling)
 
-    case.probe(case.heat().replacement())
+    new = case.heat().replacement()
+    # Otherwise the sibling's replacement, if created in the same second, could be taken for the surge's.
+    case.wait(lambda: case.records()[0]["status"].get("replacement"), "the record to name the replacement")
+    case.probe(new)
     case.wait(lambda: case.scene.evict(sibling, uid=uid) == 201, "the drain's eviction")
 
     _, seconds = is_given_back(case, "refused")
