@@ -3,7 +3,9 @@
 It reads no policy and changes nothing. Every request has a short timeout, because it serves emergency commands.
 """
 
+import time
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final, TypeAlias
 
@@ -11,11 +13,11 @@ from bayplan.common import DEFAULT_NAMESPACE
 from descheduler import reporting
 from sources.kube import custom_resources, leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
-from sources.kube.decode_fields import unix_seconds_or_none
-from sources.runtime import SystemClock
+from sources.runtime import Clock, SystemClock
 
 Raw: TypeAlias = Mapping[str, Any]
 _SECONDS: Final = 3.0
+_RENEWAL_POLLS, _POLL_SECONDS = 8, 0.5  # a leader renews its Lease each 2 s
 _DESCHEDULER: Final = "bayplan-descheduler"
 
 
@@ -84,8 +86,33 @@ def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False)
 
 
 def _still_runs(api: KubeApi, namespace: str) -> bool:
-    """Return whether a descheduler without the usual ServiceAccount leads now, or has a workload that starts it."""
-    return bool(read_activity(api, namespace).leader) or any(_exists(api, one, namespace) for one in _WORKLOADS)
+    """Return whether a descheduler without the usual ServiceAccount has a workload that starts it, or leads now."""
+    return any(_exists(api, one, namespace) for one in _WORKLOADS) or has_leader(api, namespace, SystemClock())
+
+
+def has_leader(api: KubeApi, namespace: str, clock: Clock) -> bool:
+    """Return whether a descheduler renews the leader's Lease, which it may do from outside the cluster.
+
+    This waits to see a renewal, because uninstalling takes the descheduler's rights before it can release the Lease.
+
+    Raises:
+        ApiError: the Lease cannot be read, for another reason than a missing right.
+    """
+
+    def renewal() -> str | None:
+        try:
+            response = api.request("GET", _LEADER.path(namespace), timeout=_SECONDS)
+        except (Forbidden, NotFound):
+            return None
+        held = _live_holder(response.body, now=response.date or clock.now())
+        return response.body["spec"]["renewTime"] if held else None
+
+    first = renewal()
+    for _ in range(0 if first is None else _RENEWAL_POLLS):
+        time.sleep(_POLL_SECONDS)
+        if (latest := renewal()) != first:
+            return latest is not None
+    return False
 
 
 def _list(api: KubeApi, trace: _Trace) -> dict[str, Raw] | None:
@@ -146,7 +173,7 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
     """Read the leader's Lease and the report."""
     troubles: list[str] = []
 
-    def read(trace: _Trace, part: str) -> tuple[Raw | None, float | None]:
+    def read(trace: _Trace) -> tuple[Raw | None, float | None]:
         try:
             response = api.request("GET", trace.path(namespace), timeout=_SECONDS)
         except NotFound:
@@ -155,19 +182,20 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
             denied = isinstance(error, Forbidden)
             troubles.append(f"you may not get {trace.plural} in {namespace}" if denied else str(error))
             return None, None
-        found = response.body.get(part)
-        return found if isinstance(found, dict) else {}, response.date
+        return response.body, response.date
 
-    (status, _), (lease, date) = read(_REPORT, "status"), read(_LEADER, "spec")
+    (report, _), (lease, date) = read(_REPORT), read(_LEADER)
+    status = report["status"] if report and isinstance(report.get("status"), dict) else {}
     return Activity(
         leader=None if lease is None else _live_holder(lease, now=date or SystemClock().now()),
-        state=None if status is None else str(status.get("state") or ""),
-        cause=str((status or {}).get("cause") or ""),
+        state=None if report is None else str(status.get("state") or ""),
+        cause=str(status.get("cause") or ""),
         trouble=next(iter(troubles), ""),
     )
 
 
-def _live_holder(spec: Raw, *, now: float) -> str:
-    renewed, lasts = unix_seconds_or_none(spec.get("renewTime")), spec.get("leaseDurationSeconds")
-    live = renewed is not None and isinstance(lasts, int) and now - renewed <= lasts
-    return str(spec.get("holderIdentity") or "") if live else ""
+def _live_holder(lease: Raw, *, now: float) -> str:
+    with suppress(AttributeError, TypeError):  # the response is no Lease
+        if leases.is_live(lease, now):
+            return str(lease["spec"].get("holderIdentity") or "")
+    return ""

@@ -60,7 +60,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
     none, or more than one.
     """
     with cluster_connection(kubeconfig) as api:
-        wanted = Pause(by=_user_name(api), reason=_as_text(reason))
+        wanted = Pause(by=reviews.who_am_i(api) or "", reason=_as_text(reason))
         try:
             created, refusal = _create(api, namespace, wanted), None
         except (Forbidden, NotFound) as error:  # as expected in a wrong namespace
@@ -123,12 +123,6 @@ def resume(*, kubeconfig: Path | None, namespace: str, wait: float = _WAIT) -> N
 
 
 # ---------------------------------------------------------------------- the Lease
-
-
-def _user_name(api: KubeApi) -> str:
-    with suppress(AttributeError):  # the response is no review
-        return str(reviews.who_am_i(api) or "")
-    return ""
 
 
 def _as_text(argument: str) -> str:

@@ -4,7 +4,6 @@ Each part is read on its own. A part that cannot be read is null, and `missing` 
 """
 
 import re
-import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from functools import partial
@@ -15,6 +14,7 @@ import click
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.explain.inputs import Json, LiveInputs
 from bayplan.explain.load import LoadUnreadableError, full_shares, measured_scores, reported_users
+from bayplan.installations import has_leader
 from bayplan.powers import powers_of
 from bayplan.status.granted import enrolled_namespaces, granted_rights
 from bayplan.status.moves import describe_moves, describe_plan
@@ -31,7 +31,7 @@ from policies.values.controls import Pause
 from policies.values.evictions import EvictionRecord
 from policies.values.status import STALE, State
 from sources.kube import leases, listing
-from sources.kube.api import ApiError, Forbidden, StatusError, Unauthorized
+from sources.kube.api import ApiError, StatusError, Unauthorized
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import MalformedObject, rfc3339, unix_seconds_or_none
@@ -42,7 +42,6 @@ from sources.kube.related import ObjectQuery, RelatedObjects
 NOT_RUNNING: Final = "not-running"
 _Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
-_RENEWAL_POLLS, _POLL_SECONDS = 8, 0.5  # a leader renews its Lease each 2 s
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
 
 
@@ -129,27 +128,7 @@ class StatusReader:
         }
 
     def _has_leader(self) -> bool:
-        """Return whether a descheduler renews the leader Lease, which it may do from outside the cluster.
-
-        A recent renewal is not enough: uninstalling takes the descheduler's rights before it can release the Lease.
-        """
-        first = self._last_renewal()
-        for _ in range(0 if first is None else _RENEWAL_POLLS):
-            time.sleep(_POLL_SECONDS)
-            if (renewal := self._last_renewal()) != first:
-                return renewal is not None
-        return False
-
-    def _last_renewal(self) -> float | None:
-        """Return when the leader Lease was renewed, or None if it is free or has expired."""
-        try:
-            lease = self._installation.find(leases.leases_path(self._namespace, listing.LEADER))
-        except Forbidden:
-            return None
-        spec = (lease or {}).get("spec") or {}
-        renewed = unix_seconds_or_none(spec.get("renewTime")) if spec.get("holderIdentity") else None
-        expired = renewed is None or self._installation.clock.now() - renewed > (spec.get("leaseDurationSeconds") or 0)
-        return None if expired else renewed
+        return has_leader(self._installation.api, self._namespace, self._installation.clock)
 
     def _state(self, report: Json | None, services: Sequence[Json] | None) -> Json:
         """Return the state that applies now, which the report of a CronJob or of a dead descheduler may not show."""

@@ -20,8 +20,7 @@ from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, NotFound, Undecodable
 from sources.kube.custom_resources import API_VERSION, custom_path
-from sources.kube.decode_fields import unix_seconds_or_none
-from sources.kube.leases import leases_path
+from sources.kube.leases import is_live, leases_path
 from sources.runtime import Clock
 
 NAME: Final = "enrolment"
@@ -103,13 +102,9 @@ def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
     response = api.request("GET", leases_path(namespace), query=query, timeout=_CALL_SECONDS)
     now = now if response.date is None else response.date
     try:
-        for lease in response.body["items"] or ():
-            spec = lease.get("spec") or {}
-            if (renewed := unix_seconds_or_none(spec.get("renewTime"))) is not None:
-                return bool(abs(now - renewed) <= (spec.get("leaseDurationSeconds") or 0) + _TAKEOVER_SECONDS)
+        return any(is_live(lease, now, grace=_TAKEOVER_SECONDS) for lease in response.body["items"] or ())
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         raise Undecodable(f"expected a list of Leases, got a malformed response ({error!r})") from error
-    return False
 
 
 def admission_enrols(api: KubeApi, namespace: str) -> bool:

@@ -59,7 +59,7 @@ def read_controls(api: KubeApi, namespace: str, *, schedulers: Collection[str], 
     try:
         leases = {raw["metadata"]["name"]: raw for raw in response.body["items"] or ()}
         now = now if response.date is None else response.date
-        live = (raw for name, raw in leases.items() if name.startswith(REPLICA_PREFIX) and _is_live(raw, now))
+        live = (raw for name, raw in leases.items() if name.startswith(REPLICA_PREFIX) and is_live(raw, now))
         return Controls(
             pause=decode_pause(leases[PAUSE]) if PAUSE in leases else None,
             schedulers=frozenset(name for raw in live for name in _served(raw, schedulers)),
@@ -77,18 +77,18 @@ def replicas_without_reservation(api: KubeApi, namespace: str, record: str, *, n
     try:
         response = api.request("GET", leases_path(namespace), timeout=_READ_SECONDS)
         now = now if response.date is None else response.date
-        live = (raw["metadata"] for raw in response.body["items"] or () if _is_live(raw, now))
+        live = (raw["metadata"] for raw in response.body["items"] or () if is_live(raw, now))
         known = {one["name"]: (one.get("annotations") or {}).get(RESERVATIONS) for one in live}
         return [name for name, records in known.items() if records is not None and record not in records.split(",")]
     except (ApiError, KeyError, TypeError, ValueError, AttributeError):
         return []
 
 
-def _is_live(raw: Mapping[str, Any], now: float) -> bool:
-    """Return whether a heartbeat is recent by the API server's clock. One far in the future does not count."""
+def is_live(raw: Mapping[str, Any], now: float, *, grace: float = 0.0) -> bool:
+    """Return whether a Lease's renewal is recent by the API server's clock. One far in the future does not count."""
     spec = raw.get("spec") or {}
     renewed = unix_seconds_or_none(spec.get("renewTime"))
-    return renewed is not None and bool(abs(now - renewed) <= (spec.get("leaseDurationSeconds") or 0))
+    return renewed is not None and bool(abs(now - renewed) <= (spec.get("leaseDurationSeconds") or 0) + grace)
 
 
 def _served(raw: Mapping[str, Any], default: Collection[str]) -> Collection[str]:

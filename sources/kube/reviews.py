@@ -1,6 +1,6 @@
 """Asks the API server who the caller is and what it may do. Every authenticated user may ask, and nothing is stored."""
 
-from typing import Final
+from typing import Any, Final
 
 from sources.kube.api import ApiError, KubeApi
 
@@ -12,11 +12,10 @@ _SECONDS: Final = 2.0
 def who_am_i(api: KubeApi) -> str | None:
     """Return the caller's user name, or None if that cannot be determined."""
     review = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
-    try:
-        status = api.request("POST", IDENTITY_PATH, body=review, timeout=_SECONDS).body.get("status") or {}
-    except ApiError:
-        return None
-    return (status.get("userInfo") or {}).get("username") or None
+    match _status_of(api, IDENTITY_PATH, review):
+        case {"userInfo": {"username": str(name)}} if name:
+            return name
+    return None
 
 
 def may_evict(api: KubeApi, namespace: str) -> bool | None:
@@ -37,9 +36,14 @@ def _may(api: KubeApi, attributes: dict[str, str]) -> bool | None:
         "kind": "SelfSubjectAccessReview",
         "spec": {"resourceAttributes": attributes},
     }
+    match _status_of(api, ACCESS_PATH, review):
+        case {"allowed": bool(allowed)}:
+            return allowed
+    return None
+
+
+def _status_of(api: KubeApi, path: str, review: dict[str, Any]) -> object:
     try:
-        status = api.request("POST", ACCESS_PATH, body=review, timeout=_SECONDS).body.get("status") or {}
+        return api.request("POST", path, body=review, timeout=_SECONDS).body.get("status")
     except ApiError:
         return None
-    allowed = status.get("allowed")
-    return allowed if isinstance(allowed, bool) else None

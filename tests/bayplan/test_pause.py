@@ -70,8 +70,8 @@ def install(cluster, *namespaces):
         put(cluster, "ServiceAccount", namespace, "bayplan-descheduler")
 
 
-def lead(cluster):
-    spec = {"holderIdentity": "leader-0", "leaseDurationSeconds": 600, "renewTime": timestamp(time.time())}
+def lead(cluster, age=0):
+    spec = {"holderIdentity": "leader-0", "leaseDurationSeconds": 600, "renewTime": timestamp(time.time() - age)}
     put(cluster, "Lease", OWN, "bayplan-descheduler", spec=spec)
 
 
@@ -119,6 +119,14 @@ def test_with_only_leftovers_it_fails_but_keeps_a_lease_for_single_runs(cluster,
     assert f"only what an earlier one left in {OWN}" in paused.stderr
     assert ("no other namespace has one" if may_list else "you may not search the other") in paused.stderr
     assert (resumed.exit_code, resumed.stdout, paused_in(cluster)) == (0, f"Removed the pause in {OWN}\n", [])
+
+
+@pytest.mark.parametrize(("renews", "code"), [(False, Exit.USAGE), (True, 0)])
+def test_without_an_installation_a_leader_counts_only_while_it_renews(cluster, monkeypatch, renews, code):
+    lead(cluster, age=5)
+    monkeypatch.setattr("time.sleep", lambda _: renews and lead(cluster))
+
+    assert cluster.bayplan("pause", "--wait=0").exit_code == code
 
 
 def test_a_cron_job_between_its_runs_is_an_installation_under_any_service_account(cluster):
@@ -196,6 +204,7 @@ def test_it_says_whether_the_leader_has_seen_this_very_pause_and_its_end(cluster
         put(cluster, "Lease", OWN, "bayplan-descheduler", spec={})
         cluster.once()
 
+    install(cluster, OWN)
     early = tell("pause", "--wait=0")
     run()
     seen, unseen_end, other = tell("pause"), tell("resume", "--wait=0"), tell("pause", "--wait=0", "--reason=other")
@@ -203,7 +212,6 @@ def test_it_says_whether_the_leader_has_seen_this_very_pause_and_its_end(cluster
     raw = cluster.server.find("deschedulerreports", "descheduler", OWN)
     later = Before(lambda: cluster.server.put(merged(raw, {"status": {"cause": "eviction.paused is set"}})))
     cluster.server.faults.add(later, method="GET", path="*/leases/bayplan-descheduler")
-    install(cluster, OWN)
 
     assert tell("resume") == "The descheduler's state is paused: eviction.paused is set"
     assert seen == "The descheduler leader-0 has seen the pause"

@@ -1,6 +1,7 @@
 """`bayplan give-back`, `explain` and the page's timeline, while a pod is detached."""
 
 import math
+import time
 
 import pytest
 from click.testing import CliRunner
@@ -8,7 +9,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from extender.page.timeline import describe_record
 from simulator.kube.faults import Fail
-from simulator.kube.objects import Failure
+from simulator.kube.objects import Failure, merged, timestamp
 from tests.bayplan.test_explain import POLICY
 from tests.descheduler.surging import layout, pods, single, surge
 from tests.released.running import Cluster
@@ -34,6 +35,8 @@ def test_give_back_returns_the_pod_and_closes_its_record_whatever_the_namespace(
     process = site.process()
     process.run()
     (moving,) = map(describe_record, process.keeper.read().records)
+    lease = site.server.find("leases", "bayplan-descheduler", "bayplan-system")
+    site.server.put(merged(lease, {"spec": {"renewTime": timestamp(time.time())}}))  # as the Date header has it
 
     results = [site.bayplan("give-back", *flags) for flags in (["--dry-run"], ["-n", "shop"], [])]
 
