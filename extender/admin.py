@@ -38,7 +38,8 @@ class Readiness:
 
     The replica is ready if all `conditions` hold; unmet conditions are reported by name. `remarks` returns problems
     that do not affect readiness, such as failing queries or an invalid policy file. `plan` returns the version of the
-    plan in force, and `resources` how many nodes have a fresh value of each resource.
+    plan in force, and `resources` how many nodes have a fresh value of each resource. `awaits_signals` returns whether
+    the first signals or their check are still to come, while none has failed.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -47,6 +48,7 @@ class Readiness:
     remarks: Callable[[], Iterable[str]]
     plan: Callable[[], str | None] = lambda: None
     resources: Callable[[], Mapping[str, Mapping[str, int]]] = dict
+    awaits_signals: Callable[[], bool] = lambda: False
 
     def lacking(self) -> tuple[str, ...]:
         """Return the names of the unmet conditions."""
@@ -61,6 +63,7 @@ class Readiness:
             "policyHash": self.compiled_policies.current.digest,
             "plan": self.plan(),
             "resources": self.resources(),
+            "awaitsSignals": self.awaits_signals(),
             "remarks": list(self.remarks()),
             "tasks": {
                 name: {"state": task.state.value, "restarts": task.restarts, "detail": task.detail}

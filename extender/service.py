@@ -363,7 +363,14 @@ class ExtenderService:
             remarks=lambda: dict.fromkeys(self._remarks()),
             plan=lambda: self.memory.plans.active_plan.version,
             resources=lambda: self.memory.board.coverage.describe(self._resources()),
+            awaits_signals=self._awaits_signals,
         )
+
+    def _awaits_signals(self) -> bool:
+        board = self.memory.board
+        if board.readings.history.failures or self._poller.sources.troubles() or self._prober.findings():
+            return False
+        return self._prober.findings() is None or not board.coverage.ever.issuperset(self._resources())
 
     def _resources(self) -> list[str]:
         return [*self.memory.compiled_policies.current.policy.signals.resources]

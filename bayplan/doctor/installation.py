@@ -32,6 +32,7 @@ _RUN_AS_LOOP: Final = (
     "run the descheduler continuously: with Helm, set `descheduler.kind: Deployment`\n"
     "with Kustomize, add deploy/components/descheduler-deployment, then: {kubectl} delete cronjob/bayplan-descheduler"
 )
+_FIRST_SIGNALS_WITHIN: Final = 60.0
 _WORKLOADS: Final = {"deployment": "apps/v1", "daemonset": "apps/v1", "cronjob": "batch/v1"}
 
 
@@ -185,6 +186,14 @@ class InstallationReader:
         name, key = source
         found = self.find(f"/api/v1/namespaces/{self.namespace}/configmaps/{name}") or {}
         return MountedFile(config_map=name, key=key, text=found.get("data", {}).get(key))
+
+    @cached_property
+    def starting_replicas(self) -> list[str]:
+        """The replicas that became Ready a moment ago, and lack nothing but their first signals."""
+        waiting = {one.name for one in self.replicas if one.readyz.get("awaitsSignals")}
+        since = self.clock.now() - _FIRST_SIGNALS_WITHIN
+        pods = (pod for pod in self.cluster().pods.values() if pod.namespace == self.namespace)
+        return sorted(pod.name for pod in pods if pod.name in waiting and (pod.ready_since or 0) > since)
 
     @cached_property
     def policy_file(self) -> MountedFile:

@@ -13,7 +13,6 @@ from bayplan.policy import with_prometheus
 from bayplan.policy_live import open_prometheus, probe_signals
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
-from policies.scoring.measured import Measured
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import printable
 from sources.kube.decode_fields import unix_seconds
@@ -26,7 +25,6 @@ from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import Inventory, first_and_count
 
 _MAX_OFFSET: Final = 10.0
-_FIRST_SIGNALS_WITHIN: Final = 60.0
 _CLOCK: Final = "the clock of Prometheus"
 _NODE_LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 _SYNCHRONISE: Final = "synchronise the clocks of that host and the control plane: timedatectl set-ntp true"
@@ -91,7 +89,7 @@ def _probes_passed(installation: InstallationReader) -> bool:
 
     If it found none, any clock skew is too small to affect the samples.
     """
-    starting = _starting_replicas(installation)
+    starting = installation.starting_replicas
     replicas = [one for one in _probing_replicas(installation) if one.name not in starting]
     doubtful = any(one.remarks_failure for one in installation.replicas) or any(
         _remarks(installation, one) for one in replicas
@@ -122,7 +120,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
             return
         if policy.signals.source == "prometheus" and policy.signals.with_history:
             yield from check_history(policy, _connect(installation)[0], Inventory(nodes=listed.nodes), at=listed.now)
-    starting = _starting_replicas(installation)
+    starting = installation.starting_replicas
     if starting:
         seen = f"{first_and_count(starting)} has just started, and has not read all signals yet"
         yield note(seen, "run `bayplan doctor` again in a minute")
@@ -153,16 +151,6 @@ def _check_replica(installation: InstallationReader, replica: ReplicaStatus, rep
 
 def _unmeasured(installation: InstallationReader, replica: ReplicaStatus) -> list[str]:
     return [name for name in installation.policy.signals.resources if not _has_fresh_nodes(replica, name)]
-
-
-def _starting_replicas(installation: InstallationReader) -> list[str]:
-    """Return the replicas that became Ready a moment ago, and lack nothing but their first signals."""
-    expected = {NOT_YET, *Measured().remarks(installation.policy.signals.resources)}
-    since = installation.clock.now() - _FIRST_SIGNALS_WITHIN
-    pods = installation.cluster().pods.values()
-    young = {pod.name for pod in pods if pod.namespace == installation.namespace and (pod.ready_since or 0) > since}
-    remarks = {one.name: set(_remarks(installation, one)) for one in installation.replicas if one.name in young}
-    return sorted(name for name, texts in remarks.items() if texts and texts <= expected)
 
 
 def _has_fresh_nodes(replica: ReplicaStatus, resource: str) -> bool:

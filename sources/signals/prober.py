@@ -52,12 +52,17 @@ class Prober:
         self._due = 0.0
         self._retry = _RETRY
 
-    def remarks(self) -> list[str]:
-        """Return the findings for the active policy."""
+    def findings(self) -> list[str] | None:
+        """Return the findings for the active policy, or None if it has not been checked yet."""
         policy, (probed, findings) = self._policy(), self._last
         if self._run_probes is None or not _has_queries(policy):
             return []
-        return findings if probed is policy else [NOT_YET]
+        return findings if probed is policy else None
+
+    def remarks(self) -> list[str]:
+        """Return the findings, or a line saying that they are still to come."""
+        findings = self.findings()
+        return [NOT_YET] if findings is None else findings
 
     def run(self, stop: threading.Event) -> None:
         """Check the queries on schedule until `stop` is set."""

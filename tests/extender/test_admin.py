@@ -60,6 +60,7 @@ def test_a_ready_replica_tells_policy_remarks_and_tasks(client: FlaskClient) -> 
         "policyHash": "abc",
         "plan": None,
         "resources": {},
+        "awaitsSignals": False,
         "remarks": ["cpu.node: HTTP 503"],
         "tasks": {"poll": {"state": "failing", "restarts": 0, "detail": "ValueError: lost"}},
     }

@@ -147,8 +147,10 @@ def test_findings_about_queries_are_remarks_of_a_ready_replica(clock: ManualCloc
     replica = Replica(clock, tmp_path, run_probes=run_probes)
     try:
         assert NOT_YET in replica.admin.get("/readyz").get_json()["remarks"]
+        assert replica.admin.get("/readyz").get_json()["awaitsSignals"]
         answered.set()
         eventually(lambda: "nothing of ['n1', 'n2']" in replica.admin.get("/readyz").get_json()["remarks"])
+        assert not replica.admin.get("/readyz").get_json()["awaitsSignals"]
         assert replica.admin.get("/readyz").status_code == 200
     finally:
         replica.service.stop()
