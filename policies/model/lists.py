@@ -6,7 +6,7 @@
 from collections.abc import Mapping
 from typing import Any, Final
 
-from policies.model.fields import Location
+from policies.model.fields import Location, shown
 
 ADD: Final = "add"
 REPLACE: Final = "replace"
@@ -27,6 +27,15 @@ def operation_of(value: object) -> str | None:
     if not isinstance(value, dict) or len(value) != 1:
         return None
     return next((key for key in (ADD, REPLACE) if isinstance(value.get(key), list)), None)
+
+
+def describe_wrong_change(written: Mapping[Any, object]) -> str:
+    """Return the error for a mapping that stands for a list, but neither adds to it nor replaces it."""
+    keys = [*map(str, written)]
+    if keys in ([ADD], [REPLACE]):
+        return f"expected a list after `{keys[0]}`, as in {{{keys[0]}: [...]}}, got {shown(written[keys[0]])}"
+    got = f"a mapping with {', '.join(map(shown, keys))}" if keys else "an empty mapping"
+    return f"expected a list, {{add: [...]}} or {{replace: [...]}}, got {got}"
 
 
 def describe_loss(at: Location, *, preset: list[Any], written: list[Any]) -> str | None:

@@ -20,6 +20,7 @@ from pydantic import ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
+from policies.model import lists
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -140,6 +141,8 @@ def describe_validation_error(
             return str(context["text"])
         case "value_error":
             return str(context["error"])
+        case "tuple_type" if isinstance(written, dict) and isinstance(error["loc"][-1], str):
+            return lists.describe_wrong_change(written)
     return f"expected {_allowed(error)}, got {_seen(written)}"
 
 

@@ -152,13 +152,19 @@ def test_add_reaches_the_lists_of_rules():
             SHORT + "scope:\n  namespaces:\n    exclude:\n      add:\n      - monitoring\n      - Not_a_name",
             "p.yaml:7: scope.namespaces.exclude[3]: ",
         ),
-        (SHORT + "eviction: {limits: {add: 3}}", "p.yaml:2: eviction.limits: expected a list"),
+        (SHORT + "eviction: {limits: {add: 3}}", "p.yaml:2: eviction.limits: expected a list after `add`, as in"),
         (SHORT + "eviction: {limits: {add: [], replace: []}}", "p.yaml:2: eviction.limits: expected a list"),
         (SHORT + "eviction: {coolDown: {add: [1]}}", "p.yaml:2: eviction.coolDown.add: unknown key"),
     ],
 )
 def test_a_wrong_addition_is_refused_at_its_line(text, error):
     assert errors(text)[0].startswith(error)
+
+
+def test_a_misspelt_addition_is_told_the_right_words():
+    (error,) = errors(SHORT + "scope: {namespaces: {exclude: {ad: [shop]}}}")
+
+    assert error.endswith("exclude: expected a list, {add: [...]} or {replace: [...]}, got a mapping with 'ad'")
 
 
 @pytest.mark.parametrize(
