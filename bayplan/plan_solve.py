@@ -170,20 +170,24 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     if consolidate:
         with COLLECTOR.paused():  # each full collection would search the whole snapshot
             _consolidate(taken, wanted, namespace=namespace, seed=seed, max_nodes=max_nodes, output=output)
-        return
+    else:
+        _plan(taken, wanted, namespace=namespace, seed=seed, curve=not alone, output=output)
+
+
+def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curve: bool, output: str) -> None:
     stop = stop_on_signals()
     bench = DryRunner(
-        snapshot=taken,
-        policy=wanted,
+        snapshot=snapshot,
+        policy=policy,
         own_namespace=namespace,
-        solver=require_solver(wanted),
+        solver=require_solver(policy),
         clock=SystemClock(),
         seed=seed,
     )
     with progress("solving"):
         computed = bench.attempt(stop)
         verdict = bench.explain(computed, stop)
-        points = tuple(bench.curve(computed, stop)) if computed.solution is not None and not alone else ()
+        points = tuple(bench.curve(computed, stop)) if computed.solution is not None and curve else ()
         room = bench.attempt_room(stop)
     if output == "json":
         echo_document(as_json(computed, points, verdict, room=room))
