@@ -101,7 +101,7 @@
     buoyancy:
   errors:
   - "p.yaml:3: steering: expected a mapping, got '5m' (a string)"
-  - "p.yaml:4: slos: expected a list, got a mapping with 0 keys"
+  - "p.yaml:4: slos: expected a list, {add: [...]} or {replace: [...]}, got an empty mapping"
   - "p.yaml:5: scope.podSelector.matchLabels: expected a mapping, got a list with 1 item"
   - "p.yaml:6: buoyancy: expected a mapping, got nothing"
 

@@ -68,7 +68,8 @@ class Schedule:
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         """Note who was left out, and for how long each file has kept a worker busy."""
-        self._seconds[report.nodeid.partition("::")[0]] += report.duration
+        if not isinstance(report, pytest.SubtestReport):  # its time is also part of its test's
+            self._seconds[report.nodeid.partition("::")[0]] += report.duration
         if report.skipped and _NO_TIME in str(report.longrepr):
             self._left_out.append(report.nodeid)
 

@@ -8,6 +8,7 @@ import contextlib
 import itertools
 import os
 import time
+from functools import partial
 
 import pytest
 
@@ -50,6 +51,8 @@ _INSTALLED_KINDS = (
     "validatingadmissionpolicybindings,validatingadmissionpolicies,mutatingadmissionpolicybindings,"
     "mutatingadmissionpolicies,rolebindings,roles,clusterrolebindings,clusterroles,flowschemas,crds"
 )
+_NOT_MONITORING = "metadata.namespace!=monitoring"
+_CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 _DAY = 86400
 _CLIENT_CA = DEPLOY.parent / "tests/extender/tls/client-ca.pem"
 _NUMBERS = itertools.count(1)
@@ -98,14 +101,17 @@ class HostedCluster:
     def _clean_up(self):
         """Remove the workloads, and whatever is left of Bayplan."""
         kubectl = self.plane.kubectl
+        delete = partial(kubectl, "delete", "--all-namespaces", "--wait=false")  # it would wait for one at a time
         for kinds in ("deployments,replicasets,daemonsets,cronjobs,jobs", "pods"):
-            kubectl("delete", kinds, "--all-namespaces", "--field-selector=metadata.namespace!=monitoring")
-        kubectl("delete", _INSTALLED_KINDS, "--all-namespaces", "--selector=app.kubernetes.io/name=bayplan")
-        kubectl("delete", "namespace", NAMESPACE, "--ignore-not-found", "--wait=false")
+            delete(kinds, f"--field-selector={_NOT_MONITORING}")
+        wait_until(lambda: not self.api.items("/api/v1/pods", fieldSelector=_NOT_MONITORING), "the pods to be gone")
+        delete(_INSTALLED_KINDS, "--selector=app.kubernetes.io/name=bayplan")
+        self.api.delete(f"/api/v1/namespaces/{NAMESPACE}")
         kubectl("label", "namespace", SHOP, "bayplan.dev/enroll-")
 
     def wait_until_bare(self):
-        """Wait until the previous installation's namespace is gone."""
+        """Wait until the previous installation's namespace and CRDs are gone."""
+        wait_until(lambda: not self.api.items(_CRDS), "the CRDs to be gone")
         wait_until(lambda: self.api.find(f"/api/v1/namespaces/{NAMESPACE}") is None, f"{NAMESPACE} to be gone")
 
     @contextlib.contextmanager
