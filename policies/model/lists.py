@@ -29,6 +29,11 @@ def operation_of(value: object) -> str | None:
     return next((key for key in (ADD, REPLACE) if isinstance(value.get(key), list)), None)
 
 
+def is_inherited(at: Location) -> bool:
+    """Return whether a policy's list can be added to. One inside an entry of another list is always written whole."""
+    return all(isinstance(part, str) for part in at)
+
+
 def describe_wrong_change(written: Mapping[Any, object]) -> str:
     """Return the error for a mapping that stands for a list, but neither adds to it nor replaces it."""
     keys = [*map(str, written)]

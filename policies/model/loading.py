@@ -141,7 +141,7 @@ def describe_validation_error(
             return str(context["text"])
         case "value_error":
             return str(context["error"])
-        case "tuple_type" if isinstance(written, dict) and isinstance(error["loc"][-1], str):
+        case "tuple_type" if isinstance(written, dict) and root is Policy and lists.is_inherited(error["loc"]):
             return lists.describe_wrong_change(written)
     return f"expected {_allowed(error)}, got {_seen(written)}"
 

@@ -167,6 +167,12 @@ def test_a_misspelt_addition_is_told_the_right_words():
     assert error.endswith("exclude: expected a list, {add: [...]} or {replace: [...]}, got a mapping with 'ad'")
 
 
+def test_adding_is_not_suggested_inside_an_entry():
+    (error,) = errors(SCRATCH % "{add: [{paths: {add: [/work]}}]}")
+
+    assert error.endswith("paths: expected a list, got a mapping with 1 key")
+
+
 @pytest.mark.parametrize(
     ("text", "lost"),
     [
