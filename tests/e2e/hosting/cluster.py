@@ -8,7 +8,6 @@ import contextlib
 import itertools
 import os
 import time
-from functools import partial
 
 import pytest
 
@@ -52,7 +51,6 @@ _INSTALLED_KINDS = (
     "mutatingadmissionpolicies,rolebindings,roles,clusterrolebindings,clusterroles,flowschemas,crds"
 )
 _NOT_MONITORING = "metadata.namespace!=monitoring"
-_CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 _DAY = 86400
 _CLIENT_CA = DEPLOY.parent / "tests/extender/tls/client-ca.pem"
 _NUMBERS = itertools.count(1)
@@ -101,17 +99,17 @@ class HostedCluster:
     def _clean_up(self):
         """Remove the workloads, and whatever is left of Bayplan."""
         kubectl = self.plane.kubectl
-        delete = partial(kubectl, "delete", "--all-namespaces", "--wait=false")  # it would wait for one at a time
         for kinds in ("deployments,replicasets,daemonsets,cronjobs,jobs", "pods"):
-            delete(kinds, f"--field-selector={_NOT_MONITORING}")
+            # kubectl would wait for one object at a time.
+            kubectl("delete", kinds, "--all-namespaces", f"--field-selector={_NOT_MONITORING}", "--wait=false")
         wait_until(lambda: not self.api.items("/api/v1/pods", fieldSelector=_NOT_MONITORING), "the pods to be gone")
-        delete(_INSTALLED_KINDS, "--selector=app.kubernetes.io/name=bayplan")
+        # Wait for the CRDs: a namespace that is deleted at the same time can take a minute to go.
+        kubectl("delete", _INSTALLED_KINDS, "--all-namespaces", "--selector=app.kubernetes.io/name=bayplan")
         self.api.delete(f"/api/v1/namespaces/{NAMESPACE}")
         kubectl("label", "namespace", SHOP, "bayplan.dev/enroll-")
 
     def wait_until_bare(self):
-        """Wait until the previous installation's namespace and CRDs are gone."""
-        wait_until(lambda: not self.api.items(_CRDS), "the CRDs to be gone")
+        """Wait until the previous installation's namespace is gone."""
         wait_until(lambda: self.api.find(f"/api/v1/namespaces/{NAMESPACE}") is None, f"{NAMESPACE} to be gone")
 
     @contextlib.contextmanager
