@@ -25,7 +25,7 @@ from policies.model.fields import (
 )
 from policies.model.kubelet import RESOURCES, Kubelet
 from policies.model.queries import expand
-from policies.model.workload_names import with_cut_names
+from policies.model.query_corrections import apply_corrections
 
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
 _METRICS_SERVER: Final = ("cpu", "memory")
@@ -363,7 +363,7 @@ class Signals(Section):
     def asked(self, query: str, *, window: float = DEFAULT_RATE_WINDOW) -> str:
         """Return a query with its placeholders expanded; `window` is the rate window."""
         return expand(
-            with_cut_names(query), {**self.placeholders, "rateWindow": window_text(window or DEFAULT_RATE_WINDOW)}
+            apply_corrections(query), {**self.placeholders, "rateWindow": window_text(window or DEFAULT_RATE_WINDOW)}
         )
 
     def queries(self, resource: str) -> Mapping[str, str]:

@@ -8,7 +8,6 @@ workload's own name cannot be told any more: it is measured under a shorter one,
 import re
 from collections import defaultdict
 from collections.abc import Collection, Container
-from functools import lru_cache
 from typing import Final
 
 _GENERATED: Final = "[bcdfghjklmnpqrstvwxz2456789]"
@@ -19,22 +18,13 @@ SHORTEST_CUT: Final = _LONGEST_PREFIX - _LONGEST_HASH - 1  # the shortest name o
 # The presets' queries hold these two. Ordinals have five digits at most, so that no cut hash is taken for one.
 _WHOLE: Final = rf"(.+?)(?:-{_GENERATED}{{6,10}})?-(?:{_GENERATED}{{5}}|[0-9]{{1,5}})"
 _CUT: Final = rf"(.{{{SHORTEST_CUT},{_LONGEST_PREFIX}}}?)(?:-{_GENERATED}{{1,10}})?{_GENERATED}{{5}}"
-_PATTERN: Final = re.compile(f"{_WHOLE}|{_CUT}")
-_RELEASED_ARGUMENTS: Final = re.compile(
-    r'"\$1",\s*"pod",\s*' + re.escape(f'"(.+?)(?:-{_GENERATED}{{6,10}})?-(?:{_GENERATED}{{5}}|[0-9]+)"')
-)
-
-
-@lru_cache(maxsize=256)  # every poll and cycle expands the same queries
-def with_cut_names(query: str) -> str:
-    """Return a query in which the pattern of earlier presets, which misses cut names, is replaced."""
-    return _RELEASED_ARGUMENTS.sub(f'"$1$2", "pod", "{_PATTERN.pattern}"', query)
+POD_NAME: Final = re.compile(f"{_WHOLE}|{_CUT}")
 
 
 def measured_name_of_pod(pod: str) -> str:
     """Return a pod's `namespace/name` without its generated suffixes, as the presets' queries do."""
     namespace, _, name = pod.partition("/")
-    found = _PATTERN.fullmatch(name)
+    found = POD_NAME.fullmatch(name)
     return pod if found is None else f"{namespace}/{found[1] or found[2]}"
 
 

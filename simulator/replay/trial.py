@@ -42,7 +42,7 @@ class ReplayTrial:
 
     def __init__(self, recording: Recording, policy: Policy, *, seed: int = 1, enrol_all: bool = False) -> None:
         self._recording = recording
-        digests = query_digests(policy)
+        digests = query_digests(policy, recorded=recording.series)
         self._series = {name: recording.series[one] for name, one in digests.items() if one in recording.series}
         self.missing_queries = [name for name in digests if name not in self._series]
         self._enrolled = _other_schedulers(policy, recording) if enrol_all else Counter()
@@ -137,7 +137,7 @@ def _other_schedulers(policy: Policy, recording: Recording) -> Counter[str]:
 
 def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str]) -> Policy:
     """Return the policy for the simulated cluster, with the recorded rate windows and further schedulers in scope."""
-    digests, recorded = query_digests(policy), recording.header.rate_windows
+    digests, recorded = query_digests(policy, recorded=recording.series), recording.header.rate_windows
     windows = {name: recorded[digests[name]] for name in adaptive_queries(policy) if digests[name] in recorded}
     policy = with_rate_windows(with_queries(policy), windows)
     served = {"api_version": SCALABLE_KIND.api_version, "resource": SCALABLE_KIND.plural}

@@ -4,7 +4,7 @@ A recording is JSON Lines: a header, a snapshot, then changes and samples. docs/
 """
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
 from functools import cache
 from typing import Annotated, Any, Final, Literal
@@ -13,6 +13,7 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from policies.model.fields import Namespace
 from policies.model.policy import Policy
+from policies.model.query_corrections import revert_corrections
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, RecordState
 from sources.input_files import LARGEST_DATA
@@ -123,16 +124,22 @@ def with_queries(policy: Policy) -> Policy:
     return policy.model_copy(update={"signals": signals})
 
 
-def query_digests(policy: Policy) -> dict[str, str]:
+def query_digests(policy: Policy, *, recorded: Container[str] = ()) -> dict[str, str]:
     """Return a digest of each query, by query name.
 
-    The digest covers the query's text, with white space normalised, and the kind of object that it measures.
+    The digest covers the query's text, with white space normalised, and the kind of object that it measures. If the
+    digests in `recorded` have a query as an earlier release spelled it, that digest is returned.
     """
-    resolvers = NameResolvers(policy, Inventory())
-    return {
-        name: hashlib.sha256(" ".join([resolvers.of(name).what, *text.split()]).encode()).hexdigest()[:16]
-        for name, text in all_queries(with_queries(policy)).items()
-    }
+    resolvers, digests = NameResolvers(policy, Inventory()), {}
+    for name, text in all_queries(with_queries(policy)).items():
+        kind = resolvers.of(name).what
+        released = _digest(kind, revert_corrections(text))
+        digests[name] = released if released in recorded else _digest(kind, text)
+    return digests
+
+
+def _digest(kind: str, query: str) -> str:
+    return hashlib.sha256(" ".join([kind, *query.split()]).encode()).hexdigest()[:16]
 
 
 def change_between(before: Snapshot, after: Snapshot) -> ClusterChange | None:

@@ -17,6 +17,39 @@
   expect:
     '{instance="n1:9100"}': 0.75
 
+- name: time without samples is not use, whether they are late or lost, or the node is new
+  query: [recommended, cpu, node]
+  at: 3m5s
+  series:
+    node_cpu_seconds_total{instance="late",cpu="0",mode="idle"}: 900+13.5x11
+    node_cpu_seconds_total{instance="lost-two",cpu="0",mode="idle"}: 900+13.5x10 stale
+    node_cpu_seconds_total{instance="new",cpu="0",mode="idle"}: _x11 900+13.5x1
+  expect: {'{instance="late"}': 0.1, '{instance="lost-two"}': 0.1, '{instance="new"}': 0.1}
+
+- name: a counter that starts again is not use
+  query: [recommended, cpu, node]
+  at: 3m5s
+  series: {'node_cpu_seconds_total{instance="n1:9100",cpu="0",mode="idle"}': 900+13.5x10 13.5+13.5x1}
+  expect: {'{instance="n1:9100"}': 0.1}
+
+- name: time without samples is not free of CPU pressure
+  query: [recommended, cpu, pressure]
+  at: 3m5s
+  series: {'node_pressure_cpu_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
+  expect: {'{instance="n1:9100"}': 0.8}
+
+- name: time without samples is not free of IO pressure
+  query: [recommended, io, node]
+  at: 3m5s
+  series: {'node_pressure_io_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
+  expect: {'{instance="n1:9100"}': 0.8}
+
+- name: time without samples is not free of memory pressure
+  query: [kubelet-psi, memory, node]
+  at: 3m5s
+  series: {'node_pressure_memory_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
+  expect: {'{instance="n1:9100"}': 0.8}
+
 - name: a node that is scraped once a minute is seen too, though a scrape is lost
   query: [kubelet-psi, cpu, node]
   every: 60

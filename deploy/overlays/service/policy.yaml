@@ -22,14 +22,21 @@ signals:  # where values come from
   resources:  # the contended resources
     cpu:  # use, plus pressure where use is high
       # Share of CPU time in use. Waiting for IO counts as idle.
+      # rate() reads low if samples are late or lost, deriv() if a counter resets, so take the larger.
       node: >-
-        1 - avg by (node, instance) (sum without (mode) (
+        1 - max by (node, instance) (
+        avg by (node, instance) (sum without (mode) (
         rate(node_cpu_seconds_total{mode=~"idle|iowait",$selector}[$rateWindow])))
+        or label_replace(avg by (node, instance) (sum without (mode) (
+        deriv(node_cpu_seconds_total{mode=~"idle|iowait",$selector}[$rateWindow]))), "of", "slope", "", ""))
       # PSI some: share of time in which at least one task waited for a CPU.
-      pressure: max by (node, instance) (rate(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow]))
+      pressure: >-
+        max by (node, instance) (rate(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow])
+        or label_replace(
+        deriv(node_pressure_cpu_waiting_seconds_total{$selector}[$rateWindow]), "of", "slope", "", ""))
       gate: 0.7  # pressure on an emptier node comes from the pods' own limits, not from neighbours
       # Cores used: the pod's own row (container="") or the sum of its containers. Duplicate series count once.
-      # rate() reads low if the kubelet's samples are unevenly spaced, deriv() if a counter resets, so take the larger.
+      # rate() also reads low on the kubelet's unevenly spaced samples.
       pod: >-
         max by (namespace, pod) (
         rate(container_cpu_usage_seconds_total{container="",pod!="",$selector}[$rateWindow])
@@ -64,7 +71,10 @@ signals:  # where values come from
       additive: true  # cores of pods add up, so moves can be calculated
     memory:  # reclaim and swapping
       # PSI some: share of time in which at least one task waited for memory.
-      node: max by (node, instance) (rate(node_pressure_memory_waiting_seconds_total{$selector}[$rateWindow]))
+      node: >-
+        max by (node, instance) (rate(node_pressure_memory_waiting_seconds_total{$selector}[$rateWindow])
+        or label_replace(
+        deriv(node_pressure_memory_waiting_seconds_total{$selector}[$rateWindow]), "of", "slope", "", ""))
       # Pressure does not add up over containers: the pod's own row (container="") or the largest, never the sum.
       pod: >-
         max by (namespace, pod) (rate(container_pressure_memory_waiting_seconds_total{pod!="",$selector}[$rateWindow])
@@ -85,7 +95,10 @@ signals:  # where values come from
       additive: false  # pressures do not add up
     io:  # disks
       # PSI some: share of time in which at least one task waited for IO.
-      node: max by (node, instance) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow]))
+      node: >-
+        max by (node, instance) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow])
+        or label_replace(
+        deriv(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow]), "of", "slope", "", ""))
       # The pod's own row or the largest, never the sum.
       pod: >-
         max by (namespace, pod) (rate(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow])

@@ -160,7 +160,8 @@ class Usage:
     def backfill(self, folder):
         """Write the last day into a folder of Prometheus' blocks, and return the exposition that continues it.
 
-        A scrape gets the samples that Prometheus lacks, with their times, so that a slow start leaves no gap.
+        A scrape gets the samples that Prometheus lacks, with their times, so that a slow start leaves no gap. They
+        arrive up to a scrape late, as by remote write.
         """
         last = int(time.time()) // _STEP * _STEP
         moments = [*range(last - _PAST, last - _RECENT, _PAST_STEP), *range(last - _RECENT, last + 1, _STEP)]

@@ -1,6 +1,7 @@
-"""`python -m tests.released.promise.record COMMIT`: records what a release evicts, and what its chart grants."""
+"""`python -m tests.released.promise.record COMMIT`: records what a release evicts, grants and queries."""
 
 import contextlib
+import json
 import subprocess
 import sys
 import tempfile
@@ -9,6 +10,13 @@ from pathlib import Path
 import yaml
 
 from tests.released.promise import clusters, rights, verdicts
+
+_PRINT_DIGESTS = """
+import json
+from bayplan.policy import load_preset, preset_names
+from sources.recordings.format import query_digests
+print(json.dumps({name: query_digests(load_preset(name).policy) for name in preset_names()}))
+"""
 
 
 def evictions(checkout):
@@ -38,6 +46,11 @@ def grants(chart):
     return {"always": sorted(common), "with": further}
 
 
+def digests(checkout):
+    """Return the keys under which the release's recordings hold each preset's queries."""
+    return json.loads(subprocess.check_output([sys.executable, "-c", _PRINT_DIGESTS], cwd=checkout))
+
+
 def main(commit):
     """Write the file of a release."""
     with tempfile.TemporaryDirectory() as folder:
@@ -46,6 +59,8 @@ def main(commit):
         found = {"cases": clusters.names(), "presets": evictions(folder)}
         if (chart := Path(folder, "deploy/chart")).exists():
             found["rights"] = grants(chart)
+        if Path(folder, "sources/recordings").exists():
+            found["digests"] = digests(folder)
     text = yaml.safe_dump(found, sort_keys=False, default_flow_style=None, width=160)
     (verdicts.RELEASES / f"{commit}.yaml").write_text(text)
 
