@@ -80,7 +80,7 @@ def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False)
         current = {one for one, exists in answers.items() if exists or (exists is None and one in ran)}
     else:
         current = set(accounts)
-    current |= {one for one in ran - current if _still_runs(api, one)}
+    current |= {one for one in ran.union(likely) - current if _still_runs(api, one)}
     complete = accounts is not None or leaders is not None
     return Installations(frozenset(current), frozenset(ran - current), complete)
 

@@ -129,8 +129,10 @@ def test_without_an_installation_a_leader_counts_only_while_it_renews(cluster, m
     assert cluster.bayplan("pause", "--wait=0").exit_code == code
 
 
-def test_a_cron_job_between_its_runs_is_an_installation_under_any_service_account(cluster):
-    put(cluster, "Lease", OWN, "bayplan-descheduler")
+@pytest.mark.parametrize("has_run", [True, False])
+def test_a_cron_job_is_an_installation_under_any_service_account(cluster, has_run):
+    if has_run:
+        put(cluster, "Lease", OWN, "bayplan-descheduler")
     put(cluster, "CronJob", OWN, "bayplan-descheduler")
 
     assert cluster.bayplan("pause").exit_code == 0
