@@ -31,13 +31,13 @@ class Origin(StrEnum):
 class ChosenPolicy:
     """A policy with its origin, and the name of its file, preset or ConfigMap.
 
-    `installed_elsewhere` has the namespaces where Bayplan was found, if the one that was asked has no policy.
+    `installations` has the namespaces where Bayplan was found, if this policy serves in place of an installed one.
     """
 
     loaded: LoadedPolicy
     origin: Origin
     name: str = ""
-    installed_elsewhere: tuple[str, ...] = ()
+    installations: tuple[str, ...] = ()
 
     @property
     def policy(self) -> Policy:
@@ -126,21 +126,28 @@ def installed_or(default: ChosenPolicy, api: KubeApi, namespace: str, *, expecte
         if error.absent:
             return _in_place_of_none(default, api, namespace, expected=expected)
         echo(f"warning: using {default}, because an installed policy cannot be read: {error.cause}", err=True)
+        return with_installations(default, api, namespace)
     except BadPolicy as error:
         first = error.message.partition("\n")[0]
         echo(f"warning: using {default}, because the installed policy is invalid: {first}", err=True)
-    return default
+        return replace(default, installations=(namespace,))
 
 
-def _in_place_of_none(default: ChosenPolicy, api: KubeApi, namespace: str, *, expected: bool) -> ChosenPolicy:
+def with_installations(chosen: ChosenPolicy, api: KubeApi, namespace: str) -> ChosenPolicy:
+    """Add the namespaces that have Bayplan to a policy that is not the installed one."""
     try:
         found = find_installations(api, namespace, read_only=True).current
     except ApiError:  # the search only adds a hint
-        found = frozenset()
+        return chosen
+    return replace(chosen, installations=tuple(sorted(found)))
+
+
+def _in_place_of_none(default: ChosenPolicy, api: KubeApi, namespace: str, *, expected: bool) -> ChosenPolicy:
+    chosen = with_installations(default, api, namespace)
     using = f"using {default}, because no policy is installed in {namespace}"
-    if others := tuple(sorted(found - {namespace})):
+    if others := [one for one in chosen.installations if one != namespace]:
         choice = others[0] if len(others) == 1 else "NAME"
         echo(f"warning: {using}; Bayplan is in {', '.join(others)}: add --namespace {choice}", err=True)
-    elif found or expected:
+    elif chosen.installations or expected:
         echo(using, err=True)
-    return replace(default, installed_elsewhere=others)
+    return chosen

@@ -33,7 +33,7 @@ from bayplan.common import (
 )
 from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.policy import checked_prometheus_url
-from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or
+from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or, with_installations
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.fields import duration_text
 from policies.model.signals import Prometheus
@@ -121,12 +121,10 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace)
     policy = write_policy_text(assessment, prometheus)
     invocation = _invocation(files, kubeconfig, prometheus, past=past)
-    if chosen.installed:
-        commands = _looking_commands(assessment, invocation, namespace)
-    elif chosen.installed_elsewhere:
-        commands = [f"bayplan assess{invocation.cluster_options()} -n {one}" for one in chosen.installed_elsewhere]
-    else:
-        commands = next_commands(assessment, write_policy, invocation)
+    looking = _looking_commands(assessment, chosen, invocation, namespace)
+    commands = looking or next_commands(assessment, write_policy, invocation)
+    if (write_policy or not looking) and chosen.name != PRESET:
+        echo(f"warning: this assessment is for {chosen}, but --write-policy writes another policy", err=True)
     try:  # files first, so that a closed pipe does not lose them
         if write_policy is not None:
             write_whole(policy.encode(), write_policy)
@@ -154,7 +152,10 @@ def _read(
                 paths = [_STANDARD_INPUT if str(one) == "-" else one for one in files]
                 return read_saved(paths, stack, prometheus=prometheus), given or default_choice()
         api, namespace = stack.enter_context(cluster_connection(whence.kubeconfig)), whence.namespace
-        chosen = given or installed_or(default_choice(), api, namespace, expected=False)
+        if given is None:
+            chosen = installed_or(default_choice(), api, namespace, expected=False)
+        else:
+            chosen = with_installations(given, api, namespace)
         signals = chosen.policy.signals if chosen.installed else None
         inputs = read_live(api, stack, prometheus=prometheus, installed=signals, namespace=namespace)
     except QueryError as error:
@@ -162,8 +163,10 @@ def _read(
     return with_installation(inputs, api, chosen, namespace=namespace) if chosen.installed else inputs, chosen
 
 
-def _looking_commands(assessment: Assessment, given: Invocation, namespace: str) -> list[str]:
-    """Return the next commands for a cluster that has Bayplan, where installing it anew would replace its policy."""
+def _looking_commands(assessment: Assessment, chosen: ChosenPolicy, given: Invocation, namespace: str) -> list[str]:
+    """Return the next commands if the cluster has Bayplan, where installing it anew would replace its policy."""
+    if not chosen.installed and namespace not in chosen.installations:
+        return [f"bayplan assess{given.cluster_options()} -n {one}" for one in chosen.installations]
     options = given.cluster_options() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
     nodes = [shlex.quote(one.node) for one in assessment.hot_now or assessment.overloads][:1]
     return [f"bayplan status{options}", *(f"bayplan explain node {node}{options}" for node in nodes)]

@@ -159,6 +159,26 @@ def test_an_installation_in_another_namespace_is_named(site, line):
     assert ("helm" in result.stdout, "bayplan assess -n ops" in result.stdout) == (False, line == "assess")
 
 
+@pytest.mark.parametrize(
+    ("line", "reply"),
+    [
+        ("assess --policy cautious", None),
+        ("assess", Reply(status=403)),
+        ("assess", Reply(body={"data": {"policy.yaml": "preset: no"}})),
+    ],
+)
+def test_assess_never_advises_installing_over_an_installation(site, line, reply):
+    site.server.put(raw_object("v1", "ServiceAccount", "bayplan-descheduler", namespace=OWN))
+    site.answers["configmaps"] = reply
+
+    assert answer(line)["next"] == ["bayplan status"]
+
+
+@pytest.mark.usefixtures("site")
+def test_assess_warns_if_it_proposes_another_policy_than_it_judged_by():
+    assert "is for the preset cautious, but --write-policy writes" in bayplan("assess --policy cautious").stderr
+
+
 def test_assess_looks_for_an_installation_silently_and_by_reading_alone(site):
     site.answers["/coordination.k8s.io/v1/leases"] = Reply(status=403)
 
