@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from threading import Event
-from typing import Final, Protocol
+from typing import Final, Protocol, TypeVar
 
 import numpy as np
 import orjson
@@ -17,6 +17,8 @@ import orjson
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.policy import Policy, with_rate_windows
+from policies.model.workload_names import full_names
+from policies.scope import workload_of
 from policies.scoring.expected_use import HISTORY_STEP, history_times
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import Action
@@ -43,6 +45,7 @@ from sources.signals.reader import Inventory
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
 
+T = TypeVar("T")
 _STEPS_PER_QUERY: Final = 60  # about the range that a descheduler cycle asks for
 Rows = Mapping[str, Floats]
 
@@ -149,6 +152,7 @@ class ClusterRecorder:
         self.name_in_file: Callable[[str], str] = name_masker(self._salt) if self.masked else str
         self._series: dict[str, set[str]] = {digest: set() for digest in self._queries}
         self._warned: set[str] = set()
+        self._workloads: set[str] = set()
         self._columns = 0
         self._stepped = {digest: one for digest, one in self._queries.items() if not is_history(one[0])}
         self.state = Snapshot(cluster=Cluster(now=0.0))
@@ -242,6 +246,7 @@ class ClusterRecorder:
         cleans = any(rule.action is not Action.MOVE for policy in self._policies for rule in rules_for(policy))
         snapshot = for_recording(Snapshot(cluster=cluster, records=records), keep_ended=cleans)
         _check_limits(nodes=len(cluster.nodes), pods=len(snapshot.cluster.pods))
+        self._workloads = set(map(workload_of, snapshot.cluster.pods.values()))
         return snapshot
 
     def _document(self, snapshot: Snapshot) -> object:
@@ -271,7 +276,7 @@ class ClusterRecorder:
             # orjson writes NaN as null. Single precision halves the file and is finer than any measurement.
             with np.errstate(over="ignore"):
                 known = {one: row.astype(np.float32) for one, row in rows.items() if np.isfinite(row).any()}
-            values[digest] = {self.name_in_file(one): row for one, row in known.items()}
+            values[digest] = self._by_name_in_file(name, known)
             self._series[digest].update(known)
         if failed and not values and not self.size:
             raise NoSignalsError(next(iter(failed.values())))
@@ -294,12 +299,18 @@ class ClusterRecorder:
                     del asked[digest]
                     continue
                 known = {one: float(f"{row[0]:.6g}") for one, row in rows.items() if np.isfinite(row[0])}
-                values[digest] = {self.name_in_file(one): value for one, value in known.items()}
+                values[digest] = self._by_name_in_file(name, known)
                 self._series[digest].update(known)
             if values:
                 self._write(HistoryLine(at=at, values=values).model_dump())
             if self.stop.is_set():
                 return
+
+    def _by_name_in_file(self, query: str, values: Mapping[str, T]) -> dict[str, T]:
+        """Rename a query's series. Once masked, a cut name no longer tells its workload, so it is completed first."""
+        of_workloads = query.endswith((".workload", ".history"))
+        full = full_names(self._workloads, measured=values) if self.masked and of_workloads else {}
+        return {self.name_in_file(name): value for one, value in values.items() if (name := full.get(one, one))}
 
     def _write(self, *lines: object) -> None:
         content = b"".join(orjson.dumps(line, option=orjson.OPT_SERIALIZE_NUMPY) + b"\n" for line in lines)

@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 
 from bayplan.policy import load_preset
+from policies.values.pods import Owner
 from simulator.kube.objects import timestamp
 from simulator.kube.server import ApiServer
 from sources.prometheus.responses import SourceTimedOut
@@ -67,6 +68,19 @@ def test_masking_covers_changes_samples_and_query_names(file):
     assert "secret" not in file.read_text().lower()
     assert "web" not in file.read_text()
     assert row(recording, "cpu.node", next(iter(recording.snapshot.cluster.nodes)))[-1] == 0.5
+
+
+@pytest.mark.parametrize("query", ["cpu.workload", "cpu.history"])
+def test_masking_keeps_the_use_of_a_workload_whose_measured_name_is_cut(file, query):
+    name = "a" * 63
+    measuring = policy(signals={"resources": {"cpu": {"workload": "workload_cpu", "history": "workload_past"}}})
+    values = VALUES | {metric: {name[:58]: 0.5} for metric in ("workload_cpu", "workload_past")}
+    pod = make_pod(owner=Owner("ReplicaSet", f"{name}-7d9f8b6c5d", "uid"), labels={"pod-template-hash": "7d9f8b6c5d"})
+    made = recorder(file, masked=True, policies=[measuring], values=values)
+
+    made.begin(cluster([pod]), past=0)
+
+    assert row(read_recording(file), query, made.name_in_file(f"default/{name}"), of=measuring)[-1] == 0.5
 
 
 def test_queries_match_by_text_and_not_by_name_or_layout():
