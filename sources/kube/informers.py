@@ -24,6 +24,7 @@ from sources.kube.api import (
     StatusError,
     TimedApi,
     TimedOut,
+    TooManyRequests,
     Undecodable,
     status_error,
 )
@@ -42,6 +43,8 @@ _FIRST_PAUSE: Final = 0.2
 _LONGEST_PAUSE: Final = 30.0
 _REDISCOVER_AFTER: Final = 60.0  # seconds between checks for an optional kind that is unavailable
 _MIN_WATCH_DURATION: Final = 1.0  # a watch that ends sooner counts as a failure, or we would ask in a tight loop
+# A watch gets 429 while the server fills its cache, as for a new CRD. This many in a row are no cause for a warning.
+_USUAL_THROTTLES: Final = 3
 T = TypeVar("T")
 _Raw = Mapping[str, Any]
 
@@ -93,6 +96,8 @@ class Reflector(Generic[T]):
         self._path = kind.path
         self._alive_at = -math.inf
         self._retry_after = 0.0
+        self._failures = 0  # in a row
+        self._warned = ""
         self._listed_as = kind
 
     def values(self) -> dict[str, T]:
@@ -151,8 +156,14 @@ class Reflector(Generic[T]):
 
     def _report(self, problem: ApiError) -> None:
         text = str(problem)
-        if text != self.problem:
+        if not self.problem:
+            self._failures, self._warned = 0, ""
+        self._failures += 1
+        if isinstance(problem, TooManyRequests) and self._failures <= _USUAL_THROTTLES:
+            _LOG.info("%s: %s", self.kind.name, text)
+        elif text != self._warned:
             _LOG.warning("%s: %s", self.kind.name, text)
+            self._warned = text
         self.problem = text
         if isinstance(problem, StatusError):
             self._retry_after = min(problem.retry_after or 0.0, _SILENT_FOR)

@@ -148,6 +148,20 @@ def test_refused_list_says_why_and_recovers(
     assert caplog.text.count("403 Forbidden: may not list") == 1
 
 
+@pytest.mark.parametrize(("refusals", "warnings"), [(3, 0), (4, 2), (9, 2)])
+def test_throttled_watch_warns_once_each_time_that_it_lasts(caplog, refusals, warnings):
+    status = {"code": 429, "reason": "TooManyRequests", "message": "storage is (re)initializing"}
+    watches = [*[[{"type": "ERROR", "object": status}]] * refusals, []] * 2
+    api = ApiServer(ManualClock())
+    api.stream = lambda *_, **__: watches.pop(0)
+    reflector = Reflector(api, listing.NODES, lambda _before, _after: None)
+
+    while watches:
+        reflector.step(threading.Event())
+
+    assert [one.levelname for one in caplog.records].count("WARNING") == warnings
+
+
 def test_silence_is_measured_and_a_bookmark_ends_it(api: ApiServer, nodes: Reflector[Node]) -> None:
     with running(api, nodes):
         eventually(lambda: api.watches.idle() == 1)
