@@ -3,6 +3,7 @@
 import contextlib
 import json
 from collections.abc import Iterator
+from time import monotonic
 from types import TracebackType
 from typing import Self
 
@@ -12,6 +13,8 @@ from controlplane.objects import Object
 
 # A busy machine takes its time to delete some hundred pods in one call.
 _REQUEST_TIMEOUT = 100.0
+# The API server closes a connection that is idle for 90 s, and a request sent just then is lost.
+_LONGEST_IDLE = 60.0
 
 
 class ApiRefusedError(RuntimeError):
@@ -34,6 +37,7 @@ class Api:
         self._session.trust_env = False  # no proxy, no .netrc: the server is on this machine
         self._session.verify = ca_file
         self._session.headers["Authorization"] = f"Bearer {token}"
+        self._used_at = monotonic()
 
     def __enter__(self) -> Self:
         return self
@@ -61,6 +65,7 @@ class Api:
         """
         data = None if body is None else json.dumps(body)
         headers = {"Content-Type": content_type}
+        self._drop_idle_connections()
         answer = self._session.request(
             method, self.server + path, params=query, data=data, headers=headers, timeout=_REQUEST_TIMEOUT
         )
@@ -106,6 +111,7 @@ class Api:
     def watch(self, path: str, *, seconds: float, **query: str) -> Iterator[Object]:
         """Yield the events of a watch until the server ends it after `seconds`, or the caller closes the iterator."""
         ends = {"watch": "true", "timeoutSeconds": str(max(1, round(seconds)))}
+        self._drop_idle_connections()
         with contextlib.closing(
             self._session.get(self.server + path, params=query | ends, stream=True, timeout=(5.0, seconds + 5.0))
         ) as answer:
@@ -114,3 +120,8 @@ class Api:
             for line in answer.iter_lines(chunk_size=None):
                 if line:
                     yield json.loads(line)
+
+    def _drop_idle_connections(self) -> None:
+        if monotonic() - self._used_at > _LONGEST_IDLE:
+            self.close()
+        self._used_at = monotonic()
